@@ -9,7 +9,7 @@ internal import Link
 enum TakeoverDecision {
     /// Another server may still offer a newer copy.
     case wait
-    /// These former holders have offered nothing, and their tombstones are missing.
+    /// These holders have offered nothing, and their tombstones are missing.
     case ask(Set<ServerInstance>)
     /// The room has ended or gone on after all copies, of which the newest has this epoch.
     case obsolete(epoch: UInt64)
@@ -22,7 +22,7 @@ enum TakeoverDecision {
 
     /// - Parameter ownCopy: the copy that this server holds itself.
     init(
-        on takeover: Takeover, of takeovers: Takeovers, ownCopy: RoomOffer?,
+        on takeover: Takeover, for code: RoomCode, of takeovers: Takeovers, ownCopy: RoomOffer?,
         ownTombstone: @autoclosure () -> Tombstone, in cluster: ClusterStatus
     ) {
         let (own, map) = (cluster.own, cluster.map)
@@ -36,7 +36,9 @@ enum TakeoverDecision {
             ($0.epoch, $0.revision, $0.validated) < ($1.epoch, $1.revision, $1.validated)
         }
         guard let best else {
-            self = hasAllOffers ? .noCopy : .wait
+            let unanswered = Set(takeover.needsConfirmation ? map.holders(of: code) : [])
+                .subtracting(takeover.tombstones.keys + [own]).subtracting(cluster.olderServers)
+            self = !hasAllOffers ? .wait : unanswered.isEmpty ? .noCopy : .ask(unanswered)
             return
         }
         if let ownCopy, Self.isNewest(ownCopy, takeovers, at: own, in: map) {

@@ -78,7 +78,14 @@ struct Takeovers {
         return false
     }
 
-    mutating func add(_ tombstone: Tombstone, of code: RoomCode, from peer: ServerInstance) {
+    /// Has the room's other holders answer in this view before the room counts as absent. This server
+    /// may have missed its own removal, and the room may have opened on one of them since.
+    mutating func requireConfirmation(of code: RoomCode) { pending[code]?.needsConfirmation = true }
+
+    mutating func add(
+        _ tombstone: Tombstone, of code: RoomCode, from peer: ServerInstance, isOfLaterView: Bool
+    ) {
+        guard !isOfLaterView || pending[code]?.needsConfirmation == false else { return }
         pending[code]?.tombstones[peer] = tombstone
     }
 
@@ -175,7 +182,7 @@ struct Takeovers {
         }
         var stale: RoomOffer?
         switch TakeoverDecision(
-            on: takeover, of: self, ownCopy: copies[code]?.offer(of: code),
+            on: takeover, for: code, of: self, ownCopy: copies[code]?.offer(of: code),
             ownTombstone: copies.tombstone(of: code, ended: rooms.ended), in: cluster)
         {
         case .wait: return []
@@ -305,6 +312,8 @@ struct Takeover {
     /// The former holders whose tombstones were requested, and their answers.
     var asked: Set<ServerInstance> = []
     var tombstones: [ServerInstance: Tombstone] = [:]
+    /// Whether the present holders are asked although no server has a copy.
+    var needsConfirmation = false
     /// The frames of players who attach meanwhile, for each session from its attach on.
     var waiting: [WaitingFrame] = []
     /// Since when the best copy has possibly been stale; nil if it is the newest, or none is known.

@@ -179,6 +179,14 @@ struct Reception {
 }
 
 extension Attach {
+    /// Whether the player gets a final refusal if the room does not exist.
+    var needsRoom: Bool {
+        switch self {
+        case .join, .resume, .watch: true
+        case .create, .quick, .matched, .rejoin: false
+        }
+    }
+
     /// Whether the request opens a room even while the store can't be read. A pool's match has a stake.
     var needsNoStore: Bool {
         switch self {

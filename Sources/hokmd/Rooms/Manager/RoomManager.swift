@@ -110,12 +110,20 @@ public struct RoomManager {
         }
     }
 
-    private mutating func handle(_ frame: GatewayFrame, from gateway: GatewayID) {
+    /// - Parameter isDecided: whether the frame has waited for a takeover of its room.
+    private mutating func handle(
+        _ frame: GatewayFrame, from gateway: GatewayID, isDecided: Bool = false
+    ) {
         switch frame {
         case .attach(let session, let id, let code, let attach, let profile):
             guard cluster.isOwner(of: code) else { return turn.send(.moved(session), to: gateway) }
             guard isResponsible(for: code, isNew: attach.needsNoStore) else {
                 return takeovers.enqueue(frame, from: gateway, for: code, in: &turn)
+            }
+            if !isDecided, attach.needsRoom, isCertainlyAbsent(code) {
+                takeovers.enqueue(frame, from: gateway, for: code, in: &turn)
+                takeovers.requireConfirmation(of: code)
+                return decideTakeover(of: code)
             }
             var arrival = Arrival(gateway: gateway, session: session, id: id, profile: profile)
             arrival.isFromOlderGateway = cluster.olderGateways.contains(gateway)
@@ -206,7 +214,7 @@ public struct RoomManager {
         case .tombstone(let room, let tombstone):
             // Each view begins the takeover again, with new requests.
             guard view >= map.number else { return }
-            takeovers.add(tombstone, of: room, from: peer)
+            takeovers.add(tombstone, of: room, from: peer, isOfLaterView: view > map.number)
             decideTakeover(of: room)
         case .viewsRequested(let first, let last):
             cluster.send(map.views(from: first, through: last), to: peer, in: &turn)
@@ -323,7 +331,7 @@ public struct RoomManager {
     }
 
     private mutating func handle(_ waiting: [Takeover.WaitingFrame]) {
-        for each in waiting { handle(each.frame, from: each.gateway) }
+        for each in waiting { handle(each.frame, from: each.gateway, isDecided: true) }
     }
 
     /// Handles a frame whose takeover was interrupted, or sends its session to the new owner.
@@ -379,22 +387,10 @@ public struct RoomManager {
             now: Instant(nanoseconds: now * 1_000_000))
     }
 
-    /// Reports the free seats of every waiting room again, for a lobby that may not know them.
-    mutating func announceVacancies() {
-        for running in rooms.sorted(where: { $0.room.announcedVacancy?.hasSeats == true }) {
-            guard let vacancy = running.room.announcedVacancy else { continue }
-            turn.effects.append(vacancy.report(of: running.room.state))
-        }
-    }
+    mutating func announceVacancies() { rooms.announceVacancies(in: &turn) }
 
-    /// Sends a notice to every session in every room.
     mutating func announce(_ text: String, now: Milliseconds) {
         turn.advance(to: now)
-        let notice = ServerMessage.notice(text)
-        for running in rooms.sorted() {
-            change(running.code) {
-                $0.state.audience.send(notice, to: $0.state.audience.connections)
-            }
-        }
+        rooms.announce(ServerMessage.notice(text), in: &turn)
     }
 }

@@ -333,4 +333,21 @@ struct RunningRooms {
         running.acknowledged(by: successor, revision: revision, in: &turn)
         markChanged(running)
     }
+
+    /// Reports the free seats of every waiting room again, for a lobby that may not know them.
+    func announceVacancies(in turn: inout RoomsTurn) {
+        for running in sorted(where: { $0.room.announcedVacancy?.hasSeats == true }) {
+            guard let vacancy = running.room.announcedVacancy else { continue }
+            turn.effects.append(vacancy.report(of: running.room.state))
+        }
+    }
+
+    /// Sends a notice to every session in every room.
+    mutating func announce(_ notice: [UInt8], in turn: inout RoomsTurn) {
+        for running in sorted() {
+            change(running.code, in: &turn) { room, _ in
+                room.state.audience.send(notice, to: room.state.audience.connections)
+            }
+        }
+    }
 }

@@ -117,6 +117,16 @@ extension ClusterStage {
             $0.receive(
                 .attach(SessionID(id), id: 1, code, attach), from: gateway, now: now)
         }
+        // A denial needs a round trip to the room's other holders.
+        let confirming = servers[instance]?.manager.takeovers.pending[code]
+        for holder in confirming?.needsConfirmation == true ? confirming?.asked ?? [] : [] {
+            for connection in [
+                Connection(source: instance, target: holder),
+                .init(source: holder, target: instance),
+            ] {
+                while !queues[connection].isEmpty { deliver(on: connection) }
+            }
+        }
         return queues[.init(source: instance, target: nil)].compactMap { envelope in
             if case .toGateway(let frame) = envelope { frame } else { nil }
         }

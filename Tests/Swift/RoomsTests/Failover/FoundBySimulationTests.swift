@@ -154,16 +154,18 @@ import Testing
         stage.runUntilIdle(100)
         let pair = stage.gatewayMap.holders(of: code)
         let rest = stage.instances.filter { $0 != pair[0] }
-        for other in rest { stage.disconnect(pair[0], other) }
-        agree(stage, on: rest, at: [])
-        let answers = stage.answers(to: .watch, by: 90, in: code, at: pair[0])
-        #expect(answers == [.refused(SessionID(90), .unavailable)])
         // A missing link to a server that does not hold the room changes nothing.
-        for other in rest { stage.connect(pair[0], other) }
         stage.disconnect(pair[0], rest.first { $0 != pair[1] })
         #expect(
             stage.answers(to: .watch, by: 91, in: code, at: pair[0])
                 == [.refused(SessionID(91), .noSuchRoom)])
+        stage.disconnect(pair[0], pair[1])
+        agree(stage, on: rest, at: [])
+        let answers = stage.answers(to: .watch, by: 90, in: code, at: pair[0])
+        #expect(answers == [.refused(SessionID(90), .unavailable)])
+        // Found by cluster seed 839930121407: the link was up, and the successor had the later view.
+        stage.connect(pair[0], pair[1])
+        #expect(stage.answers(to: .watch, by: 92, in: code, at: pair[0]) == [])
     }
 
     /// Cluster seed 2000006435.

@@ -172,6 +172,41 @@ import Testing
         #expect(stage.isServing)
     }
 
+    @Test
+    func `a restarted replica without a second one gives a departed server the time to return`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        let (only, absent) = (stage.nodes[0], stage.nodes[2])
+        absent.asleepUntil = .max
+        (stage.unknown, stage.departed) = ([absent.id], [.init(node: absent.id, instance: 1)])
+        stage.choose([.init(node: only.id, instance: 1, state: .current)])
+        stage.restart(only)
+        stage.run(for: 3_000)
+        #expect(!stage.isServing && only.machine.status.awaited == [absent.id])
+        stage.run(for: 6_000)
+        #expect(stage.isServing)
+    }
+
+    @Test func `a rollback stays known when the disk that shows it has gone`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        let (only, other) = (stage.nodes[0], stage.nodes[2])
+        let backup = only.disk.contents
+        for key in ["m1", "m2", "m3"] {
+            stage.post(key)
+            stage.run(for: 500)
+        }
+        stage.choose([.init(node: only.id, instance: 1, state: .current)])
+        only.disk.contents = backup
+        stage.restart(only)
+        stage.run(for: 5_000)
+        for node in [stage.nodes[1], other] { node.asleepUntil = .max }
+        stage.unknown = [stage.nodes[1].id, other.id]
+        stage.restart(only)
+        stage.run(for: 20_000)
+        #expect(!stage.isServing)
+    }
+
     @Test func `two disks with the same rollback wait for a third that gossip does not know yet`() {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)

@@ -53,6 +53,7 @@ final class StoreStage {
     var failed: [NodeID] = []
     var voters: [NodeID] = []
     var removed: [NodeID] = []
+    var departed: [StoreView.Departed] = []
     var servers: [View.Server] = []
     var isServing: Bool { nodes.contains { $0.machine.status.servingView != nil } }
     var replicas: [StoreView.Replica] { view.store!.replicas }
@@ -76,7 +77,7 @@ final class StoreStage {
             node($0.node).instance == $0.instance
                 ? $0 : .init(node: $0.node, instance: node($0.node).instance, state: .restarted)
         }
-        var store = StoreView(replicas: renewed, minimum: 2, departed: [])
+        var store = StoreView(replicas: renewed, minimum: 2, departed: departed)
         store.removed = removed
         store.floor = max(floor, view?.store?.floor ?? .init())
         if view?.store?.hasHadTwoDisks == true { store.hasHadTwoDisks = true }

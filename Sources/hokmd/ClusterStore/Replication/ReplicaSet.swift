@@ -166,7 +166,7 @@ struct ReplicaSet {
     }
 
     /// Asks for a view in which no replica that has lost data is `current`. The voters would refuse
-    /// `hokmd recover` otherwise.
+    /// `hokmd recover` otherwise. Its floor records a rollback, because the disk that shows it may go.
     mutating func distrustBrokenDisks(in turn: inout StoreTurn) {
         var next = list
         for (index, replica) in list.replicas.enumerated() where replica.state == .current {
@@ -175,6 +175,7 @@ struct ReplicaSet {
             }
             next.replicas[index].state = .restarted
         }
+        next.floor = settlement(turn.roster).lostFloor ?? list.floor
         if next != list { request(next, in: &turn) }
     }
 
@@ -190,6 +191,7 @@ struct ReplicaSet {
         requested = next
         var request = ReplicaRequest(
             view: view.number, replicas: next.replicas, minimum: next.minimum)
+        if next.floor != list.floor { request.floor = next.floor }
         // From now on, a replica that lacks what they all have has been rolled back.
         let numbers = next.replicas.compactMap { answers[$0.node]?.position }
             .filter { ($0.lineage, $0.view) == (view.lineage, view.number) }.map(\.number)

@@ -15,6 +15,8 @@ internal import Gossip
 /// | any other case | until they are declared gone | all known ones, until they are declared gone |
 /// | any, while the store is founded | for `othersAwaitedMax` | the present ones, for a call's time |
 ///
+/// In the third case, the view's departed servers count as disks if gossip does not know them.
+///
 /// An unlisted disk may be ahead by batches that have never committed: one for each view. The store then
 /// continues from it, which is right in either case. A greater lead proves that all intact replicas were
 /// rolled back. The store continues from a damaged disk only if the cluster has never had another one, so
@@ -57,7 +59,16 @@ struct Settlement {
             waited < patience.unlisted
                 && (roster.isPresent($0) || proof == .none && !roster.isLeaving($0))
         }
-        return (replicas + others).filter { answers[$0] == nil }
+        // A server that gossip has forgotten may have a disk that had caught up, and was not listed yet.
+        // A store with one replica is in this state after each restart, so its wait is short.
+        let mayHaveOthers =
+            proof == .none && list.hasHadTwoDisks
+            && (list.replicas.count > 1 || waited < Self.othersAwaitedMax)
+        let servers = list.departed.map(\.node).filter {
+            mayHaveOthers && roster.nodes[$0] == nil && !roster.dismissed.contains($0)
+                && !(replicas + others).contains($0)
+        }
+        return (replicas + others + servers).filter { answers[$0] == nil }
     }
 
     /// The node with the newest disk, of equal ones the first; nil if the primary has to wait.
@@ -81,6 +92,16 @@ struct Settlement {
             return newest(among: all)
         case .founding: return newest(among: all) ?? listed.first { answers[$0] != nil }
         }
+    }
+
+    /// A batch that has committed and that no listed replica has; nil unless a disk shows such a rollback.
+    var lostFloor: StoreView.Floor? {
+        guard proof == .confirmed || proof == .none,
+            let best = newest(among: list.replicas.map(\.node)).flatMap(position),
+            best.lineage == view.lineage,
+            answers.keys.contains(where: { showsRollback($0, of: best) })
+        else { return nil }
+        return StoreView.Floor(view: best.view, number: best.number + 1)
     }
 
     private var proof: Proof {

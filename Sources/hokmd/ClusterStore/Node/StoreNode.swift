@@ -79,8 +79,7 @@ public struct StoreNode {
     ) {
         let dismissed = turn.roster.dismissed.filter {
             !roster.isPresent($0)
-                && (roster.nodes[$0] != nil || newer?.namedNodes.contains($0) == true
-                    || newer?.store?.departed.map(\.node).contains($0) == true)
+                && (roster.nodes[$0] != nil || newer?.namedNodes.contains($0) == true)
         }
         (turn.now, turn.roster, turn.seesMajority) = (now, roster, seesMajority)
         turn.roster.dismissed = dismissed

@@ -15,7 +15,7 @@ internal import Gossip
 /// | any other case | until they are declared gone | all known ones, until they are declared gone |
 /// | any, while the store is founded | for `othersAwaitedMax` | the present ones, for a call's time |
 ///
-/// In the third case, the view's departed servers count as disks if gossip does not know them.
+/// In the third case, the view's departed servers that gossip does not know get `othersAwaitedMax` to return.
 ///
 /// An unlisted disk may be ahead by batches that have never committed: one for each view. The store then
 /// continues from it, which is right in either case. A greater lead proves that all intact replicas were
@@ -60,13 +60,10 @@ struct Settlement {
                 && (roster.isPresent($0) || proof == .none && !roster.isLeaving($0))
         }
         // A server that gossip has forgotten may have a disk that had caught up, and was not listed yet.
-        // A store with one replica is in this state after each restart, so its wait is short.
-        let mayHaveOthers =
-            proof == .none && list.hasHadTwoDisks
-            && (list.replicas.count > 1 || waited < Self.othersAwaitedMax)
+        // Launched servers have no disk and never return, so this wait is short.
+        let mayHaveOthers = proof == .none && list.hasHadTwoDisks && waited < Self.othersAwaitedMax
         let servers = list.departed.map(\.node).filter {
-            mayHaveOthers && roster.nodes[$0] == nil && !roster.dismissed.contains($0)
-                && !(replicas + others).contains($0)
+            mayHaveOthers && roster.nodes[$0] == nil && !(replicas + others).contains($0)
         }
         return (replicas + others + servers).filter { answers[$0] == nil }
     }

@@ -25,7 +25,6 @@ struct NameList {
         -> [NodeID]
     {
         let known = others.union(snapshot.members.map(\.id)).union(snapshot.view?.namedNodes ?? [])
-            .union(snapshot.view?.store?.departed.map(\.node) ?? [])
         return try names.map { name throws(AdminRefusal) in
             let named = NodeID(name: name)
             guard let id = known.first(where: { $0 == named || $0.description == name }) else {

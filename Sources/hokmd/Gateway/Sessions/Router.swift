@@ -77,8 +77,8 @@ public struct Router {
 
     /// The process that owns a room, whether it is reachable or not.
     func owner(of room: RoomCode) -> ServerInstance? {
-        placement.owner(of: PlacementKey(code: room.number)).flatMap { placement.view?.server($0) }
-            .map { ServerInstance(id: $0.id, instance: $0.instance) }
+        placement.owner(of: PlacementKey(code: room.number))
+            .flatMap { placement.view?.server($0)?.serverInstance }
     }
 
     public var routeToLobby: Route { route(Self.lobbyKey) }

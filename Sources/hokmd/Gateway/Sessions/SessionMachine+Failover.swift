@@ -73,9 +73,8 @@ extension SessionMachine {
 
     /// Sends the request for a place to the room's owner, if it is reachable and was not asked yet.
     ///
-    /// An owner waits for the copies of the view's servers before it opens a room, but not for the store.
-    /// So once a server that had the request is lost, no room is opened under that code: the first one
-    /// may still run, or return from a disk.
+    /// A server opens a new room without a look at the store. So a request that may have opened a room
+    /// is never repeated under that code: the first room may still run, or return from a disk.
     private mutating func requestPlace(
         _ attaching: AttachRequest, _ router: Router, isNewView: Bool, now: Instant,
         effects: inout [SessionEffect]
@@ -83,20 +82,19 @@ extension SessionMachine {
         var attaching = attaching
         let route = router.route(to: attaching.room)
         let node = attaching.attempt.follow(route, isNewView: isNewView, now: now)
-        if !attaching.recipients.allSatisfy(router.handsRoomsOver) {
-            attaching.hasLostRecipient = true
-        }
+        let isRepeated = node != nil && attaching.attempt.mayHaveBeenApplied
         // Another player of the same table may have opened it on the earlier owner.
         let hasNewOwner = router.owner(of: attaching.room) != attaching.firstOwner
         switch attaching.attach {
-        case .create where attaching.hasLostRecipient && node != nil:
+        case .create where isRepeated:
             // No player has seen the former code.
             effects.append(.withdraw(attaching.room))
             var codes = Randomness(seed: id.rawValue ^ UInt64(attaching.room.number))
             var placing = router
-            attaching.startOver(in: placing.placeNewRoom(using: &codes))
+            attaching.room = placing.placeNewRoom(using: &codes)
+            attaching.attempt.askAgain()
             return requestPlace(attaching, router, isNewView: false, now: now, effects: &effects)
-        case .quick(let name, isNew: true) where attaching.hasLostRecipient || hasNewOwner:
+        case .quick(let name, isNew: true) where isRepeated || hasNewOwner:
             attaching.attach = .quick(name: name, isNew: false)
         case .matched where hasNewOwner:
             return refused(.roomFull, attaching, now: now, router: router, effects: &effects)
@@ -108,7 +106,6 @@ extension SessionMachine {
             // That server may still run the room, so the lobby assigns another one.
             return refused(.roomFull, attaching, now: now, router: router, effects: &effects)
         }
-        if let node { attaching.recipients.insert(node) }
         state = .attaching(attaching)
         guard let node else { return }
         let frame = GatewayFrame.attach(

@@ -73,12 +73,14 @@ extension SessionMachine {
             guard let room = router.placeNewRoom(except: attaching.full, using: &generator) else {
                 return refused(code, attaching, now: now, router: router, effects: &effects)
             }
-            attaching.startOver(in: room)
+            attaching.room = room
+            attaching.attempt.askAgain()
             state = .attaching(attaching)
             rerouted(router, now: now, effects: &effects)
         case .codeTaken:
             guard case .create = attaching.attach else { return }
-            attaching.startOver(in: router.placeNewRoom(using: &generator))
+            attaching.room = router.placeNewRoom(using: &generator)
+            attaching.attempt.askAgain()
             state = .attaching(attaching)
             rerouted(router, now: now, effects: &effects)
         case .moved, .lost:

@@ -11,12 +11,12 @@ import Testing
 @Suite struct ArrivingTests {
     /// Found by cluster seed 987031423386: the server had stored the room, and restarted.
     @Test(arguments: [false, true])
-    func `a room gets another code once the link to its server was lost`(wasMoved: Bool) throws {
+    func `an unanswered create is never repeated under its code`(isMoved: Bool) throws {
         var bench = TableBench()
         let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
-        if wasMoved { #expect(bench.server(first.node, .moved(bench.id)) == []) }
-        #expect(bench.down(first.node) == [])
-        let events = bench.up(first.node)
+        #expect(
+            (isMoved ? bench.server(first.node, .moved(bench.id)) : bench.down(first.node)) == [])
+        let events = isMoved ? bench.after(.seconds(1)) : bench.up(first.node)
         #expect(events.first == .to(first.node, .withdraw(bench.id, first.room)))
         let second = try #require(asked(events.suffix(1)))
         #expect(second.room != first.room && events.count == 2)
@@ -33,12 +33,13 @@ import Testing
         #expect(bench.up(host) == [.to(host, .attach(bench.id, id: 4, room, attach))])
     }
 
-    @Test func `a room that is being created keeps its code when its owner changes`() throws {
+    /// Found by cluster seed 240653284078: the second server got the request in a view without the first.
+    @Test func `another owner is asked for another code, and only its answer counts`() throws {
         var bench = TableBench()
         let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
         let events = bench.install(view(2, [anna, berta], draining: [first.node]))
-        let second = try #require(asked(events))
-        #expect(second.room == first.room && second.node != first.node)
+        let second = try #require(asked(events.suffix(1)))
+        #expect(second.room != first.room && second.node != first.node)
         let attached = Attached(room: second.room, seat: Seat(0), roomInstance: 7, version: 1)
         let answer = RoomFrame.attached(bench.id, attached, message: [1])
         #expect(bench.server(first.node, answer) == [])
@@ -53,7 +54,8 @@ import Testing
     {
         var bench = TableBench()
         let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
-        if !isReachable { #expect(bench.down(first.node) == []) }
+        #expect(bench.down(first.node) == [])
+        if isReachable { _ = bench.up(first.node) }
         let other = first.node == anna ? berta : anna
         let events = bench.install(view(2, [other]))
         #expect(events.first == .to(other, .withdraw(bench.id, first.room)))

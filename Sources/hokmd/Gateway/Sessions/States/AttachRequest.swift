@@ -11,10 +11,6 @@ struct AttachRequest {
     var attempt: ConnectAttempt
     /// The owner of the room when the session first asked for it.
     var firstOwner: ServerInstance?
-    /// The servers that were asked for this room.
-    var recipients: Set<NodeID> = []
-    /// Whether one of them has lost its link since, or its place in the view. It may have restarted.
-    var hasLostRecipient = false
     /// The servers that had no free seat for a new room.
     var full: Set<NodeID> = []
     /// The last queue position that the player received, if the lobby assigned this room.
@@ -29,12 +25,6 @@ struct AttachRequest {
         case .quick(let name, _), .matched(let name, _, _): name
         case .create, .join, .resume, .watch, .rejoin: nil
         }
-    }
-
-    /// Asks for a new room under another code.
-    mutating func startOver(in other: RoomCode) {
-        (room, recipients, hasLostRecipient) = (other, [], false)
-        attempt.askAgain()
     }
 
     /// Releases a seat that the session may have been given and that the player was never told of.

@@ -23,7 +23,7 @@ extension View {
     /// Writes the view. Equal views have equal bytes: each view has exactly one encoding.
     public func encode(into writer: inout WireWriter) {
         let format =
-            store.map { $0.removed.isEmpty ? View.storeFormat : View.removalFormat }
+            store.map { $0.unlisted.isEmpty ? View.storeFormat : View.removalFormat }
             ?? View.oldestFormat(for: servers)
         writer.byte(format)
         writer.varint(number)
@@ -79,7 +79,7 @@ extension View {
             number: number, lineage: lineage, servers: servers,
             voters: Voters(voters, casting: casting == 0 ? nil : voters[casting - 1].node),
             store: hasStore
-                ? try StoreView(from: &reader, hasRemoved: format == View.removalFormat) : nil)
+                ? try StoreView(from: &reader, hasUnlisted: format == View.removalFormat) : nil)
     }
 
     @_lifetime(reader: copy reader)

@@ -89,7 +89,7 @@ public struct View: Equatable, Sendable {
     }
 
     /// `nodes` and the removed replicas: the nodes that an operator may have to name.
-    public var namedNodes: Set<NodeID> { nodes.union(store?.removed ?? []) }
+    public var namedNodes: Set<NodeID> { nodes.union(store?.unlisted ?? []) }
 
     var serversAndVoters: Set<NodeID> { Set(servers.map(\.id)).union(voters.members.map(\.node)) }
 

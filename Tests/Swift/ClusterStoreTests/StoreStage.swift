@@ -51,9 +51,9 @@ final class StoreStage {
     var unknown: [NodeID] = []
     /// Gossip has declared these nodes failed.
     var failed: [NodeID] = []
-    var voters: [NodeID] = []
-    var removed: [NodeID] = []
-    var departed: [StoreView.Departed] = []
+    var unlisted: [NodeID] = []
+    /// Whether the voters leave the primary's requests undecided.
+    var holdsRequests = false
     var servers: [View.Server] = []
     var isServing: Bool { nodes.contains { $0.machine.status.servingView != nil } }
     var replicas: [StoreView.Replica] { view.store!.replicas }
@@ -77,13 +77,13 @@ final class StoreStage {
             node($0.node).instance == $0.instance
                 ? $0 : .init(node: $0.node, instance: node($0.node).instance, state: .restarted)
         }
-        var store = StoreView(replicas: renewed, minimum: 2, departed: departed)
-        store.removed = removed
+        var store = StoreView(replicas: renewed, minimum: 2)
+        store.unlisted = unlisted
         store.floor = max(floor, view?.store?.floor ?? .init())
         if view?.store?.hasHadTwoDisks == true { store.hasHadTwoDisks = true }
         let next = View(
             number: (view?.number ?? 0) + 1, lineage: GossipLimits.lineageMin, servers: servers,
-            voters: Voters(voters.map { VoterID(node: $0, disk: 1) }),
+            voters: Voters([]),
             store: store)
         view = next
         for node in nodes { learn(next, on: node) }
@@ -182,7 +182,8 @@ final class StoreStage {
                 (
                     nodes.filter { $0.asleepUntil < .max }.randomElement(using: &random)!,
                     { [unowned self] in
-                        if request.view == view.number {
+                        if request.view == view.number, !holdsRequests {
+                            unlisted = request.learners
                             choose(request.replicas, floor: request.floor)
                         }
                     }

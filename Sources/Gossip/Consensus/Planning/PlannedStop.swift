@@ -74,14 +74,14 @@ struct PlannedStop {
     ///
     /// With durable a, b, c and launched x, y, the usual step after a failure of c is {a, b, x, y}.
     /// A power cut would end that view's quorum for good. This path first gives a the casting vote,
-    /// and a keeps it until c is back among the voters.
+    /// and a keeps it until c is back among the voters. If c has lost its disk, the durable voters are no
+    /// quorum at present, and the first step makes them one.
     func step(
         from voters: Voters, towards target: [VoterID], adding added: VoterID?,
         isGone: (VoterID) -> Bool
     ) -> Voters? {
         let removed = voters.members.filter { !target.contains($0) }
         guard !removed.isEmpty || added != nil, !voters.members.allSatisfy(mayReturn),
-            voters.isQuorum(mayReturn),
             Voters(target).isQuorum(isDurable)
         else { return nil }
         let byDisk = removed.filter { !mayReturn($0) } + removed.filter(mayReturn)

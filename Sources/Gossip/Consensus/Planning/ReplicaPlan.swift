@@ -30,20 +30,22 @@ struct ReplicaPlan {
         // Disks may still have a store that the cluster has left earlier.
         var floor = view.store?.floor ?? StoreView.Floor(view: view.number + 1)
         var next = view.store ?? StoreView()
-        var known = next.removed + listed.filter { $0.state != .founding }.map(\.node)
+        var known = next.unlisted + listed.filter { $0.state != .founding }.map(\.node)
+        var learners: [NodeID] = []
         switch change {
         case nil: next = adjusted(listed, minimum: next.minimum)
         case .replicas(let request):
             next = adjusted(request.replicas, minimum: request.minimum)
-            floor = max(floor, request.floor)
+            (floor, learners) = (max(floor, request.floor), request.learners)
         case .recovery(_, let lost):
             (next, floor, known) = (recovered(without: lost), StoreView.Floor(), [])
         }
         next.floor = floor
-        if floor == view.store?.floor {
-            next.removed = known.filter { node in !next.replicas.contains { $0.node == node } }
-                .suffix(StoreView.replicasMax)
+        for node in (floor == view.store?.floor ? known : []) + learners {
+            next.unlisted.removeAll { $0 == node }
+            if !next.replicas.contains(where: { $0.node == node }) { next.unlisted.append(node) }
         }
+        next.unlisted = next.unlisted.suffix(StoreView.unlistedMax)
         let disks = next.replicas.map(\.node) + members.filter(\.metadata.hasStoreDisk).map(\.id)
         next.hasHadTwoDisks = view.store?.hasHadTwoDisks == true || Set(disks).count > 1
         return next

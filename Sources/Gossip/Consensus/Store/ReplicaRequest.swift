@@ -1,3 +1,5 @@
+public import Core
+
 /// The list of replicas that the store's primary requests for the next view.
 ///
 /// A request always leads to a later view, but that view may have been chosen without it. The
@@ -9,6 +11,8 @@ public struct ReplicaRequest: Equatable, Sendable {
     public var minimum: Int
     /// Raises `StoreView.floor`.
     public var floor = StoreView.Floor()
+    /// The unlisted disks that the primary wants to copy to. See `StoreView.unlisted`.
+    public var learners: [NodeID] = []
     /// Whether all servers have paused in this view, and have copied everything (`StorePhase`).
     public var endsMigration = false
 

@@ -13,13 +13,13 @@ extension StoreView {
         for number in serverChanges { writer.varint(number) }
         writer.count(stopping.count)
         for id in stopping { writer.fixed(id.rawValue) }
-        guard !removed.isEmpty else { return }
-        writer.count(removed.count)
-        for id in removed { writer.fixed(id.rawValue) }
+        guard !unlisted.isEmpty else { return }
+        writer.count(unlisted.count)
+        for id in unlisted { writer.fixed(id.rawValue) }
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader, hasRemoved: Bool) throws(WireError) {
+    init(from reader: inout WireReader, hasUnlisted: Bool) throws(WireError) {
         replicas = try [Replica](from: &reader)
         minimum = try reader.count(max: Self.minimumMax)
         departed = try [Departed](from: &reader)
@@ -33,10 +33,10 @@ extension StoreView {
         for _ in 0..<(try reader.count(max: GossipLimits.serversMax)) {
             stopping.append(NodeID(rawValue: try reader.fixed()))
         }
-        for _ in 0..<(hasRemoved ? try reader.count(max: Self.replicasMax) : 0) {
-            removed.append(NodeID(rawValue: try reader.fixed()))
+        for _ in 0..<(hasUnlisted ? try reader.count(max: Self.unlistedMax) : 0) {
+            unlisted.append(NodeID(rawValue: try reader.fixed()))
         }
-        guard isWellFormed, hasRemoved != removed.isEmpty else { throw .badValue }
+        guard isWellFormed, hasUnlisted != unlisted.isEmpty else { throw .badValue }
     }
 }
 
@@ -48,6 +48,8 @@ extension ReplicaRequest {
         writer.varint(floor.view)
         writer.varint(floor.number)
         writer.count(endsMigration ? 1 : 0)
+        writer.count(learners.count)
+        for id in learners { writer.fixed(id.rawValue) }
     }
 
     @_lifetime(reader: copy reader)
@@ -57,6 +59,9 @@ extension ReplicaRequest {
         minimum = try reader.count(max: StoreView.minimumMax)
         floor = try StoreView.Floor(view: reader.varint(), number: reader.varint())
         endsMigration = try reader.count(max: 1) == 1
+        for _ in 0..<(try reader.count(max: StoreView.replicasMax)) {
+            learners.append(NodeID(rawValue: try reader.fixed()))
+        }
         guard isWellFormed else { throw .badValue }
     }
 }

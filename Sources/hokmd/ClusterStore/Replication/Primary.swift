@@ -162,7 +162,7 @@ struct Primary {
 
     private mutating func settle(in turn: inout StoreTurn) {
         let (answers, view) = (replicas.answers, replicas.view)
-        guard notBefore <= turn.now,
+        guard notBefore <= turn.now, !replicas.hasFoundRollback,
             let newest = replicas.settlement(turn.roster).newest(after: turn.now - since)
         else {
             if since + Follower.patience <= turn.now { replicas.distrustBrokenDisks(in: &turn) }

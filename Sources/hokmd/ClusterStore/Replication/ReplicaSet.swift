@@ -40,6 +40,9 @@ struct ReplicaSet {
     /// The unlisted disks that are catching up.
     var learners: [NodeID] { followers.map(\.peer.id).filter { list.replica($0) == nil } }
 
+    /// Whether a disk has shown a rollback. It may go before the view records that.
+    var hasFoundRollback: Bool { batch == nil && requested.map { $0.floor != list.floor } ?? false }
+
     /// Under load, a disk only gets level with the primary if a batch waits for its last step.
     var awaitsLearner: Bool {
         requested == nil && followers.contains { $0.isClose && !isAwaited($0) && !isSynced($0) }
@@ -122,7 +125,8 @@ struct ReplicaSet {
                 ? list.hasHadTwoDisks && !isAvoided(node) && turn.links.reaches(node)
                 : !blocking.contains(node)
         }
-        follow(choice.desired)
+        let named = choice.desired.filter { list.replica($0) != nil || list.unlisted.contains($0) }
+        follow(named)
         // The voters remove a failed server in a moment. A view before that one would delay its rooms.
         let isFailoverDue = list.replicas.contains {
             roster.nodes[$0.node]?.status == .failed && view.server($0.node) != nil
@@ -131,12 +135,10 @@ struct ReplicaSet {
         let synced = followers.filter { isSynced($0) && !blocking.contains($0.peer.id) }
         let instances = Dictionary(
             uniqueKeysWithValues: synced.map { ($0.peer.id, $0.peer.instance) })
-        if let next = choice.next(
+        let next = choice.next(
             synced: instances, blocking: Set(blocking),
             isAvoided: { [view] in isAvoided($0) || roster.isExcluded($0, from: view) })
-        {
-            request(next, in: &turn)
-        }
+        if next != nil || named != choice.desired { request(next ?? list, in: &turn) }
     }
 
     /// Whether `review` may find something that no timer and no change of the cluster announces.
@@ -198,6 +200,7 @@ struct ReplicaSet {
         if batch != nil, numbers.count == next.replicas.count, let number = numbers.min() {
             request.floor = StoreView.Floor(view: view.number, number: number)
         }
+        request.learners = batch == nil ? [] : choice.desired.filter { next.replica($0) == nil }
         request.endsMigration = endsMigration
         turn.effects.append(.request(request))
     }

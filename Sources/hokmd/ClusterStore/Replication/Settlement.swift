@@ -15,8 +15,6 @@ internal import Gossip
 /// | any other case | until they are declared gone | all known ones, until they are declared gone |
 /// | any, while the store is founded | for `othersAwaitedMax` | the present ones, for a call's time |
 ///
-/// In the third case, the view's departed servers that gossip does not know get `othersAwaitedMax` to return.
-///
 /// An unlisted disk may be ahead by batches that have never committed: one for each view. The store then
 /// continues from it, which is right in either case. A greater lead proves that all intact replicas were
 /// rolled back. The store continues from a damaged disk only if the cluster has never had another one, so
@@ -59,13 +57,7 @@ struct Settlement {
             waited < patience.unlisted
                 && (roster.isPresent($0) || proof == .none && !roster.isLeaving($0))
         }
-        // A server that gossip has forgotten may have a disk that had caught up, and was not listed yet.
-        // Launched servers have no disk and never return, so this wait is short.
-        let mayHaveOthers = proof == .none && list.hasHadTwoDisks && waited < Self.othersAwaitedMax
-        let servers = list.departed.map(\.node).filter {
-            mayHaveOthers && roster.nodes[$0] == nil && !(replicas + others).contains($0)
-        }
-        return (replicas + others + servers).filter { answers[$0] == nil }
+        return (replicas + others).filter { answers[$0] == nil }
     }
 
     /// The node with the newest disk, of equal ones the first; nil if the primary has to wait.
@@ -112,10 +104,9 @@ struct Settlement {
         list.replicas.filter { position(of: $0.node) != nil && isIntact($0.node) }
     }
 
-    /// Gossip forgets absent nodes at a restart, but the view still names voters and removed replicas.
+    /// Gossip forgets absent nodes at a restart, but the view names each disk that may be ahead of the floor.
     private var unlisted: [NodeID] {
-        let named = Set(view.voters.members.filter { !$0.isVolatile }.map(\.node) + list.removed)
-        return (roster.disks(in: view) + named.filter { roster.nodes[$0] == nil }.sorted())
+        (roster.disks(in: view) + list.unlisted.filter { roster.nodes[$0] == nil })
             .filter { list.replica($0) == nil }
     }
 

@@ -325,6 +325,24 @@ import Testing
         #expect(observer.names == ids("b1", "b2", "b3", "s1", "s2"))
     }
 
+    /// Found by cluster seed 791592604509.
+    @Test func `the durable voters become a quorum again when one of them has lost its disk`() {
+        let names = ["b1", "b2", "b3", "auto-1", "auto-2"]
+        var observer = Observer(names)
+        observer.view = View(
+            number: 99, lineage: 1 << 40, servers: [],
+            voters: Voters(
+                names.map { VoterID(node: NodeID(name: $0), disk: 1) }.sorted(),
+                casting: NodeID(name: "b1")))
+        observer.record("b3", disk: 2)
+        let steps = observer.applyPlans()
+        #expect(!steps.isEmpty)
+        for voters in steps {
+            #expect(
+                voters.isQuorum { ids("b1", "b2").contains($0.node) || $0.disk == 2 }, "\(voters)")
+        }
+    }
+
     @Test func `a jump of the clock makes no new node stable`() {
         var random = Randomness(seed: 1)
         var machine = ViewMachine(

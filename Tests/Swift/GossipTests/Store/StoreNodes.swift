@@ -79,10 +79,11 @@ final class StoreNodes {
     }
 
     func request(
-        _ indices: [Int], minimum: Int = 2, floor: StoreView.Floor = .init(), at index: Int = 5
+        _ indices: [Int], minimum: Int = 2, floor: StoreView.Floor = .init(), learners: [Int] = [],
+        at index: Int = 5
     ) {
         var request = ReplicaRequest(view: view.number, replicas: list(indices), minimum: minimum)
-        request.floor = floor
+        (request.floor, request.learners) = (floor, ids(learners))
         handle(.replicas(request), at: index)
     }
 

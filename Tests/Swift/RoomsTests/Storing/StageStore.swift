@@ -73,6 +73,7 @@ final class StageStore {
         var list = view?.store ?? StoreView(replicas: [], minimum: 1, departed: [])
         if let request = request.take(), request.view == view?.number {
             (list.replicas, list.minimum) = (request.replicas, request.minimum)
+            list.unlisted = request.learners
             if request.endsMigration, !holdsDecision { phase = phase == .entering ? .inUse : nil }
         }
         guard let phase else { return nil }

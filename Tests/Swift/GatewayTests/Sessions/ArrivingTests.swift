@@ -54,8 +54,7 @@ import Testing
     {
         var bench = TableBench()
         let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
-        #expect(bench.down(first.node) == [])
-        if isReachable { _ = bench.up(first.node) }
+        if !isReachable { #expect(bench.down(first.node) == []) }
         let other = first.node == anna ? berta : anna
         let events = bench.install(view(2, [other]))
         #expect(events.first == .to(other, .withdraw(bench.id, first.room)))

@@ -269,9 +269,23 @@ log-format: logfmt
 # --auth off|optional|required, HOKMD_AUTH
 auth: off
 
-# The JWKS file with the keys that verify players' tokens. A valid edit takes effect within seconds.
+# The JWKS or PEM file with the keys that verify players' tokens. A valid edit takes effect within
+# seconds.
 # --auth-keys-file FILE, HOKMD_AUTH_KEYS_FILE
 # auth-keys-file: FILE
+
+# The URL of a JWKS with further public keys. A node with a `state-dir` keeps a copy through
+# restarts.
+# --auth-keys-url URL, HOKMD_AUTH_KEYS_URL
+# auth-keys-url: URL
+
+# The claim that has the user's ID.
+# --auth-user-claim TEXT, HOKMD_AUTH_USER_CLAIM
+# auth-user-claim: TEXT
+
+# The claim that has the user's name.
+# --auth-name-claim TEXT, HOKMD_AUTH_NAME_CLAIM
+# auth-name-claim: TEXT
 
 # The `iss` that a token must have.
 # --auth-issuer TEXT, HOKMD_AUTH_ISSUER
@@ -300,6 +314,10 @@ base-path: /
 # The file with the `whsec_…` secrets that sign webhooks, one per line, protected like the key file.
 # --webhook-secret-file FILE, HOKMD_WEBHOOK_SECRET_FILE
 # webhook-secret-file: FILE
+
+# The file with the value of the webhooks' `Authorization` header, protected like the key file.
+# --webhook-authorization-file FILE, HOKMD_WEBHOOK_AUTHORIZATION_FILE
+# webhook-authorization-file: FILE
 
 # Further events to post.
 # --webhook-events match.ended|match.started|player.reported|scaling|alarm, HOKMD_WEBHOOK_EVENTS

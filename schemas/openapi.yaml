@@ -15,7 +15,8 @@ servers:
 security:
   - token: []
 tags:
-  - {name: matches, description: "Matches that a site orders. They need the role `site` or `operate`."}
+  - {name: matches, description: "The matches of a site. They need the role `site` or `operate`."}
+  - {name: users, description: "They need the role `site` or `operate`, and are recorded in the audit log."}
   - {name: webhooks, description: The delivery of events to the site.}
   - {name: reports, description: "They need the role `look` or `operate`."}
   - {name: actions, description: "They need the role `operate`, and are recorded in the audit log."}
@@ -67,13 +68,41 @@ paths:
         "200": {$ref: "#/components/responses/Match"}
         "409": {$ref: "#/components/responses/Refusal", description: The match has another result.}
         default: {$ref: "#/components/responses/Refusal"}
+  /v1/matches/{id}/record:
+    get:
+      operationId: getMatchRecord
+      tags: [matches]
+      summary: Returns each move of an ended match, as a replay file that the page and `hokmd verify` read.
+      parameters:
+        - $ref: "#/components/parameters/MatchID"
+      responses:
+        "200":
+          description: A header, and then the finished hands.
+          content:
+            application/json:
+              schema:
+                type: array
+                minItems: 1
+                items:
+                  oneOf: [{$ref: "#/components/schemas/RecordHeader"}, {$ref: "#/components/schemas/RecordedHand"}]
+        "409": {$ref: "#/components/responses/Refusal", description: The match has not ended.}
+        default: {$ref: "#/components/responses/Refusal"}
   /v1/matches:
     get:
       operationId: listMatches
       tags: [matches]
-      summary: Lists ended matches by their end time, for reconciling.
+      summary: Lists ended matches by their end time, or running ones by their ID.
       description: A result that waited for a disk appears later with its earlier time, so let `since` overlap by some minutes.
       parameters:
+        - name: user
+          in: query
+          description: Only the matches of this user.
+          schema: {type: string, minLength: 1, maxLength: 128}
+        - name: state
+          in: query
+          allowEmptyValue: true
+          description: "`running` is `waiting` or `playing`. Only `ended` takes `since`."
+          schema: {enum: [ended, running, waiting, playing], default: ended}
         - name: since
           in: query
           allowEmptyValue: true
@@ -101,6 +130,28 @@ paths:
                   answered_by: {$ref: "reports.yaml#/AnsweredBy"}
         default: {$ref: "#/components/responses/Refusal"}
 
+  /v1/users/remove:
+    post:
+      operationId: removeUser
+      tags: [users]
+      summary: Takes a user from all tables, and refuses the user's earlier tokens.
+      description: A token without `iat` counts as an earlier one.
+      requestBody: {$ref: "#/components/requestBodies/User"}
+      responses:
+        "200": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Refusal"}
+  /v1/users/erase:
+    post:
+      operationId: eraseUser
+      tags: [users]
+      summary: Takes a user's ID, name and chat out of the stored results and events.
+      description: Each `ref` stays as it is.
+      requestBody: {$ref: "#/components/requestBodies/User"}
+      responses:
+        "200": {$ref: "#/components/responses/Done"}
+        "409": {$ref: "#/components/responses/Refusal", description: A match runs or an event is undelivered.}
+        default: {$ref: "#/components/responses/Refusal"}
+
   /v1/webhooks:
     get:
       operationId: getWebhooks
@@ -125,7 +176,7 @@ paths:
       operationId: resendWebhooks
       tags: [webhooks]
       summary: Posts stored events again, with their previous `webhook-id`.
-      description: Give `id` or `since`. Without them, all undelivered events are posted now.
+      description: Give `id` or `since`. Without them, all undelivered events are posted now. The role `site` may do this.
       requestBody:
         content:
           application/json:
@@ -685,7 +736,7 @@ webhooks:
   player.reported:
     post:
       operationId: playerReported
-      summary: A player's name was reported. It needs `webhook-events`.
+      summary: A player was reported. It needs `webhook-events`.
       security: []
       parameters:
         - $ref: "#/components/parameters/WebhookID"
@@ -810,6 +861,16 @@ components:
       schema: {type: string, pattern: "^v1,"}
 
   requestBodies:
+    User:
+      required: true
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [user]
+            properties:
+              user: {type: [string, integer], minLength: 1, maxLength: 128, description: At most 128 bytes.}
+              by: {$ref: "#/components/schemas/By"}
     Action:
       content:
         application/json:
@@ -851,7 +912,9 @@ components:
             oneOf: [{$ref: "#/components/schemas/UserSeat"}, {$ref: "#/components/schemas/BotSeat"}]
           contains: {$ref: "#/components/schemas/UserSeat"}
         options:
-          type: [object, "null"]
+          description: An empty list, as PHP writes it, is an empty object.
+          type: [object, array, "null"]
+          maxItems: 0
           additionalProperties: false
           properties:
             target: {type: [integer, "null"], minimum: 1, maximum: 25, default: 7}
@@ -891,6 +954,8 @@ components:
         room: {type: string, description: "The code with which the users `join`."}
         state: {enum: [waiting, playing, ended]}
         ref: {$ref: "#/components/schemas/Ref"}
+        pool: {$ref: "#/components/schemas/Pool", description: Only before the end.}
+        seats: {type: array, items: {$ref: "#/components/schemas/Seat"}, description: Only before the end.}
         result: {oneOf: [{$ref: "#/components/schemas/Result"}, {type: "null"}]}
     Result:
       type: object
@@ -906,8 +971,51 @@ components:
         ended_at: {type: [string, "null"], format: date-time, description: "Null for `lost`."}
         seats: {type: array, items: {$ref: "#/components/schemas/Seat"}}
         hands: {type: array, items: {$ref: "#/components/schemas/Hand"}}
+        record:
+          description: The moves in a compact form, for `hokmd verify`. A lost match has none, nor one of release 0.3.0.
+          type: [string, "null"]
+    RecordHeader:
+      type: object
+      required: [type, version, result, presence, unfinished]
+      properties:
+        type: {const: hokm_replay}
+        version: {const: 1}
+        result: {$ref: "#/components/schemas/Result"}
+        presence:
+          type: array
+          items:
+            type: object
+            required: [type, seat, at, hand, moves]
+            properties:
+              type: {enum: [joined, left, offline, online, conceded, omitted], description: "`omitted` follows 500 entries."}
+              seat: {type: [integer, "null"]}
+              at: {type: [string, "null"], format: date-time}
+              hand: {type: integer, description: 0 before the first.}
+              moves: {type: integer, description: The moves of that hand so far.}
+        unfinished:
+          description: The hands that were dealt anew after a restart, and the one in which the match ended early.
+          type: array
+          items: {$ref: "#/components/schemas/RecordedHand"}
+    RecordedHand:
+      description: As the protocol's message `replay`, with the cards of all seats.
+      type: object
+      required: [type, room, hand, options, seats, events]
+      properties:
+        type: {const: replay}
+        room: {type: string}
+        hand: {type: integer}
+        options: {type: object}
+        seats: {type: array, items: {type: object}}
+        events:
+          type: array
+          items:
+            type: object
+            required: [type]
+            properties:
+              type: {type: string}
+              by: {enum: [player, timeout, bot, claim], description: Who chose the move.}
     Pool:
-      description: The pool, perhaps empty, if `quick` formed the table from signed users. Null if players chose it.
+      description: The pool, perhaps empty, if `quick` formed the match from signed users. Null for a rematch too.
       type: [string, "null"]
     Seat:
       type: object
@@ -915,11 +1023,12 @@ components:
       properties:
         seat: {type: integer}
         team: {type: integer}
-        user: {type: [string, "null"], description: Null for a guest or a bot.}
+        user: {type: [string, "null"], description: "Null for a guest, a bot or an erased user."}
         name: {type: [string, "null"]}
         bot: {type: boolean}
         bot_moves: {type: integer}
         absent: {type: boolean}
+        forfeited: {type: boolean, description: "Whether this user has caused the `forfeit` or the `no_show`."}
         replaced_by:
           description: A latecomer who took the seat.
           type: [object, "null"]
@@ -955,6 +1064,23 @@ components:
         room: {type: string}
         user: {type: [string, "null"]}
         name: {type: string}
+        reporter:
+          description: Null for a guest who watches without a name.
+          type: [object, "null"]
+          properties:
+            user: {type: [string, "null"]}
+            name: {type: [string, "null"]}
+        match: {type: [string, "null"], description: Null before the match.}
+        chat:
+          description: The players' last 20 lines in this hand and the one before.
+          type: array
+          items:
+            type: object
+            properties:
+              seat: {type: integer}
+              user: {type: [string, "null"]}
+              name: {type: [string, "null"]}
+              text: {type: [string, "null"]}
     ScalingEvent:
       type: object
       required: [action, subject, reason, outcome, failure]

@@ -101,8 +101,8 @@ public enum BotStrength: String, CaseIterable, Sendable {
 }
 
 /// The names of the bots: one for each seat, from Persian tales.
-enum BotNames {
-    static func name(of seat: Seat) -> String {
+package enum BotNames {
+    package static func name(of seat: Seat) -> String {
         ["Rostam", "Shirin", "Farhad", "Tahmineh"][seat.index]
     }
 }

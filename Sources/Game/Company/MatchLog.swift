@@ -96,7 +96,7 @@ extension MatchLog {
 
 extension Action {
     /// Whether the action answers a turn.
-    fileprivate var isMove: Bool {
+    package var isMove: Bool {
         switch self {
         case .trump, .play, .house: true
         case .sit, .sitBot, .presence, .start, .say, .emote, .leave, .change: false

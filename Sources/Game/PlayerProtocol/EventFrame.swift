@@ -43,9 +43,12 @@ public enum EventFrame {
 }
 
 extension JSONWriter {
-    /// - Parameter owner: in a replay, the seat to which the event was private.
+    /// - Parameters:
+    ///   - owner: in a replay, the seat to which the event was private.
+    ///   - maker: in a match's record, who chose the move.
     mutating func event(
-        _ event: Event, _ running: RunningTurn?, startsIn: Milliseconds? = nil, owner: Seat? = nil
+        _ event: Event, _ running: RunningTurn?, startsIn: Milliseconds? = nil, owner: Seat? = nil,
+        maker: MatchJournal.Maker? = nil
     ) {
         beginObject()
         switch event {
@@ -103,6 +106,10 @@ extension JSONWriter {
         case .company(let event): members(of: event, running, startsIn: startsIn)
         }
         if let owner { seat("seat", owner) }
+        if let maker {
+            key("by")
+            string(maker.rawValue)
+        }
         endObject()
     }
 

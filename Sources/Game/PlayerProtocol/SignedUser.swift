@@ -12,6 +12,25 @@ public struct SignedUser: Hashable, Sendable {
     /// `quick` prefers users whose ratings are close.
     public var rating: Int?
 
+    /// Sessions and frames have room for a user, so the rarer fields are stored elsewhere.
+    private indirect enum Box: Hashable { case fields(issuedAt: UInt64?, PoolSettings) }
+    private var box: Box?
+
+    /// The token's `iat`, in seconds since 1970.
+    package var issuedAt: UInt64? {
+        get { if case .fields(let time, _) = box { time } else { nil } }
+        set { store(newValue, poolSettings) }
+    }
+
+    package var poolSettings: PoolSettings {
+        get { if case .fields(_, let settings) = box { settings } else { PoolSettings() } }
+        set { store(issuedAt, newValue) }
+    }
+
+    private mutating func store(_ time: UInt64?, _ settings: PoolSettings) {
+        box = time == nil && settings == PoolSettings() ? nil : .fields(issuedAt: time, settings)
+    }
+
     /// The longest `id`, `pool` and `party`, in bytes.
     public static let textBytesMax = 128
 
@@ -28,20 +47,26 @@ public struct SignedUser: Hashable, Sendable {
 
     /// Writes the user in the binary form that nodes exchange.
     public func encode(into writer: inout WireWriter) {
-        writer.flags([pool != nil, party != nil, rating != nil])
+        let hasSettings = poolSettings != PoolSettings()
+        writer.flags([pool != nil, party != nil, rating != nil, issuedAt != nil, hasSettings])
         writer.text(id)
         if let pool { writer.text(pool) }
         if let party { writer.text(party) }
         if let rating { writer.fixed(Int64(rating)) }
+        if let issuedAt { writer.varint(issuedAt) }
+        if hasSettings { poolSettings.encode(into: &writer) }
     }
 
     /// Reads what ``encode(into:)`` wrote.
     public init(from reader: inout WireReader) throws(WireError) {
-        let flags = try reader.flags(count: 3)
+        let flags = try reader.flags(count: 5)
         id = try reader.text(maxBytes: Self.textBytesMax)
         guard !id.isEmpty else { throw .badValue }
         if flags[0] { pool = try reader.text(maxBytes: Self.textBytesMax) }
         if flags[1] { party = try reader.text(maxBytes: Self.textBytesMax) }
         if flags[2] { rating = Int(try reader.fixed(Int64.self)) }
+        if flags[3] { issuedAt = UInt64(try reader.count(max: .max >> 1)) }
+        if flags[4] { poolSettings = try PoolSettings(from: &reader) }
+        guard flags[4] == (poolSettings != PoolSettings()) else { throw .badValue }
     }
 }

@@ -123,6 +123,20 @@ public struct Table: Sendable {
         deadline = now + Milliseconds(limit)
     }
 
+    /// Gives the turn that has just begun less time, and makes the events that announce it show that.
+    package mutating func shortenTurn(to limit: Int, in events: inout [Event], at now: Milliseconds)
+    {
+        guard let full = deadline else { return }
+        deadline = min(full, now + Milliseconds(limit))
+        events = events.map {
+            switch $0 {
+            case .turn(let turn): .turn(turn.limited(to: limit))
+            case .company(.paused(false, _)): .company(.paused(false, limitMilliseconds: limit))
+            default: $0
+            }
+        }
+    }
+
     /// Extends the current turn by a pause that ends now, during which no player could act. A turn
     /// that began during the pause gets its full time, but not more.
     public mutating func postponeDeadline(by pause: Milliseconds, at now: Milliseconds) {

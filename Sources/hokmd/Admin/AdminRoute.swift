@@ -1,3 +1,5 @@
+internal import Game
+internal import Ledger
 internal import Link
 
 /// The paths of the admin port. This is their only list: the node and the commands both use it, and
@@ -22,7 +24,10 @@ package enum AdminPath: String, CaseIterable, Sendable {
     case policies = "/v1/policies"
     case rollout = "/v1/rollout"
     case matches = "/v1/matches"
+    case matchRecord = "/v1/matches/*/record"
     case match = "/v1/matches/*"
+    case removeUser = "/v1/users/remove"
+    case eraseUser = "/v1/users/erase"
     case webhooks = "/v1/webhooks"
     case drain = "/v1/drain"
     case announce = "/v1/announce"
@@ -113,6 +118,10 @@ package enum AdminAction: Hashable, Sendable {
     case resendWebhook(id: String?, since: String?)
     /// Ends the delivery of one match's result, or of all events before an RFC 3339 time.
     case giveUpWebhook(id: String?, before: String?)
+    /// Takes a user from all tables, and refuses the user's earlier tokens.
+    case removeUser(String)
+    /// Takes a user's ID and name out of the stored results and events.
+    case eraseUser(String)
 
     /// The action's name in the audit log.
     package var name: String { entry.name }
@@ -146,6 +155,13 @@ package enum AdminAction: Hashable, Sendable {
             ("webhooks resend", ["subject": id, "since": since])
         case .giveUpWebhook(let id, let before):
             ("webhooks give-up", ["subject": id, "before": before])
+        case .removeUser(let user): ("users remove", ["subject": user])
+        case .eraseUser(let user):
+            // The audit log must not keep what was erased.
+            (
+                "users erase",
+                ["subject": "blake2b:" + Hex.encode(ShortHash.bytes(of: Array(user.utf8)))]
+            )
         }
     }
 }
@@ -210,8 +226,11 @@ enum AdminRoute: Hashable, Sendable {
         case .costs: return .query(try request.query(.costs, "days"))
         case .policies: return .query(NodeQuery(.policies))
         case .rollout: return .query(NodeQuery(.rollout))
-        case .matches: return .query(try request.query(.matches, "since", "limit", "cursor"))
+        case .matches: return .query(try request.matchesQuery())
+        case .matchRecord: return .match(try MatchRoute(request, name: name, wantsRecord: true))
         case .match: return .match(try MatchRoute(request, name: name))
+        case .removeUser: return .perform(.removeUser(try body().user()))
+        case .eraseUser: return .perform(.eraseUser(try body().user()))
         case .webhooks: return .query(NodeQuery(.webhooks))
         case .drain: return .perform(.drain(node: try body().optional("node")))
         case .announce: return .perform(.announce(try body().announcement()))

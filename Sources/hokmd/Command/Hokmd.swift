@@ -25,7 +25,7 @@ struct Hokmd: AsyncParsableCommand {
             KeysCommand.self, LogLevelCommand.self, AuditCommand.self, CheckCommand.self,
             KeygenCommand.self, VerifyCommand.self, PolicyCommand.self, LoadCommand.self,
             RolloutCommand.self,
-            UpgradeCommand.self, DowngradeCommand.self, WebhooksCommand.self,
+            UpgradeCommand.self, DowngradeCommand.self, WebhooksCommand.self, UsersCommand.self,
         ],
         defaultSubcommand: RunCommand.self)
 

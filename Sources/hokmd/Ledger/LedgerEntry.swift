@@ -76,6 +76,28 @@ public struct LedgerEntry: Equatable, Sendable {
         isResult && (digest != 0 || (try? JSONValue.parse(data))?["pool"]?.string != nil)
     }
 
+    /// The `ShortHash` of each user whom the event names.
+    package var users: Set<UInt64> {
+        guard !isOrder, var scanner = try? JSONScanner(data.span.bytes, depthMax: 32),
+            (try? scanner.enterObject()) != nil
+        else { return [] }
+        var users: Set<UInt64> = []
+        func add(_ user: JSONValue?) {
+            if let id = user?.string { users.insert(ShortHash.number(of: Array(id.utf8))) }
+        }
+        while scanner.nextMember() {
+            guard ["seats", "chat", "reporter", "user"].contains(scanner.key()),
+                let value = try? scanner.part()
+            else { continue }
+            add(value)
+            for person in value.array ?? [value] {
+                add(person["user"])
+                add(person["replaced_by"]?["user"])
+            }
+        }
+        return users
+    }
+
     /// The body of the webhook's request.
     public var body: [UInt8] {
         var writer = JSONWriter(reserving: data.count + 80)
@@ -108,7 +130,7 @@ public struct LedgerFailure: Error, Equatable, Sendable {
 
 /// BLAKE2b-128, for IDs, digests and fingerprints.
 public enum ShortHash {
-    static func bytes(of message: [UInt8]) -> [UInt8] {
+    package static func bytes(of message: [UInt8]) -> [UInt8] {
         var hash = [UInt8](repeating: 0, count: 16)
         crypto_generichash(&hash, hash.count, message, UInt64(message.count), nil, 0)
         return hash

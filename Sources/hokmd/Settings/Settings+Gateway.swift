@@ -37,7 +37,7 @@ extension Settings {
     var wordFilterPath: String? { playersAddress == nil ? nil : wordFilter?.text }
 
     /// The keys for players' tokens; nil if there are none, or if this node has no player port.
-    var authKeysPath: String? { playersAddress == nil ? nil : site.authKeysFile?.text }
+    var checksTokens: Bool { playersAddress != nil && site.auth != .off }
 
     /// The folder of the brand; nil if there is none, or if this node has no player port.
     var brandPath: String? { playersAddress == nil ? nil : site.brandFolder?.text }

@@ -6,13 +6,17 @@ import YAML
 struct SiteOptions: Sendable {
     var auth = AuthMode.off
     var authKeysFile: FilePath?
+    var authKeysURL: URLSetting?
+    var authUserClaim: ClaimText?
+    var authNameClaim: ClaimText?
     var authIssuer: ClaimText?
     var authAudience: ClaimText?
     var embedOrigins: [Origin] = []
     var basePath = BasePathSetting()
     var brandFolder: FolderPath?
-    var webhookURL: WebhookURLSetting?
+    var webhookURL: URLSetting?
     var webhookSecretFile: FilePath?
+    var webhookAuthorizationFile: FilePath?
     var webhookEvents: [WebhookEvent] = []
     var resultsSize = ByteSize(bytes: 1 << 30)
 }
@@ -25,8 +29,18 @@ extension Settings {
             "Whether players need a token that the site signed. `optional` also admits guests."),
         Setting(
             "auth-keys-file", optional: \.site.authKeysFile, absent: "none", inherited: .never,
-            "The JWKS file with the keys that verify players' tokens. A valid edit takes effect within seconds."
+            "The JWKS or PEM file with the keys that verify players' tokens. A valid edit takes effect within seconds."
         ),
+        Setting(
+            "auth-keys-url", optional: \.site.authKeysURL, absent: "none", inherited: .never,
+            "The URL of a JWKS with further public keys. A node with a `state-dir` keeps a copy through restarts."
+        ),
+        Setting(
+            "auth-user-claim", optional: \.site.authUserClaim, absent: "`sub`", inherited: .never,
+            "The claim that has the user's ID."),
+        Setting(
+            "auth-name-claim", optional: \.site.authNameClaim, absent: "`name`", inherited: .never,
+            "The claim that has the user's name."),
         Setting(
             "auth-issuer", optional: \.site.authIssuer, absent: "any", inherited: .never,
             "The `iss` that a token must have."),
@@ -51,6 +65,11 @@ extension Settings {
             "The file with the `whsec_…` secrets that sign webhooks, one per line, protected like the key file."
         ),
         Setting(
+            "webhook-authorization-file", optional: \.site.webhookAuthorizationFile, absent: "none",
+            inherited: .never,
+            "The file with the value of the webhooks' `Authorization` header, protected like the key file."
+        ),
+        Setting(
             "webhook-events", list: \.site.webhookEvents, absent: "only `match.ended`",
             inherited: .never, "Further events to post."),
         Setting(
@@ -67,10 +86,13 @@ extension Settings {
         let noURL = "webhook-url is not: set it too"
         let conflicts: [(applies: Bool, message: String)] = [
             (
-                isAuthOn && site.authKeysFile == nil,
+                isAuthOn && site.authKeysFile == nil && site.authKeysURL == nil,
                 "auth is \(site.auth.text), but no key could verify a token: set auth-keys-file"
             ),
             (!isAuthOn && site.authKeysFile != nil, "auth-keys-file is set, but \(turnOn)"),
+            (!isAuthOn && site.authKeysURL != nil, "auth-keys-url is set, but \(turnOn)"),
+            (!isAuthOn && site.authUserClaim != nil, "auth-user-claim is set, but \(turnOn)"),
+            (!isAuthOn && site.authNameClaim != nil, "auth-name-claim is set, but \(turnOn)"),
             (!isAuthOn && site.authIssuer != nil, "auth-issuer is set, but \(turnOn)"),
             (!isAuthOn && site.authAudience != nil, "auth-audience is set, but \(turnOn)"),
             (
@@ -78,6 +100,10 @@ extension Settings {
                 "webhook-url is set, but no secret could sign the requests: set webhook-secret-file"
             ),
             (!hasURL && site.webhookSecretFile != nil, "webhook-secret-file is set, but \(noURL)"),
+            (
+                !hasURL && site.webhookAuthorizationFile != nil,
+                "webhook-authorization-file is set, but \(noURL)"
+            ),
             (!hasURL && !site.webhookEvents.isEmpty, "webhook-events is set, but \(noURL)"),
             (
                 hasURL && stateDirectory == nil && join.isEmpty,
@@ -103,7 +129,7 @@ extension AuthMode: SettingValue {
     }
 }
 
-/// The value that a claim of a token must have.
+/// The name of a claim of a token, or the value that it must have.
 struct ClaimText: SettingValue, Equatable {
     static let placeholder = "TEXT"
     let text: String
@@ -139,7 +165,7 @@ struct BasePathSetting: SettingValue, Equatable {
 }
 
 /// An absolute `http` or `https` URL. Errors don't quote it, because it may contain a secret.
-struct WebhookURLSetting: SettingValue, Equatable {
+struct URLSetting: SettingValue, Equatable {
     static let placeholder = "URL"
     let origin: WebOrigin
     /// The path and the query, beginning with a slash.

@@ -109,6 +109,12 @@ package final class ReplicaFile: ReplicaStorage {
         try reading { tables throws(StoreProblem) in try tables.entry(key) }
     }
 
+    package func revocation(of user: UInt64) throws(LedgerFailure) -> Revocation? {
+        try reading { tables throws(StoreProblem) in
+            try tables.revocations("WHERE id = ?", [.number(user)]).first
+        }
+    }
+
     package func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
         try entries(
             "INDEXED BY orders WHERE stage = 0 AND key > ? ORDER BY key LIMIT ?",
@@ -195,6 +201,29 @@ package final class ReplicaFile: ReplicaStorage {
             "WHERE event = 'match.ended' AND (time, key) > (?, ?) ORDER BY time, key LIMIT ?",
             [.number(start.time), .text(start.key), .number(limit)]
         ).map(\.entry)
+    }
+
+    /// The events that name a user and follow a position.
+    package func events(
+        of user: String, after start: StoredLedger.Position, resultsOnly: Bool, limit: Int
+    )
+        throws(LedgerFailure) -> [StoredEntry]
+    {
+        try reading { tables throws(StoreProblem) in
+            try UserIndex(tables: tables).events(
+                of: user, after: start, resultsOnly: resultsOnly, limit: limit)
+        }
+    }
+
+    /// The revocations that follow this one, in the order in which they were stored.
+    package func revocations(after start: Revocation, limit: Int) throws(LedgerFailure)
+        -> [Revocation]
+    {
+        try reading { tables throws(StoreProblem) in
+            try tables.revocations(
+                "WHERE (stored_at, id) > (?, ?) ORDER BY stored_at, id LIMIT ?",
+                [.integer(start.storedAt), .number(start.user), .number(limit)])
+        }
     }
 
     /// The events that follow a position, results included.

@@ -31,7 +31,9 @@ final class StoreConnection {
             return nil
         }
         let database = try Database(path: files.path)
-        try database.requireFormat(StoreSchema.applicationID, version: StoreSchema.version)
+        let isFormat1 = try database.integer("PRAGMA user_version") == 1
+        try database.requireFormat(
+            StoreSchema.applicationID, version: isFormat1 ? 1 : StoreSchema.version)
         tables = StoreTables(database)
         let summaries = try tables.read("SELECT value FROM summary WHERE id = 1") {
             row throws(StoreProblem) in try Summary(checked: row.bytes(0))
@@ -49,6 +51,8 @@ final class StoreConnection {
         }
         identity = presentIdentity
         if summary.state.position != nil { mark.record(summary.commit) }
+        guard isFormat1 else { return }
+        try transaction { tables throws(StoreProblem) in try UserIndex(tables: tables).migrate() }
     }
 
     /// False if another program has deleted, replaced or overwritten the files.
@@ -68,7 +72,8 @@ final class StoreConnection {
     /// Checks the tables, the rooms, and the pages of a small file. The scrub checks the rest.
     func verify() throws(StoreProblem) {
         if files.bytes <= Self.checkedBytesMax, try !tables.database.isIntact() { throw .damaged }
-        _ = try tables.database.prepare("SELECT 1 FROM entries, rooms, log, spare")
+        _ = try tables.database.prepare(
+            "SELECT 1 FROM entries, rooms, log, spare, revocations, users")
         guard tables.sealing != nil else { return }
         for code in try tables.roomCodes() where try tables.room(code) == nil { throw .damaged }
     }

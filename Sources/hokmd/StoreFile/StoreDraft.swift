@@ -55,7 +55,7 @@ final class StoreDraft {
         }
     }
 
-    /// Copies the intact entries of a file, and the header whose clock they follow.
+    /// Copies the intact entries and revocations of a file, and the header whose clock they follow.
     func copyEntries(of old: Database?, header: StoreHeader) throws(StoreProblem) {
         var header = header
         if let old {
@@ -64,6 +64,11 @@ final class StoreDraft {
                 // The clock of the spare summary is behind.
                 header.time = max(header.time, stored.storedAt)
                 try put(.entry(stored.entry.key, stored))
+            }
+            try Salvage.read("revocations", of: old) { row throws(StoreProblem) in
+                if let revocation = try? Revocation(checked: row.bytes(2)) {
+                    try put(.revocation(revocation))
+                }
             }
         }
         try put(.header(header))

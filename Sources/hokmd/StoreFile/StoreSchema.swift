@@ -3,7 +3,7 @@ internal import Core
 internal import Ledger
 internal import Store
 
-/// Format 1 of `store.db`.
+/// Format 2 of `store.db`. Format 1 lacks the tables `revocations` and `users`.
 ///
 /// Each `value` is a `WireValue` with a seal or a checksum, since SQLite has none. The other columns
 /// repeat parts of it for the indexes.
@@ -15,12 +15,14 @@ internal import Store
 /// | `rooms` | a `SavedRoom`, under the number of its code | `RecordSeal` |
 /// | `log` | a `StoreBatch`, under `logStart` plus its number | `RecordSeal` |
 /// | `entries` | a `StoredEntry`; orders and pruned results have no `event` | checksum |
+/// | `revocations` | a `Revocation`, under its user | checksum |
+/// | `users` | none; it is the `UserIndex` of `entries` | |
 enum StoreSchema {
     /// Three or four results fill such a page. Of 4 KiB, one result would leave half unused.
     static let pageBytes = 8_192
     /// "HokS" in ASCII.
     static let applicationID: Int64 = 0x486F_6B53
-    static let version: Int64 = 1
+    static let version: Int64 = 2
     /// Above all codes. A seal covers the ID of its row, so a batch can't pass for a room.
     static let logStart: Int64 = 1 << 32
 
@@ -39,7 +41,15 @@ enum StoreSchema {
         CREATE INDEX undelivered ON entries (time, key) WHERE event IS NOT NULL AND delivered = 0;
         CREATE INDEX schedule ON entries (due, key) WHERE due IS NOT NULL;
         CREATE INDEX ages ON entries (stage, stored_at, key);
-        CREATE TABLE spare (id INTEGER PRIMARY KEY, value BLOB)
+        CREATE TABLE spare (id INTEGER PRIMARY KEY, value BLOB);
+        \(additionsOfFormat2)
+        """
+
+    static let additionsOfFormat2 = """
+        CREATE TABLE revocations (id INTEGER PRIMARY KEY, stored_at INTEGER, value BLOB);
+        CREATE INDEX revocation_ages ON revocations (stored_at);
+        CREATE TABLE users (
+            bucket INTEGER, user INTEGER, entry INTEGER, PRIMARY KEY (bucket, user, entry)) WITHOUT ROWID
         """
 }
 

@@ -52,6 +52,14 @@ final class StoreTables {
         try entries("WHERE key = ?", [.text(key)]).first
     }
 
+    func revocations(_ clauses: String, _ values: [Database.Value]) throws(StoreProblem)
+        -> [Revocation]
+    {
+        try read("SELECT value FROM revocations " + clauses, values) { row throws(StoreProblem) in
+            try Revocation(checked: row.bytes(0))
+        }
+    }
+
     func room(_ code: RoomCode) throws(StoreProblem) -> SavedRoom? {
         try read("SELECT * FROM rooms WHERE id = ?", [.number(code.number)], unseal).first.map(
             SavedRoom.init(plain:))
@@ -105,12 +113,17 @@ final class StoreTables {
                 row throws(StoreProblem) in
                 try StoreRow.room(RoomCode(row: row), SavedRoom(plain: unseal(row)))
             }
-            return rooms.isEmpty ? try someRows(after: .entry("")) : rooms
+            return rooms.isEmpty ? try revoked(after: -1) : rooms
+        }
+        func revoked(after id: Int64) throws(StoreProblem) -> [StoreRow] {
+            let found = try revocations("WHERE id > ? ORDER BY id LIMIT ?", [.integer(id), limit])
+            return found.isEmpty ? try someRows(after: .entry("")) : found.map { .revocation($0) }
         }
         switch key {
         case nil: return [.header(summary.header)]
         case .header: return try rooms(after: -1)
         case .room(let number): return try rooms(after: Int64(number))
+        case .revocation(let user): return try revoked(after: Int64(clamping: user))
         case .entry(let key):
             return try entries("WHERE key > ? ORDER BY key LIMIT ?", [.text(key), limit])
                 .map { .entry($0.entry.key, $0) }
@@ -139,8 +152,14 @@ final class StoreTables {
             summary.usage.rooms += (room == nil ? 0 : 1) - former.count
             guard let room else { return try run("DELETE FROM rooms WHERE id = ?", [.integer(id)]) }
             try seal(room.plainBytes, id: id, into: "rooms")
+        case .revocation(let new):
+            try run(
+                "REPLACE INTO revocations VALUES (?, ?, ?)",
+                [.number(new.user), .integer(new.storedAt), .blob(new.checkedBytes)])
         case .entry(let key, let new):
-            for case (let stored?, let sign) in [(try entry(key), -1), (new, 1)] {
+            let (former, index) = (try entry(key), UserIndex(tables: self))
+            if let former { try index.update(former.entry, isAdded: false) }
+            for case (let stored?, let sign) in [(former, -1), (new, 1)] {
                 summary.usage.count(stored, times: sign)
                 summary.entryRows += sign
             }
@@ -149,6 +168,7 @@ final class StoreTables {
             try run(
                 "REPLACE INTO entries VALUES (NULL,?,?,?,?,?,?,?,?)",
                 new.indexed + [.blob(new.checkedBytes)])
+            try index.update(new.entry, isAdded: true)
         }
     }
 

@@ -58,7 +58,7 @@ extension Setting {
             return ["anyOf": [text(#"^\#(time)(\.\.\#(time))?$"#), ["const": 0]]]
         case HostPort.placeholder: return text(#":\d{1,5}$"#)
         case ByteSize.placeholder: return text(#"^[\d.]+ ?([kKMGT]i?)?B$"#)
-        case WebhookURLSetting.placeholder: return text("^https?://")
+        case URLSetting.placeholder: return text("^https?://")
         case Origin.placeholder: return text(#"^(https?://[^/]+/?|\*)$"#)
         case BasePathSetting.placeholder: return text("^/[A-Za-z0-9._/-]*$")
         case NodeName.placeholder, ClusterName.placeholder, ZoneName.placeholder,

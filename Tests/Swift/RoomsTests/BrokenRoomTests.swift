@@ -80,7 +80,10 @@ import Testing
             if breaks {
                 stage.owner.server?.manager.rooms[stage.code]?.room.state.players[east] = nil
                 #expect(
-                    brokenRules { stage.owner.server?.announce("hello", now: stage.now) }.count == 1
+                    brokenRules {
+                        let now = stage.now
+                        stage.owner.server?.change(now: now) { $0.announce("hello", now: now) }
+                    }.count == 1
                 )
             }
             stage.wait(100)

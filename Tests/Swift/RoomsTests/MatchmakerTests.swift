@@ -39,12 +39,15 @@ import Testing
     @discardableResult
     private mutating func seek(
         _ numbers: some Sequence<Int>, pool: String = "", party: String? = nil, rating: Int? = nil,
-        region: String = "", wasFull: Bool = false
+        region: String = "", wasFull: Bool = false,
+        settings: (inout PoolSettings) -> Void = { _ in }
     ) -> [RoomFrame] {
         numbers.flatMap {
-            matchmaker.seek(
-                session($0), of: gateway,
-                as: SignedUser(id: "u\($0)", pool: pool, party: party, rating: rating), id: 1,
+            // A number above 10,000 is another device of a user.
+            var user = SignedUser(id: "u\($0 % 10_000)", pool: pool, party: party, rating: rating)
+            settings(&user.poolSettings)
+            return matchmaker.seek(
+                session($0), of: gateway, as: user, id: 1,
                 wasFull: wasFull, region: region, now: now
             ).map(\.frame)
         }
@@ -237,5 +240,52 @@ import Testing
         #expect(service.install(view, owner: NodeID(rawValue: 1)) == moved)
         #expect(service.deadline(before: nil) == nil)
         #expect(service.receive(seek, from: gateway, region: "", load: load, now: 0) == moved)
+    }
+
+    @Test mutating func `users meet only with equal settings, which may forbid bots`() {
+        seek(1...3) { $0.allowsBots = false }
+        seek([4])
+        #expect(run(until: 60_000).map(\.users) == [[4]])
+        seek([5]) { $0.allowsBots = false }
+        #expect(run(until: 61_000).map(\.users) == [[1, 2, 3, 5]])
+    }
+
+    @Test mutating func `no two ratings at a table differ by more than the pool allows`() {
+        for (user, rating) in [(1, 1_500), (2, 1_350), (3, 1_650), (4, 2_500)] {
+            seek([user], rating: rating) { $0.ratingDifferenceMax = 200 }
+        }
+        #expect(run(until: 60_000).map(\.users) == [[1, 2], [3], [4]])
+    }
+
+    @Test mutating func `a pool for two seats no party against itself`() {
+        seek(1...2, party: "p") { $0.options.houseRules = HouseRules(players: 2) }
+        #expect(run(until: 1_000).isEmpty)
+        seek([3]) { $0.options.houseRules = HouseRules(players: 2) }
+        #expect(run(until: 2_000).map { Set($0.seats.values.map(\.index)) } == [[0, 1]])
+    }
+
+    @Test mutating func `a second device gets the user's running match, until that ends`() throws {
+        seek(1...4)
+        let room = try #require(run(until: 250).first).room
+        seek(10_001...10_004)
+        #expect(run(until: 1_000).isEmpty)
+        let users = (1...4).map { Revocations.digest(of: "u\($0)") }
+        matchmaker.matches.record(users, in: room, on: server)
+        for user in 1...4 { matchmaker.arrived(session(user)) }
+        #expect(
+            matchmaker.advance(to: 1_250, using: &generator).map(\.frame)
+                == (10_001...10_004).map { .matched(session($0), room, isNew: false) })
+        matchmaker.matches.record([], in: room, on: server)
+        seek(10_001...10_004)
+        #expect(run(until: 2_000).count == 1)
+    }
+
+    @Test mutating func `a match whose server is lost does not block its users for ever`() {
+        matchmaker.matches.record([7], in: RoomCode("ABC234")!, on: server)
+        matchmaker.lost(server)
+        for (time, isKnown) in [(Milliseconds(0), true), (9_000, true), (10_000, false)] {
+            matchmaker.matches.expire(now: time)
+            #expect((matchmaker.matches.room(of: 7) != nil) == isKnown)
+        }
     }
 }

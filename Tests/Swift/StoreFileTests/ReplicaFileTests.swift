@@ -30,6 +30,56 @@ import Testing
                 2...] + [.room(1)])
     }
 
+    private func result(_ key: String, at time: UInt64, of user: String) -> StoreRow {
+        let data =
+            #"{"ref":{"user":"ref"},"seats":[{"user":"\#(user)"},{"replaced_by":{"user":"late"}}]}"#
+        let entry = LedgerEntry(
+            key: key, event: .matchEnded, webhookID: key, room: nil, digest: 1, fingerprint: 1,
+            time: time,
+            ref: [], data: Array(data.utf8))
+        return .entry(key, StoredEntry(entry, storedAt: 1, due: nil))
+    }
+
+    @Test(arguments: [1, 2])
+    func `the results of a user are found in order, also in a file of an earlier format`(
+        format: Int
+    ) throws {
+        var file = disk.open()
+        let others = (0..<2_500).map { result("o\($0)", at: 6, of: "u\($0)") }
+        try file.append([result("x", at: 9, of: "ann"), result("y", at: 7, of: "ann")] + others)
+        try file.append([
+            result("z", at: 5, of: "ann"), result("y", at: 7, of: "bob"), .entry("o1", nil),
+        ])
+        if format == 1 {
+            file.close()
+            try disk.edit("DROP TABLE users; DROP TABLE revocations; PRAGMA user_version = 1")
+            file = disk.open()
+        }
+        func keys(of user: String, after time: UInt64 = 0) throws -> [String] {
+            try file.events(of: user, after: .init(time: time), resultsOnly: true, limit: 3).map(
+                \.entry.key)
+        }
+        #expect(
+            try [keys(of: "ann"), keys(of: "ann", after: 6), keys(of: "bob")] == [
+                ["z", "x"], ["x"], ["y"],
+            ])
+        #expect(
+            try keys(of: "u1").isEmpty && keys(of: "ref").isEmpty
+                && keys(of: "late") == ["z", "o0", "o10"])
+    }
+
+    @Test func `revocations are read in the order of their time, and go with a refill`() throws {
+        let file = disk.open()
+        let stored = [
+            Revocation(user: 9, time: 1, storedAt: 1), Revocation(user: 3, time: 2, storedAt: 2),
+        ]
+        try file.append(stored.map { .revocation($0) })
+        #expect(try file.revocations(after: stored[0], limit: 9) == [stored[1]])
+        let rows = try file.all
+        #expect(stored.allSatisfy { rows.contains(.revocation($0)) })
+        #expect(rows.map(\.key) == rows.map(\.key).sorted())
+    }
+
     @Test func `lists leave orders and pruned results out`() throws {
         let (file, start) = (disk.open(), StoredLedger.Position(time: 0))
         #expect(try file.results(after: start, limit: 9).map(\.key) == ["c", "b"])

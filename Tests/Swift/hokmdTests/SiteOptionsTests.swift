@@ -55,6 +55,6 @@ import Testing
         ("http://u:p@a/", nil), ("http://a/b c", nil), ("http://a/\r\nX: y", nil),
     ])
     func `a webhook's URL is absolute and fits a request line`(text: String, expected: String?) {
-        #expect((try? WebhookURLSetting(text: text))?.text == expected)
+        #expect((try? URLSetting(text: text))?.text == expected)
     }
 }

@@ -10,7 +10,7 @@ struct SiteBenchmark: AsyncParsableCommand {
         commandName: "site", abstract: "Measures orders and the delivery of results.")
 
     enum Scenario: String, CaseIterable, ExpressibleByArgument {
-        case orders, latency, backlog, refill
+        case orders, latency, backlog, refill, user
     }
 
     @Argument(help: "What to measure, each in a new cluster.")
@@ -29,7 +29,7 @@ struct SiteBenchmark: AsyncParsableCommand {
     var matches: Int = 1_000
 
     @Option(
-        help: "The number of undelivered results of `backlog` and `refill`.",
+        help: "The number of undelivered results of `backlog`, `refill` and `user`.",
         transform: positiveCount)
     var results: Int = 100_000
 
@@ -51,6 +51,7 @@ struct SiteBenchmark: AsyncParsableCommand {
                 case .orders: try await measureOrders(office)
                 case .latency: try await measureLatency(office, fleet)
                 case .backlog: try await measureBacklog(office, fleet)
+                case .user: try await measureUser(office)
                 case .refill: try await measureRefill(office, fleet)
                 }
             } catch {
@@ -102,6 +103,28 @@ struct SiteBenchmark: AsyncParsableCommand {
             try await office.order("m\($0)")
             try await office.ask("DELETE", "/v1/matches/m\($0)")
         }
+    }
+
+    /// Lists the matches of a user who has 100, spread over all results.
+    private func measureUser(_ office: SiteOffice) async throws {
+        try await office.endpoint.goDown()
+        let step = max(1, results / 100)
+        let order: JSONValue = ["seats": [["user": "regular"], ["bot": "easy"]]]
+        for start in stride(from: 0, to: results, by: step) {
+            try await cancel(start..<min(results, start + step), at: office)
+            try await office.ask("PUT", "/v1/matches/r\(start)", order.bytes)
+            try await office.ask("DELETE", "/v1/matches/r\(start)")
+        }
+        var (times, count) = ([TimeAmount](), 0)
+        for _ in 0..<200 {
+            let sent = NIODeadline.now()
+            count =
+                try await office.ask("GET", "/v1/matches?user=regular")["matches"]?.array?.count
+                ?? 0
+            times.append(.now() - sent)
+        }
+        printLine(
+            "user: \(count) matches among \(results) results; a list took \(Self.text(times))")
     }
 
     /// Adds a replica while matches are played one after the other.

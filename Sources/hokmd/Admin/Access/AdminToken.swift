@@ -41,7 +41,7 @@ package struct Operator: Hashable, Sendable {
         case look
         /// May also carry out actions.
         case operate
-        /// May order, read and cancel matches, and nothing else.
+        /// May order, read and cancel matches, remove and erase users, and have webhooks sent again.
         case site
     }
 

@@ -1,5 +1,7 @@
 internal import Game
+internal import Gateway
 internal import JSON
+internal import PlayerProtocol
 internal import Text
 
 /// The JSON members in the body of an action's request.
@@ -62,6 +64,14 @@ struct ActionFields {
     func names(_ key: StaticString) throws(AdminRequestError) -> [String] {
         let names = try line(key, "the list of names", bytesMax: AdminLimits.announcementBytesMax)
         return names?.split(separator: ",").map(String.init) ?? []
+    }
+
+    /// A user's ID, which may be an integer as in a token.
+    func user() throws(AdminRequestError) -> String {
+        guard let id = value["user"]?.userID else {
+            throw .invalid("\"user\" must be a text of 1 to \(SignedUser.textBytesMax) bytes")
+        }
+        return id
     }
 
     func announcement() throws(AdminRequestError) -> String {

@@ -51,7 +51,10 @@ struct AdminGuard: Sendable {
     private static func lack(of role: Operator.Role, for request: AdminRequest) -> String? {
         switch role {
         case .operate: nil
-        case .site: request.isAboutMatches ? nil : "it may use \(AdminPath.matches.rawValue) only"
+        case .site where request.isAboutMatches || request.path == AdminPath.resendWebhook.rawValue:
+            nil
+        case .site:
+            "it may use \(AdminPath.matches.rawValue), /v1/users and \(AdminPath.resendWebhook.rawValue) only"
         // Results name users and what they played for.
         case .look where request.isAboutMatches: "matches need the role site or operate"
         case .look: request.method.changesState ? "actions need the role operate" : nil

@@ -1,6 +1,7 @@
 internal import Gateway
 internal import Link
 internal import NIOHTTP1
+internal import PlayerProtocol
 
 /// An HTTP request in the form that the routes use.
 struct AdminRequest: Equatable, Sendable {
@@ -61,6 +62,7 @@ struct AdminRequest: Equatable, Sendable {
     /// Whether the path belongs to the API for sites.
     var isAboutMatches: Bool {
         path == AdminPath.matches.rawValue || path.hasPrefix(AdminPath.match.text(name: ""))
+            || path == AdminPath.removeUser.rawValue || path == AdminPath.eraseUser.rawValue
     }
 
     var acceptsGzip: Bool { FileRequest.acceptsGzip(headers["accept-encoding"] ?? []) }
@@ -71,9 +73,10 @@ struct AdminRequest: Equatable, Sendable {
         return values[0]
     }
 
-    /// The value of a query parameter. A `+` stays what it is, because times contain it.
-    func parameter(_ name: String) -> String? {
-        for pair in queryText.split(separator: "&") {
+    /// The value of a query parameter. By default a `+` stays what it is, because times contain it.
+    func parameter(_ name: String, plusIsSpace: Bool = false) -> String? {
+        let text = plusIsSpace ? String(queryText.map { $0 == "+" ? " " : $0 }) : queryText
+        for pair in text.split(separator: "&") {
             let parts = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
             if parts[0] == name { return parts.count > 1 ? Self.decoded(parts[1]) : "" }
         }
@@ -99,6 +102,28 @@ struct AdminRequest: Equatable, Sendable {
             throw .invalid("range must be one of \(ranges.joined(separator: ", "))")
         }
         query.parameters["range"] = range
+        return query
+    }
+
+    /// The query for a list of matches.
+    func matchesQuery() throws(AdminRequestError) -> NodeQuery {
+        var query = try query(.matches, "since", "limit", "cursor", "state")
+        // Without this check, an unset variable would list the matches of all users. Forms write a space as `+`.
+        if let user = parameter("user", plusIsSpace: true) {
+            guard (1...SignedUser.textBytesMax).contains(user.utf8.count) else {
+                throw .invalid("user must have 1 to \(SignedUser.textBytesMax) bytes")
+            }
+            query.parameters["user"] = user
+        }
+        switch query.parameters["state"] {
+        case nil, "ended": query.parameters["state"] = nil
+        case "running", "waiting", "playing":
+            guard query.parameters["since"] == nil else {
+                throw .invalid("since is only for ended matches")
+            }
+            query.topic = .runningMatches
+        default: throw .invalid("state must be one of ended, running, waiting, playing")
+        }
         return query
     }
 

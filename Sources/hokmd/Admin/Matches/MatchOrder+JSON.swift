@@ -1,4 +1,5 @@
 internal import Game
+internal import Gateway
 internal import JSON
 internal import Ledger
 internal import PlayerProtocol
@@ -50,12 +51,8 @@ extension MatchOrder {
         for (index, value) in values.enumerated() {
             let seat = OrderField(path: "seats[\(index)]", value: value)
             try seat.allow("user", "bot")
-            let lengths = 1...SignedUser.textBytesMax
-            // A token's `sub` may be an integer too.
-            let user = try seat["user"].read("a text of 1 to \(lengths.upperBound) bytes") {
-                ($0.string ?? $0.int.map(String.init))
-                    .flatMap { lengths.contains($0.utf8.count) ? $0 : nil }
-            }
+            let user = try seat["user"].read(
+                "a text of 1 to \(SignedUser.textBytesMax) bytes", \.userID)
             switch (user, try seat["bot"].choice() as BotStrength?) {
             case (let user?, nil):
                 guard users.insert(Array(user.utf8)).inserted else {
@@ -71,7 +68,8 @@ extension MatchOrder {
     }
 
     private mutating func readOptions(_ field: OrderField) throws(AdminRequestError) {
-        if !field.value.isNull {
+        // PHP writes an empty object as `[]`.
+        if !field.value.isNull, field.value != [] {
             try field.allow("target", "turn_seconds", "players", "no_trump", "redeal")
         }
         options.target = try field["target"].number(in: TableOptions.targetRange) ?? options.target

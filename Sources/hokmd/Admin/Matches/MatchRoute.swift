@@ -1,3 +1,4 @@
+internal import JSON
 internal import Rooms
 
 /// A site's request about one match.
@@ -5,12 +6,15 @@ struct MatchRoute: Hashable, Sendable {
     private let id: String
     private let method: AdminRequest.Method
     private let body: [UInt8]
+    private let wantsRecord: Bool
 
-    /// - Parameter name: the last part of the path.
-    init(_ request: AdminRequest, name: String) throws(AdminRequestError) {
-        guard [.get, .head, .put, .delete].contains(request.method) else {
-            throw .method("GET, HEAD, PUT, DELETE")
+    /// - Parameter name: the ID in the path.
+    init(_ request: AdminRequest, name: String, wantsRecord: Bool = false) throws(AdminRequestError)
+    {
+        guard ([.get, .head] + (wantsRecord ? [] : [.put, .delete])).contains(request.method) else {
+            throw .method(wantsRecord ? "GET, HEAD" : "GET, HEAD, PUT, DELETE")
         }
+        self.wantsRecord = wantsRecord
         (id, method, body) = (AdminRequest.decoded(name[...]), request.method, request.body)
         // Only the servers give IDs that begin with `~`, to matches that were not ordered.
         let chosen = id.utf8.dropFirst(method != .put && id.hasPrefix("~") ? 1 : 0)
@@ -46,12 +50,37 @@ struct MatchRoute: Hashable, Sendable {
     {
         switch await cluster.answer(action, aboutMatch: id) {
         case .created(let json): return AdminResponse(201, object: json)
-        case .found(let json): return AdminResponse(object: json)
+        case .found(let json):
+            return AdminResponse(object: wantsRecord ? try record(of: json) : json)
         case .conflict(let reason): throw AdminRefusal(.conflict, reason)
         case .notFound: throw AdminRefusal(.notFound, "there is no match \(id)")
         case .unavailable(let reason), .refused(let reason):
             throw AdminRefusal(.unavailable, reason)
         case .elsewhere: throw AdminRefusal(.unavailable, "other rooms have the codes of this ID")
         }
+    }
+
+    private func record(of match: [UInt8]) throws(AdminRefusal) -> [UInt8] {
+        var text: [UInt8] = []
+        if var scanner = try? JSONScanner(match.span.bytes, depthMax: MatchRecord.depthMax),
+            scanner.descend(to: "result")
+        {
+            text = scanner.compactText()
+        }
+        // Before the end, it would show the cards of all players.
+        guard let result = try? JSONValue.parse(text, depthMax: MatchRecord.depthMax),
+            !result.isNull
+        else {
+            throw AdminRefusal(.conflict, "the match has no result yet")
+        }
+        let record: MatchRecord?
+        do { record = try MatchRecord(of: result) } catch {
+            throw AdminRefusal(.conflict, "match \(id): \(error)")
+        }
+        guard let record else {
+            throw AdminRefusal(
+                .notFound, "the match has no record: it was lost, or played on release 0.3.0")
+        }
+        return record.file(result: text)
     }
 }

@@ -1,4 +1,5 @@
 public import Core
+internal import Ledger
 public import Link
 
 extension StoreFrame: BatchedFrame {
@@ -64,6 +65,10 @@ extension StoreCommand: WireValue {
         case .barrier: writer.byte(9)
         case .migration(let command): writer.put(case: 10, command)
         case .adopt(let entry): writer.put(case: 11, entry)
+        case .revoke(let revocation): writer.put(case: 12, revocation)
+        case .amend(let key, let former, let data):
+            writer.put(case: 13, key, former)
+            writer.bytes(data)
         }
     }
 
@@ -82,6 +87,10 @@ extension StoreCommand: WireValue {
         case 9: self = .barrier
         case 10: self = try .migration(reader.next())
         case 11: self = try .adopt(reader.next())
+        case 12: self = try .revoke(reader.next())
+        case 13:
+            self = try .amend(
+                reader.next(), former: reader.next(), reader.bytes(max: LedgerEntry.dataBytesMax))
         default: throw .badValue
         }
     }

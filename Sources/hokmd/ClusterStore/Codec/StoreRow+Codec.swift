@@ -8,6 +8,7 @@ extension StoreRow: WireValue {
         case .header(let header): writer.put(case: 0, header)
         case .room(let code, let room): writer.put(case: 1, code, room)
         case .entry(let key, let entry): writer.put(case: 2, key, entry)
+        case .revocation(let revocation): writer.put(case: 3, revocation)
         }
     }
 
@@ -17,6 +18,7 @@ extension StoreRow: WireValue {
         case 0: self = try .header(reader.next())
         case 1: self = try .room(reader.next(), reader.next())
         case 2: self = try .entry(reader.next(), reader.next())
+        case 3: self = try .revocation(reader.next())
         default: throw .badValue
         }
     }
@@ -30,6 +32,7 @@ extension StoreRow.Key: WireValue {
             writer.byte(1)
             writer.fixed(number)
         case .entry(let key): writer.put(case: 2, key)
+        case .revocation(let user): writer.put(case: 3, user)
         }
     }
 
@@ -39,6 +42,7 @@ extension StoreRow.Key: WireValue {
         case 0: self = .header
         case 1: self = .room(try reader.fixed())
         case 2: self = try .entry(reader.next())
+        case 3: self = try .revocation(reader.next())
         default: throw .badValue
         }
     }
@@ -68,6 +72,16 @@ extension SavedRoom: WireValue {
             instance: reader.next(), revision: reader.next(), isExact: reader.next(),
             savedAt: reader.next(), record: reader.bytes(max: PeerFrame.recordBytesMax))
         guard max(revision, savedAt) < 1 << 60 else { throw .badValue }
+    }
+}
+
+extension Revocation: WireValue {
+    package func write(to writer: inout WireWriter) { writer.put(user, time, storedAt) }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        try self.init(user: reader.next(), time: reader.next(), storedAt: reader.next())
+        guard max(user, time) < 1 << 60 else { throw .badValue }
     }
 }
 

@@ -9,6 +9,7 @@ package final class MemoryStorage: ReplicaStorage {
         package private(set) var header = StoreHeader()
         package private(set) var rooms: [RoomCode: SavedRoom] = [:]
         package private(set) var entries: [String: StoredEntry] = [:]
+        fileprivate var revocations: [UInt64: Revocation] = [:]
         fileprivate var log: (batches: ArraySlice<StoreBatch>, bytes: Int) = ([], 0)
         fileprivate var usage = StoreUsage()
         fileprivate var schedule = Index()
@@ -33,6 +34,7 @@ package final class MemoryStorage: ReplicaStorage {
             switch row {
             case .header(let new): header = new
             case .room(let code, let room): rooms[code] = room
+            case .revocation(let new): revocations[new.user] = new
             case .entry(let key, let new):
                 for case (let stored?, let sign) in [(entries[key], -1), (new, 1)] {
                     usage.count(stored, times: sign)
@@ -87,6 +89,10 @@ package final class MemoryStorage: ReplicaStorage {
         try read().entries[key]
     }
 
+    package func revocation(of user: UInt64) throws(LedgerFailure) -> Revocation? {
+        try read().revocations[user]
+    }
+
     package func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
         let keys = try read().ages[.order]?.items.map(\.key) ?? []
         return keys.filter { $0 > key }.sorted().prefix(limit).compactMap {
@@ -126,6 +132,7 @@ package final class MemoryStorage: ReplicaStorage {
     package func rows(after key: StoreRow.Key?, bytesMax: Int) throws(LedgerFailure) -> [StoreRow] {
         var rows = [StoreRow.header(try header())]
         rows += contents.codes.map { .room($0, contents.rooms[$0]) }
+        rows += contents.revocations.values.sorted { $0.user < $1.user }.map { .revocation($0) }
         rows += contents.entries.keys.sorted().map { .entry($0, contents.entries[$0]) }
         let rest = rows.drop { row in key.map { row.key <= $0 } ?? false }
         return Self.page(of: rest, bytesMax, \.byteCount)

@@ -9,6 +9,7 @@ public protocol StoreContents: AnyObject {
     /// In ascending order.
     func roomCodes() throws(LedgerFailure) -> [RoomCode]
     func entry(_ key: String) throws(LedgerFailure) -> StoredEntry?
+    func revocation(of user: UInt64) throws(LedgerFailure) -> Revocation?
     /// The orders that follow this key, in the order of their keys.
     func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry]
     /// The scheduled entries, by `due` and then by key.

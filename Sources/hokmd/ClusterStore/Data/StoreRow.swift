@@ -8,17 +8,20 @@ public enum StoreRow: Equatable, Sendable {
     public enum Key: Hashable, Comparable, Sendable {
         case header
         case room(UInt32)
+        case revocation(UInt64)
         case entry(String)
     }
 
     case header(StoreHeader)
     case room(RoomCode, SavedRoom?)
+    case revocation(Revocation)
     case entry(String, StoredEntry?)
 
     public var key: Key {
         switch self {
         case .header: .header
         case .room(let code, _): .room(code.number)
+        case .revocation(let revocation): .revocation(revocation.user)
         case .entry(let key, _): .entry(key)
         }
     }
@@ -28,6 +31,7 @@ public enum StoreRow: Equatable, Sendable {
         switch self {
         case .header(let header): 48 + 18 * header.stopped.count
         case .room(_, let room): 48 + (room?.record.count ?? 0)
+        case .revocation: 48
         case .entry(let key, nil): 8 + key.utf8.count
         case .entry(_, let stored?): 512 + stored.entry.data.count + stored.entry.ref.count
         }
@@ -67,6 +71,20 @@ public struct SavedRoom: Equatable, Sendable {
     {
         (self.instance, self.revision, self.isExact) = (instance, revision, isExact)
         (self.savedAt, self.record) = (savedAt, record)
+    }
+}
+
+/// The site's order to refuse a user's earlier tokens. It is never deleted, since a token may be valid for years.
+public struct Revocation: Codable, Equatable, Sendable {
+    /// The digest of the user's ID.
+    public var user: UInt64
+    /// The latest `iat` that is refused, in seconds since 1970.
+    public var time: UInt64
+    /// By `StoreHeader.time`.
+    public var storedAt: Milliseconds
+
+    public init(user: UInt64, time: UInt64, storedAt: Milliseconds = 0) {
+        (self.user, self.time, self.storedAt) = (user, time, storedAt)
     }
 }
 

@@ -26,6 +26,9 @@ public enum StoreCommand: Equatable, Sendable {
     case giveUp(String)
     /// Takes an entry over from another store, or from a ledger.
     case adopt(LedgerEntry)
+    case revoke(Revocation)
+    /// Replaces the data of an event that the site has accepted, if the `ShortHash` of its data is `former`.
+    case amend(String, former: UInt64, [UInt8])
     /// Does nothing. Its answer proves that all earlier batches have committed.
     case barrier
 
@@ -36,7 +39,8 @@ public enum StoreCommand: Equatable, Sendable {
         switch self {
         case .save(_, let room, let event): room.isExact || event != nil
         case .remove(_, _, let event): event != nil
-        case .load, .list, .stopped, .lookUp, .post, .resend, .giveUp, .adopt, .barrier, .migration:
+        case .load, .list, .stopped, .lookUp, .post, .resend, .giveUp, .adopt, .revoke, .amend,
+            .barrier, .migration:
             true
         }
     }

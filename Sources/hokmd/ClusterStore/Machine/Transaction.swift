@@ -66,6 +66,17 @@ struct Transaction {
             guard new.isImported(over: try entry(new.key)?.entry, in: view) else { break }
             let due = new.isOrder || new.isDelivered ? nil : header.scheduleTime
             put(.entry(new.key, StoredEntry(new, storedAt: header.time, due: due)))
+        case .revoke(var new):
+            var former = try contents.revocation(of: new.user)
+            if case .revocation(let changed)? = changes[.revocation(new.user)] { former = changed }
+            (new.time, new.storedAt) = (max(new.time, former?.time ?? 0), header.time)
+            put(.revocation(new))
+        case .amend(let key, let former, let data):
+            guard var stored = try event(key), stored.stage == .settled, stored.entry.isDelivered,
+                ShortHash.number(of: stored.entry.data) == former, !data.isEmpty
+            else { return .refused }
+            stored.entry.data = data
+            put(.entry(key, stored))
         case .barrier, .migration(.export): break
         }
         return .done

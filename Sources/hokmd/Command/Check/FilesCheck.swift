@@ -29,9 +29,8 @@ struct FilesCheck {
     private var reloadedFiles: [CheckFinding] {
         [
             settings.wordFilterPath.map(WordFilterFile.finding),
-            settings.authKeysPath.map(AuthKeysFile.finding),
             settings.brandPath.map(BrandFolder.finding), settings.webhookFinding,
-        ].compactMap { $0 }
+        ].compactMap { $0 } + AuthKeys.findings(for: settings)
     }
 
     private var keyFile: CheckFinding {

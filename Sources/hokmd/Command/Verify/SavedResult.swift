@@ -1,8 +1,9 @@
 import Game
 import JSON
+import Rooms
 
 /// A match's result as a site has saved it. Reading it checks its seeds against their commitments,
-/// and its score and winner against its hands.
+/// its score and winner against its hands, and all of it against its record.
 struct SavedResult: CustomStringConvertible {
     typealias Fault = SavedEvents.Fault
 
@@ -11,12 +12,16 @@ struct SavedResult: CustomStringConvertible {
     private let winner: Int?
     private let score: [Int]
     private let handCount: Int
+    /// Nil if the result has no record.
+    private let moveCount: Int?
 
     var description: String {
         let outcome = winner.map { "team \($0) won" } ?? "no winner"
         return
             "match \(id): \(reason), \(outcome), \(score.map(String.init).joined(separator: ":"))"
             + ", \(handCount) hands dealt as promised"
+            + (moveCount.map { ", \($0) moves replayed" }
+                ?? "; it has no record, so its moves, its players and who won each hand are not checked")
     }
 
     /// The results of a file. A result may be repeated, and is listed once.
@@ -40,8 +45,30 @@ struct SavedResult: CustomStringConvertible {
         }
     }
 
+    /// If the text is what `/v1/matches/ID/record` returns, checks that all of it follows from its result.
+    static func verifyRecordFile(_ text: [UInt8]) throws {
+        let start = text.drop { $0 <= 0x20 }
+        guard start.first == UInt8(ascii: "["), text.count <= recordFileBytesMax,
+            let file = try? JSONValue.parse(text, depthMax: MatchRecord.depthMax),
+            let header = file[0],
+            header["presence"] != nil || header["unfinished"] != nil
+                || header["type"] == "hokm_replay" && header["result"] != nil
+        else { return }
+        guard let result = header["result"], let record = try MatchRecord(of: result),
+            let expected = try? JSONValue.parse(
+                record.file(result: result.bytes), depthMax: MatchRecord.depthMax),
+            MatchRecord.isSame(file, expected)
+        else {
+            throw Fault(description: "the record was changed: it does not follow from its result")
+        }
+    }
+
+    /// As in the page, which opens such a file too.
+    private static let recordFileBytesMax = 8 << 20
+
     private static func result(in value: JSONValue) -> JSONValue? {
         if let type = value["type"] {
+            if type == "hokm_replay" { return value["result"] }
             return type == "match.ended" ? .some(value["data"] ?? .null) : .none
         }
         // A changed state must not hide a result from the check.
@@ -80,6 +107,13 @@ struct SavedResult: CustomStringConvertible {
         try Self.require(
             possible.contains(winner) && (winner != nil || value["winner"] == .null),
             "its winner does not follow from its hands and the reason \(reason)")
+        // The release that writes `forfeited` also writes `record`.
+        try Self.require(
+            value["record"] != nil || value["seats"]?[0]?["forfeited"] == nil,
+            "its record was removed")
+        do { moveCount = try MatchRecord(of: value)?.moveCount } catch {
+            throw Fault(description: error.description)
+        }
     }
 
     fileprivate static func require(_ holds: Bool, _ fault: String) throws(Fault) {

@@ -15,9 +15,9 @@ struct VerifyCommand: ParsableCommand {
             number, and the cards that were shown against the deck. The file may have several \
             matches, with any house rules.
 
-            FILE may also contain results: bodies of webhooks, or matches and pages from \
-            /v1/matches. Each seed is checked against its commitment, and the score and the winner \
-            against the hands.
+            FILE may also contain results: bodies of webhooks, or matches, pages and records from \
+            /v1/matches. Each seed is checked against its commitment, and the moves are played again \
+            to check the hands, the score and the winner.
             """)
 
     @Argument(help: "The saved events or results.")
@@ -29,7 +29,9 @@ struct VerifyCommand: ParsableCommand {
     func run() throws {
         var (hands, matches) = (SavedHands(), SavedResult.List())
         do {
-            try SavedEvents.read(File.readText(file, bytesMax: Self.bytesMax)) {
+            let text = try File.readText(file, bytesMax: Self.bytesMax)
+            try SavedResult.verifyRecordFile(text)
+            try SavedEvents.read(text) {
                 try hands.verify($0)
                 try matches.verify($0)
             }

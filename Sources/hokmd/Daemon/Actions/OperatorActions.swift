@@ -17,6 +17,7 @@ struct OperatorActions {
     let output: LogOutput
 
     private var keys: KeyActions { KeyActions(gossip: gossip) }
+    private var users: UserOrders { UserOrders(queries: NodeQueries(node: node, gossip: gossip)) }
 
     func perform(_ action: AdminAction, by operatorName: String?) async throws(AdminRefusal)
         -> String
@@ -53,6 +54,8 @@ struct OperatorActions {
         case .giveUpWebhook(let id, let before):
             let order = ["id": id, "before": before].compactMapValues { $0 }
             return try await orderLedger(NodeQuery(.giveUpWebhook, order))
+        case .removeUser(let user): return try await users.remove(user)
+        case .eraseUser(let user): return try await users.erase(user)
         case .setLogLevel(let text):
             guard let level = LogLevel(rawValue: text) else {
                 throw AdminRefusal(

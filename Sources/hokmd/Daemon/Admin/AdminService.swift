@@ -197,6 +197,8 @@ struct NodeClusterSource: ClusterSource {
         var fields = fields
         // Every operator can read the timeline. Addresses stay in the audit log.
         fields["from"] = nil
+        // The role `look` reads nothing about users, and a site may send thousands of these.
+        guard fields["action"]?.hasPrefix("users ") != true else { return }
         if fields["action"] == AdminAction.drain(node: nil).name, fields["subject"] == nil {
             fields["subject"] = queries.node.name
         }

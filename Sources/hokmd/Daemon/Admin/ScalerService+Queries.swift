@@ -15,7 +15,8 @@ extension ScalerService {
         case .rollout: await rollout([:])
         case .changeRollout: await rollout(query.parameters)
         case .history, .events, .costs, .policies, .nodeHistory, .audit, .matches, .webhooks,
-            .testWebhook, .resendWebhook, .giveUpWebhook, .revenue, .challenge:
+            .testWebhook, .resendWebhook, .giveUpWebhook, .runningMatches, .revoke, .revocations,
+            .revoked, .erase, .revenue, .challenge:
             await answerFromRecords(query)
         }
     }

@@ -18,7 +18,7 @@ extension LocalNode {
                 ?? .refused(.invalid, "the range of a node's history must be live or 24h")
         case .history, .events, .costs, .policies, .scaling, .switchPolicy, .rollout,
             .changeRollout, .audit, .matches, .webhooks, .testWebhook, .resendWebhook,
-            .giveUpWebhook, .revenue,
+            .giveUpWebhook, .runningMatches, .revoke, .revocations, .revoked, .erase, .revenue,
             .challenge:
             return .refused(.unavailable, "only a scaler has this information")
         }

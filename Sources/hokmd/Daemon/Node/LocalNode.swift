@@ -38,6 +38,7 @@ final class LocalNode: Sendable {
     /// The event loops that the watchdog checks.
     let loops = LiveLoops()
     let siteEvents: SiteEvents
+    let revocations = RevocationFollower()
     private let began = ContinuousClock.now
     private let state = Mutex(Phase.starting)
     private let adminAddress = Mutex<HostPort?>(nil)

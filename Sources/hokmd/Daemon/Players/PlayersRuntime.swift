@@ -56,9 +56,8 @@ struct PlayersRuntime {
             let words = try settings.wordFilterPath.map {
                 try WordFilterFile(path: $0, moderation: moderation, log: log)
             }
-            let keys = try settings.authKeysPath.map {
-                try AuthKeysFile(path: $0, settings.site, log: log)
-            }
+            let keys =
+                settings.checksTokens ? try await AuthKeys(settings, node: node, log: log) : nil
             if let keys { node.metrics.collect { [keys.metric] } }
             var limits = settings.gatewayLimits
             limits.overload = settings.rooms.overload
@@ -118,9 +117,7 @@ struct PlayersRuntime {
                 if let brand {
                     NIOThreadPool.singleton.submit { _ in brand.reloadIfChanged(on: node) }
                 }
-                if let keys {
-                    NIOThreadPool.singleton.submit { _ in keys.reloadIfChanged(on: node) }
-                }
+                keys?.refresh()
             }
             node.loops.add(group)
             return PlayersRuntime(

@@ -1,4 +1,5 @@
 import Admin
+import ClusterStore
 internal import Core
 import JSON
 import Ledger
@@ -6,6 +7,7 @@ import Link
 import NIOCore
 import Policy
 import Rooms
+import StoreFile
 import YAML
 
 /// The answer to `GET /v1/webhooks`.
@@ -53,6 +55,9 @@ struct LedgerAnswers {
                 _ = try current()
                 return try await actions.giveUp(query.parameters)
             }
+            if query.needsStore, query.topic != .matches {
+                return try await UserActions(store: try store()).answer(query)
+            }
             guard query.topic == .matches else { return .refused(.unsupported, "no such query") }
             return try await matches(query.parameters)
         } catch let refusal as AdminRefusal {
@@ -80,15 +85,18 @@ struct LedgerAnswers {
     // MARK: Ended matches
 
     private func matches(_ parameters: [String: String]) async throws -> NodeAnswer {
-        guard let limit = Int(parameters["limit"] ?? "100"), Self.limits.contains(limit) else {
-            throw AdminRefusal(.invalid, "limit must be from 1 to \(Self.limits.upperBound)")
-        }
         let since = try Self.position(parameters, "since")
         let start = try parameters["cursor"].map(Self.position(cursor:)) ?? since
-        let count = min(limit, Self.pageEntriesMax)
+        let count = min(try Self.limit(parameters), Self.pageEntriesMax)
         let results = try await current().committed {
-            try await ledger.read { file throws(LedgerFailure) in
-                try file.results(after: start, limit: count + 1)
+            guard let user = parameters["user"] else {
+                return try await ledger.read { file throws(LedgerFailure) in
+                    try file.results(after: start, limit: count + 1)
+                }
+            }
+            return try await store().readFile { file throws(LedgerFailure) in
+                try file.events(of: user, after: start, resultsOnly: true, limit: count + 1).map(
+                    \.entry)
             }
         }
         var (writer, taken) = (JSONWriter(reserving: 4_096), 0)
@@ -107,6 +115,18 @@ struct LedgerAnswers {
         writer.member("cursor", encoding: last.map { "\($0.time).\($0.key)" })
         writer.endObject()
         return .json(writer.bytes)
+    }
+
+    static func limit(_ parameters: [String: String]) throws(AdminRefusal) -> Int {
+        guard let limit = Int(parameters["limit"] ?? "100"), limits.contains(limit) else {
+            throw AdminRefusal(.invalid, "limit must be from 1 to \(limits.upperBound)")
+        }
+        return limit
+    }
+
+    private func store() throws(AdminRefusal) -> StoreService {
+        guard let store = ledger as? StoreService else { throw LedgerQueries.noStore }
+        return store
     }
 
     /// A ledger that can't write, or still copies from the others, would leave results out.

@@ -18,7 +18,13 @@ struct LedgerQueries: Sendable {
     private static let learnersTimeMax = Duration.seconds(1)
     private static let retryInterval = TimeAmount.milliseconds(100)
 
+    static let noStore = AdminRefusal(
+        .unavailable, "this needs a node with a state-dir, and no member of release 0.3.0")
+
     func ask(_ query: NodeQuery) async throws(AdminRefusal) -> NodeQueries.Answer {
+        guard !query.needsStore || queries.gossip.snapshot.view?.usesStore == true else {
+            throw Self.noStore
+        }
         let ledgers = queries.gossip.snapshot.ledgers
         if query.topic == .webhooks { return await status(of: ledgers + learners(beside: ledgers)) }
         guard [.testWebhook, .resendWebhook].contains(query.topic) else {
@@ -98,24 +104,6 @@ struct LedgerQueries: Sendable {
             reasons.isEmpty ? "no node with a state-dir runs" : reasons.joined(separator: "; "))
     }
 
-    /// Asks all at once. The answers are in the order of the names.
-    private func askAll(_ ledgers: [ClusterMember], _ topic: NodeQuery.Topic) async
-        -> [(node: String, answer: Result<[UInt8], AdminRefusal>)]
-    {
-        let tasks = ledgers.sorted { $0.name < $1.name }.map { ledger in
-            Task { () -> (String, Result<[UInt8], AdminRefusal>) in
-                do throws(AdminRefusal) {
-                    return (
-                        ledger.name, .success(try await queries.ask(ledger, NodeQuery(topic)).json)
-                    )
-                } catch { return (ledger.name, .failure(error)) }
-            }
-        }
-        var answers: [(String, Result<[UInt8], AdminRefusal>)] = []
-        for task in tasks { answers.append(await task.value) }
-        return answers
-    }
-
     /// The disks that catch up with the store. Only its primary has their names.
     private func learners(beside replicas: [ClusterMember]) async -> [ClusterMember] {
         let snapshot = queries.gossip.snapshot
@@ -131,7 +119,7 @@ struct LedgerQueries: Sendable {
     }
 
     private func status(of ledgers: [ClusterMember]) async -> NodeQueries.Answer {
-        let reports = await askAll(ledgers, .webhooks).map { node, answer in
+        let reports = await queries.askAll(ledgers, NodeQuery(.webhooks)).map { node, answer in
             var unknown = WebhooksReport.Keeper(node: node, role: "unknown")
             if case .failure(let refusal) = answer { unknown.problem = refusal.reason }
             return (try? WebhooksReport.Keeper(json: answer.get())) ?? unknown
@@ -147,7 +135,7 @@ struct LedgerQueries: Sendable {
     private func test(from senders: [ClusterMember]) async throws(AdminRefusal)
         -> NodeQueries.Answer
     {
-        let answers = await askAll(senders, .testWebhook)
+        let answers = await queries.askAll(senders, NodeQuery(.testWebhook))
         let failures = answers.compactMap {
             if case .failure(let refusal) = $0.answer { refusal.reason } else { nil }
         }

@@ -29,6 +29,9 @@ struct NodeQueries: Sendable {
     func answer(_ query: NodeQuery, about name: String?) async throws(AdminRefusal) -> Answer {
         if let name { return try await ask(try presentMember(name), query) }
         if query.isLive { return try await ask(gossip.snapshot.own, query) }
+        if query.topic == .runningMatches {
+            return try await RunningMatchList(queries: self).page(query)
+        }
         if query.isForLedger { return try await LedgerQueries(queries: self).ask(query) }
         if query.topic == .rollout { return try await askActingScaler(query) }
         guard query == NodeQuery(.scaling) else { return try await askScalers(query) }
@@ -42,6 +45,23 @@ struct NodeQueries: Sendable {
     func askActingScaler(_ query: NodeQuery) async throws(AdminRefusal) -> Answer {
         guard let acting = scalers.first else { throw Self.noScaler }
         return try await ask(acting, query)
+    }
+
+    /// Asks all of these at once. The answers are in the order of their names.
+    func askAll(
+        _ members: [ClusterMember], _ query: NodeQuery,
+        within time: Duration = QueryLimits.answerTimeMax
+    ) async -> [(node: String, answer: Result<[UInt8], AdminRefusal>)] {
+        let tasks = members.sorted { $0.name < $1.name }.map { member in
+            Task { () -> (String, Result<[UInt8], AdminRefusal>) in
+                do throws(AdminRefusal) {
+                    return (member.name, .success(try await ask(member, query, within: time).json))
+                } catch { return (member.name, .failure(error)) }
+            }
+        }
+        var answers: [(String, Result<[UInt8], AdminRefusal>)] = []
+        for task in tasks { answers.append(await task.value) }
+        return answers
     }
 
     /// Sends a request to a node, which may be this one.
@@ -64,6 +84,10 @@ struct NodeQueries: Sendable {
             return await ScalerAudit.answer(query, on: node)
         case .query(let query) where query.topic == .challenge:
             return await ACMEChallenges.answer(query, from: node.game?.players?.acmeWebroot)
+        case .query(let query) where query.topic == .runningMatches:
+            return await RunningMatchList(queries: self).answerHere(query)
+        case .query(let query) where query.topic == .revoked:
+            return await node.revocations.receive(query)
         case .query(let query) where query.topic == .revenue:
             return await revenue(in: query.parameters["field"] ?? "")
         case .query(let query) where query.topic == .costs:

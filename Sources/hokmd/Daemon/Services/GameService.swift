@@ -42,6 +42,8 @@ struct GameService: Service {
         if inheritance == nil { await storage.open() }
         let posting = Task { await node.siteEvents.run(NodeQueries(node: node, gossip: gossip)) }
         defer { posting.cancel() }
+        let following = Task { await node.revocations.run(NodeQueries(node: node, gossip: gossip)) }
+        defer { following.cancel() }
         var rooms: RoomsRuntime?
         var players: PlayersRuntime?
         do {
@@ -50,7 +52,10 @@ struct GameService: Service {
                     settings, on: loop, tokens: tokens, keyring: keyring, gossip: gossip,
                     node: node, log: log)
             }
-            if let rooms { await storage.attach(rooms.service) }
+            if let rooms {
+                await node.revocations.attach(rooms.service)
+                await storage.attach(rooms.service)
+            }
             players = try await startPlayers(rooms, tokens)
             let redirect = try await startRedirect(to: players)
             node.markRunning(

@@ -15,7 +15,9 @@ extension Settings {
         }
         do throws(WebhookSecrets.FileError) {
             return SiteWebhook(
-                sender: try WebhookSender(to: address, secretFile: file.text, log: log),
+                sender: try WebhookSender(
+                    to: address, secretFile: file.text,
+                    authorizationFile: site.webhookAuthorizationFile?.text, log: log),
                 address: address.description, events: Set(site.webhookEvents + [.matchEnded]))
         } catch { throw Failure(.badConfiguration, error.description) }
     }
@@ -29,7 +31,7 @@ extension Settings {
                 subject, .ok, "not needed: only nodes with a state-dir send webhooks")
         }
         return .of(subject) {
-            _ = try WebhookSecrets(path: path)
+            _ = try WebhookSecrets(path: path, authorization: site.webhookAuthorizationFile?.text)
             return path
         }
     }

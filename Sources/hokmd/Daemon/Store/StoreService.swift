@@ -6,6 +6,7 @@ import Logging
 import NIOCore
 import Rooms
 import Sockets
+import StoreFile
 import Synchronization
 
 /// Runs the store of a node with a state directory on one event loop: that of its rooms, if it has
@@ -73,6 +74,12 @@ final class StoreService: ResultStore {
 
     func read<Value: Sendable>(
         _ body: @escaping @Sendable (any ResultReader) throws(LedgerFailure) -> Value
+    ) async throws -> Value {
+        try await readFile { file throws(LedgerFailure) in try body(file) }
+    }
+
+    func readFile<Value: Sendable>(
+        _ body: @escaping @Sendable (ReplicaFile) throws(LedgerFailure) -> Value
     ) async throws -> Value {
         try await wait(orFail: StoreThread.hanging) { [disk] in disk.read(body, into: $1) }
     }

@@ -99,7 +99,7 @@ final class StoreThread: Sendable {
     }
 
     func read<Value: Sendable>(
-        _ body: @escaping @Sendable (any ResultReader) throws(LedgerFailure) -> Value,
+        _ body: @escaping @Sendable (ReplicaFile) throws(LedgerFailure) -> Value,
         into promise: EventLoopPromise<Value>
     ) {
         // Queries would pile up behind a disk that hangs.

@@ -50,7 +50,8 @@ extension SavedSession {
 
     func write(_ part: Part, to writer: inout WireWriter, format: HandoverFormat) {
         switch (part, place) {
-        case (.profile, _): profile.encode(into: &writer)
+        case (.profile, _):
+            (format == .tagged ? profile : profile.forRelease03).encode(into: &writer)
         case (.signedName, _): writer.text(signedName ?? "")
         case (.place, .outside): writer.byte(Kind.outside.rawValue)
         case (.place, .queued(let name, let position)):

@@ -12,6 +12,7 @@ public enum AuthRefusal: String, Error, CaseIterable, Sendable {
     case notYetValid = "not_yet_valid"
     case noSubject = "no_subject"
     case claims
+    case revoked
 
     /// The `code` of the `error` message.
     public var code: String { "auth_\(rawValue)" }
@@ -28,8 +29,9 @@ public enum AuthRefusal: String, Error, CaseIterable, Sendable {
         case .noExpiry: "the token needs exp, in seconds since 1970"
         case .expired: "the token has expired"
         case .notYetValid: "the token's nbf is in the future"
-        case .noSubject: "the token needs sub, of 1 to 128 bytes"
+        case .noSubject: "the token needs the user's ID, by default in sub, of 1 to 128 bytes"
         case .claims: "the token's name, nbf or hokm has a value of the wrong type or size"
+        case .revoked: "the site has removed this user, and the token has no later iat"
         }
     }
 }

@@ -1,4 +1,5 @@
-internal import JSON
+internal import Game
+package import JSON
 public import PlayerProtocol
 internal import Synchronization
 
@@ -28,8 +29,16 @@ public struct TokenHolder: Sendable, Equatable {
 public final class Authenticator: Sendable {
     public static let off = Authenticator(mode: .off, keys: VerificationKeys())
 
-    /// Identity providers issue tokens of up to 3 KB.
-    public static let tokenBytesMax = 4_096
+    /// The claims that have a user's ID and name.
+    public struct ClaimNames: Sendable {
+        public var user = "sub"
+        public var name = "name"
+
+        public init() {}
+    }
+
+    /// Identity providers that list a user's groups or roles issue tokens of this size.
+    public static let tokenBytesMax = 8_192
     /// How far the site's clock may differ from this node's.
     static let leewaySeconds = 60.0
     /// The year 5138. A later `exp` is in milliseconds, and the token would never expire.
@@ -40,12 +49,17 @@ public final class Authenticator: Sendable {
     public let mode: AuthMode
     private let issuer: String?
     private let audience: String?
+    private let names: ClaimNames
+    private let revoked = Mutex(Revocations())
+    private let lacksKey = Atomic(false)
     private let currentKeys: Mutex<VerificationKeys>
     private let refused = Mutex<[AuthRefusal: UInt64]>([:])
 
     public init(
-        mode: AuthMode, keys: VerificationKeys, issuer: String? = nil, audience: String? = nil
+        mode: AuthMode, keys: VerificationKeys, issuer: String? = nil, audience: String? = nil,
+        names: ClaimNames = ClaimNames()
     ) {
+        self.names = names
         self.mode = mode
         self.issuer = issuer
         self.audience = audience
@@ -56,6 +70,14 @@ public final class Authenticator: Sendable {
         get { currentKeys.withLock { $0 } }
         set { currentKeys.withLock { $0 = newValue } }
     }
+
+    package var revocations: Revocations {
+        get { revoked.withLock { $0 } }
+        set { revoked.withLock { $0 = newValue } }
+    }
+
+    /// Whether a token has named an unknown key since the last call.
+    package func takeUnknownKey() -> Bool { lacksKey.exchange(false, ordering: .relaxed) }
 
     /// How often `admit` has refused a player for each cause.
     public var refusals: [AuthRefusal: UInt64] { refused.withLock { $0 } }
@@ -86,12 +108,16 @@ public final class Authenticator: Sendable {
         guard let algorithm = header["alg"]?.string.flatMap(SignatureAlgorithm.init(name:)) else {
             throw .algorithm
         }
+        let (keys, keyID) = (keys, try Self.member(header["kid"], \.text, or: .malformed))
+        if let keyID, !keys.has(keyID) { lacksKey.store(true, ordering: .relaxed) }
         try keys.verify(
             signature, of: Array(token.utf8.prefix(parts[1].endIndex)), algorithm: algorithm,
-            keyID: try Self.member(header["kid"], \.text, or: .malformed))
+            keyID: keyID)
         let claims = try Self.object(parts[1])
         try check(claims, now: Double(unixSeconds))
-        return try Self.holder(of: claims)
+        let holder = try Self.holder(of: claims, names)
+        guard !revoked.withLock({ $0.refuses(holder.user) }) else { throw .revoked }
+        return holder
     }
 
     /// Checks whom the token is for, and when.
@@ -107,20 +133,61 @@ public final class Authenticator: Sendable {
         if let start, now < start - Self.leewaySeconds { throw .notYetValid }
     }
 
-    private static func holder(of claims: JSONValue) throws(AuthRefusal) -> TokenHolder {
-        guard let id = claims["sub"]?.identifier else { throw .noSubject }
-        // PHP writes an empty object as `[]`.
-        let hokm = try member(claims["hokm"], { $0.members != nil || $0 == [] ? $0 : .none })
-        let rating = try member(hokm?["rating"], \.double)
+    private static func holder(of claims: JSONValue, _ names: ClaimNames) throws(AuthRefusal)
+        -> TokenHolder
+    {
+        guard let id = claims[names.user]?.userID else { throw .noSubject }
+        let hokm = try member(claims["hokm"], \.asObject)
+        let rating = try member(hokm?["rating"], \.number)
         guard abs(rating ?? 0) <= ratingMax else { throw .claims }
         func group(_ name: String) throws(AuthRefusal) -> String? {
-            hokm?[name] == "" ? nil : try member(hokm?[name], \.identifier)
+            hokm?[name] == "" ? nil : try member(hokm?[name], \.userID)
         }
         // Any `hokm` sends `quick` to the matchmaker, where the empty pool is that of all others.
-        let user = SignedUser(
+        var user = SignedUser(
             id: id, pool: try group("pool") ?? (hokm == nil ? nil : ""), party: try group("party"),
             rating: rating.map { Int($0.rounded()) })
-        return TokenHolder(user: user, name: try member(claims["name"], \.string))
+        // An `iat` in milliseconds would be later than every revocation.
+        user.issuedAt = claims["iat"]?.double.flatMap {
+            (0..<secondsMax).contains($0) ? UInt64($0) : nil
+        }
+        if let hokm { user.poolSettings = try settings(in: hokm) }
+        return TokenHolder(user: user, name: try member(claims[names.name], \.string))
+    }
+
+    /// The fields have the names and values that they have in an order.
+    private static func settings(in hokm: JSONValue) throws(AuthRefusal) -> PoolSettings {
+        func integer(_ value: JSONValue?, in range: ClosedRange<Int>) throws(AuthRefusal) -> Int? {
+            try member(value) {
+                $0.number.flatMap { Int(exactly: $0) }.flatMap { range.contains($0) ? $0 : nil }
+            }
+        }
+        var settings = PoolSettings()
+        let options = try member(hokm["options"], \.asObject)
+        let known = ["target", "turn_seconds", "players", "no_trump", "redeal"]
+        guard options?.members?.allSatisfy({ known.contains($0.key) }) ?? true else {
+            throw .claims
+        }
+        settings.options.target =
+            try integer(options?["target"], in: TableOptions.targetRange) ?? settings.options.target
+        settings.options.turnSeconds =
+            try integer(options?["turn_seconds"], in: TableOptions.turnSecondsRange)
+            ?? settings.options.turnSeconds
+        settings.options.houseRules = HouseRules(
+            players: try integer(options?["players"], in: HouseRules.playersRange)
+                ?? Seat.all.count,
+            allowsNoTrump: try member(options?["no_trump"], \.bool) ?? false,
+            allowsRedeal: try member(options?["redeal"], \.bool) ?? false)
+        settings.forfeits =
+            try member(hokm["on_absence"]) { ["bot": false, "forfeit": true][$0.string ?? ""] }
+            ?? false
+        settings.allowsWatchers = try member(hokm["watchers"], \.bool) ?? true
+        settings.allowsBots = try member(hokm["bots"], \.bool) ?? true
+        settings.ratingDifferenceMax =
+            try integer(hokm["max_rating_difference"], in: 0...2 * Int(ratingMax)).map {
+                UInt32($0)
+            }
+        return settings
     }
 
     private static func object(_ part: ArraySlice<UInt8>) throws(AuthRefusal) -> JSONValue {
@@ -144,7 +211,16 @@ extension JSONValue {
     /// A string, or the digits of an integer: many sites number their users and keys.
     var text: String? { string ?? int.map(String.init) }
 
-    fileprivate var identifier: String? {
+    /// The value as the ID of a user, a pool or a party.
+    package var userID: String? {
         text.flatMap { (1...SignedUser.textBytesMax).contains($0.utf8.count) ? $0 : nil }
+    }
+
+    /// PHP writes an empty object as `[]`.
+    fileprivate var asObject: JSONValue? { members != nil || self == [] ? self : .none }
+
+    /// Database drivers return a decimal as a text, such as `"1500.00"`.
+    fileprivate var number: Double? {
+        double ?? string.flatMap { (try? JSONValue.parse(Array($0.utf8)))?.double }
     }
 }

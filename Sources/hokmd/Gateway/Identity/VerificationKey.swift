@@ -4,20 +4,23 @@ internal import CSodium
 /// The `alg` of a token (RFC 7518 section 3.1, RFC 8037).
 enum SignatureAlgorithm: String {
     case hs256 = "HS256"
+    case hs512 = "HS512"
     case edDSA = "EdDSA"
     case es256 = "ES256"
     case rs256 = "RS256"
+    case ps256 = "PS256"
 
     /// `Ed25519` is the newer name of EdDSA with that curve (RFC 9864).
     init?(name: String) { self.init(rawValue: name == "Ed25519" ? "EdDSA" : name) }
 
-    init?(keyType: String, curve: String?) {
+    /// The algorithms for a type of key, the most usual one first.
+    static func all(keyType: String, curve: String?) -> [Self] {
         switch (keyType, curve) {
-        case ("oct", _): self = .hs256
-        case ("OKP", "Ed25519"): self = .edDSA
-        case ("EC", "P-256"): self = .es256
-        case ("RSA", _): self = .rs256
-        default: return nil
+        case ("oct", _): [.hs256, .hs512]
+        case ("OKP", "Ed25519"): [.edDSA]
+        case ("EC", "P-256"): [.es256]
+        case ("RSA", _): [.rs256, .ps256]
+        default: []
         }
     }
 }
@@ -28,12 +31,12 @@ final class VerificationKey: @unchecked Sendable {
     typealias Invalid = VerificationKeys.Invalid
 
     let algorithm: SignatureAlgorithm
-    /// The secret of HS256, or the public key of EdDSA.
+    /// The secret of an HMAC, or the public key of EdDSA.
     private var bytes: [UInt8] = []
-    /// The `EVP_PKEY` of ES256 and RS256.
+    /// The `EVP_PKEY` of the other algorithms.
     private var publicKey: OpaquePointer?
 
-    /// RFC 7518, section 3.2.
+    /// RFC 7518, section 3.2. HS512 needs twice as many.
     static let secretBytesMin = 32
     /// The minimum is from RFC 7518, section 3.3. The maximum limits the time for a forged token.
     static let modulusBits = 2_048...8_192
@@ -44,12 +47,14 @@ final class VerificationKey: @unchecked Sendable {
     {
         self.algorithm = algorithm
         switch algorithm {
-        case .hs256:
+        case .hs256, .hs512:
             bytes = try member("k")
-            guard bytes.count >= Self.secretBytesMin else {
+            let least = Self.secretBytesMin * (algorithm == .hs256 ? 1 : 2)
+            guard bytes.count >= least else {
                 throw Invalid(
-                    reason: "the secret has \(bytes.count) bytes, and HS256 needs at least "
-                        + "\(Self.secretBytesMin)")
+                    reason:
+                        "the secret has \(bytes.count) bytes, and \(algorithm.rawValue) needs at least \(least)"
+                )
             }
         case .edDSA:
             bytes = try member("x")
@@ -57,7 +62,7 @@ final class VerificationKey: @unchecked Sendable {
                 throw Invalid(reason: "x is no public key of Ed25519")
             }
         case .es256: publicKey = try Self.curveKey(x: try member("x"), y: try member("y"))
-        case .rs256: publicKey = try Self.rsaKey(n: try member("n"), e: try member("e"))
+        case .rs256, .ps256: publicKey = try Self.rsaKey(n: try member("n"), e: try member("e"))
         }
     }
 
@@ -76,6 +81,14 @@ final class VerificationKey: @unchecked Sendable {
             crypto_auth_hmacsha256_final(&state, &expected)
             sodium_memzero(&state, MemoryLayout.size(ofValue: state))
             return signature.count == 32 && crypto_verify_32(expected, signature) == 0
+        case .hs512:
+            var state = crypto_auth_hmacsha512_state()
+            var expected = [UInt8](repeating: 0, count: 64)
+            crypto_auth_hmacsha512_init(&state, bytes, bytes.count)
+            crypto_auth_hmacsha512_update(&state, message, UInt64(message.count))
+            crypto_auth_hmacsha512_final(&state, &expected)
+            sodium_memzero(&state, MemoryLayout.size(ofValue: state))
+            return signature.count == 64 && crypto_verify_64(expected, signature) == 0
         case .edDSA:
             return signature.count == 64
                 && crypto_sign_verify_detached(signature, message, UInt64(message.count), bytes)
@@ -84,7 +97,7 @@ final class VerificationKey: @unchecked Sendable {
             // A token has the two numbers side by side, and OpenSSL reads them as DER.
             return signature.count == 64
                 && libcryptoAccepts(DER.integers(signature[..<32], signature[32...]), of: message)
-        case .rs256: return libcryptoAccepts(signature, of: message)
+        case .rs256, .ps256: return libcryptoAccepts(signature, of: message)
         }
     }
 
@@ -95,7 +108,12 @@ final class VerificationKey: @unchecked Sendable {
             // The TLS connections of this thread share its queue of errors.
             ERR_clear_error()
         }
-        return EVP_DigestVerifyInit_ex(context, nil, "SHA256", nil, nil, publicKey, nil) == 1
+        var operation: OpaquePointer?
+        // The salt of PS256 is as long as its hash (RFC 7518, section 3.5).
+        return EVP_DigestVerifyInit_ex(context, &operation, "SHA256", nil, nil, publicKey, nil) == 1
+            && (algorithm != .ps256
+                || EVP_PKEY_CTX_set_rsa_padding(operation, RSA_PKCS1_PSS_PADDING) == 1
+                    && EVP_PKEY_CTX_set_rsa_pss_saltlen(operation, 32) == 1)
             && EVP_DigestVerify(context, signature, signature.count, message, message.count) == 1
     }
 
@@ -164,6 +182,15 @@ private enum DER {
 }
 
 extension [UInt8] {
+    /// Some tools write keys in the standard alphabet, or with padding.
+    init?(anyBase64 text: String) {
+        let bytes = text.utf8.filter { $0 != UInt8(ascii: "=") }.map {
+            $0 == UInt8(ascii: "+")
+                ? UInt8(ascii: "-") : $0 == UInt8(ascii: "/") ? UInt8(ascii: "_") : $0
+        }
+        self.init(base64URL: bytes[...])
+    }
+
     /// Decodes URL-safe base64 without padding (RFC 7515, section 2).
     init?(base64URL text: ArraySlice<UInt8>) {
         // libsodium 1.0.18 decodes each byte above 127 like `_`.

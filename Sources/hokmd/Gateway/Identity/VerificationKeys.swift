@@ -13,22 +13,24 @@ public struct VerificationKeys: Sendable {
     public private(set) var ignored: [String] = []
     /// Whether a reader of the set could sign tokens.
     public private(set) var hasSecret = false
+    /// Whether the set has a key with which its owner may also sign for other services.
+    public private(set) var hasPublicKey = false
+    /// The first algorithm of each key, in the order of the set.
+    public private(set) var algorithms: [String] = []
 
     /// How many keys are tried for a token that `kid` does not decide. Enough for a rotation, and
     /// few enough that a forged token stays cheap.
     static let triesMax = 3
 
-    init() {}
+    package init() {}
 
-    /// Parses a key set, or a single key. A weak or damaged key makes the whole set invalid.
+    /// Parses a key set, a single key, or PEM. A weak or damaged key makes the whole set invalid.
     public init(jwks: [UInt8]) throws(Invalid) {
-        let root: JSONValue
+        let (root, converted): (JSONValue, JSONValue?)
+        converted = try PEMKeys.keySet(jwks)
         do throws(TextError) {
-            root = try JSONValue(written: jwks)
-        } catch {
-            let isPEM = jwks.starts(with: "-----BEGIN".utf8)
-            throw Invalid(reason: isPEM ? "this is PEM; convert it to a JWKS" : error.sentence)
-        }
+            root = if let converted { converted } else { try JSONValue(written: jwks) }
+        } catch { throw Invalid(reason: error.sentence) }
         guard let entries = root["kty"] != nil ? [root] : root["keys"]?.array else {
             throw Invalid(reason: #"this is no JWKS: it lacks the list "keys""#)
         }
@@ -41,7 +43,8 @@ public struct VerificationKeys: Sendable {
             } catch { throw Invalid(reason: "\(name): \(error.reason)") }
         }
         guard !keys.isEmpty else {
-            throw Invalid(reason: "no key is for signatures with HS256, EdDSA, ES256 or RS256")
+            throw Invalid(
+                reason: "no key is for signatures with HS256, HS512, EdDSA, ES256, RS256 or PS256")
         }
     }
 
@@ -49,29 +52,40 @@ public struct VerificationKeys: Sendable {
     private mutating func add(_ entry: JSONValue, id: String?) throws(Invalid) -> Bool {
         guard let type = entry["kty"]?.string else { throw Invalid(reason: "it lacks kty") }
         let operations = entry["key_ops"]?.array ?? ["verify"]
-        guard let algorithm = SignatureAlgorithm(keyType: type, curve: entry["crv"]?.string),
-            entry["alg"]?.string.map({ SignatureAlgorithm(name: $0) == algorithm }) ?? true,
-            entry["use"]?.string ?? "sig" == "sig",
+        let all = SignatureAlgorithm.all(keyType: type, curve: entry["crv"]?.string)
+        guard entry["use"]?.string ?? "sig" == "sig",
             operations.contains("verify") || operations.contains("sign")
         else { return false }
-        let key = try VerificationKey(algorithm) { name throws(Invalid) in
-            // Some tools write keys in the standard alphabet, or with padding.
-            let text = entry[name]?.string?.utf8.filter { $0 != UInt8(ascii: "=") }.map {
-                $0 == UInt8(ascii: "+")
-                    ? UInt8(ascii: "-") : $0 == UInt8(ascii: "/") ? UInt8(ascii: "_") : $0
-            }
-            guard let text, let bytes = [UInt8](base64URL: text[...]) else {
+        func member(_ name: String) throws(Invalid) -> [UInt8] {
+            guard let bytes = entry[name]?.string.flatMap({ [UInt8](anyBase64: $0) }) else {
                 throw Invalid(reason: "\(name) is missing or not base64url")
             }
             return bytes
         }
-        keys.append((id, key))
-        hasSecret = hasSecret || algorithm == .hs256 || entry["d"] != nil
+        var usable: [VerificationKey] = []
+        for algorithm in all
+        where entry["alg"]?.string.map({ SignatureAlgorithm(name: $0) == algorithm }) ?? true {
+            // A secret may be too short for the second algorithm alone.
+            do { usable.append(try VerificationKey(algorithm, member: member)) } catch {
+                if algorithm == all.first { throw error }
+            }
+        }
+        guard let first = usable.first else { return false }
+        keys += usable.map { (id, $0) }
+        algorithms.append(first.algorithm.rawValue)
+        hasSecret = hasSecret || type == "oct" || entry["d"] != nil
+        hasPublicKey = hasPublicKey || type != "oct"
         return true
     }
 
-    /// The algorithm of each key, in the order of the set.
-    public var algorithms: [String] { keys.map(\.key.algorithm.rawValue) }
+    /// The keys of both sets.
+    package func adding(_ other: VerificationKeys) -> VerificationKeys {
+        var both = self
+        (both.keys, both.algorithms) = (keys + other.keys, algorithms + other.algorithms)
+        return both
+    }
+
+    func has(_ id: String) -> Bool { keys.contains { $0.id == id } }
 
     /// The token's header only selects among the keys. It never changes how a key is used, so a
     /// public key can't serve as an HMAC secret (RFC 8725, section 2.1).

@@ -75,6 +75,13 @@ extension SessionMachine {
             router.gate.recordReturn(to: claim.room, now: now)
             (room, attach) = (claim.room, .resume(claim, version: version))
         case .quick(let name):
+            let settings = profile.user?.poolSettings ?? PoolSettings()
+            guard settings == PoolSettings() || router.olderServers.isEmpty else {
+                return refuse(message.id, .notSupported, effects: &effects)
+            }
+            guard settings.options.houseRules.isStandard || profile.level > 1 else {
+                return refuse(message.id, .needsLevel2, effects: &effects)
+            }
             effects.append(.measure(.placeAsked))
             return seek(
                 name, .owed(id: message.id), now: now, router: router, effects: &effects)

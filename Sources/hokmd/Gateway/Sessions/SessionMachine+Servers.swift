@@ -95,7 +95,10 @@ extension SessionMachine {
         _ code: ErrorCode, _ attaching: AttachRequest, now: Instant, router: Router,
         effects: inout [SessionEffect]
     ) {
-        guard let name = attaching.nameInLobby else {
+        // A user whom the site has removed, or whose running match needs level 2, fits no other table.
+        let isFinal = profile.user != nil && (code == .removed || code == .needsLevel2)
+        guard let name = attaching.nameInLobby, !isFinal else {
+            if attaching.attach.isFromLobby { effects.append(.withdraw(attaching.room)) }
             refusePlace(attaching.reply.id, code, now: now, effects: &effects)
             for held in attaching.pending.inputs { refuse(held.id, .notJoined, effects: &effects) }
             return

@@ -3,7 +3,7 @@ internal import Platform
 
 /// The secrets that sign webhooks, by the Standard Webhooks specification 1.0.0. There are several
 /// while the site changes its secret.
-// `@unchecked` is safe: only `init` and `deinit` change `keys`.
+// `@unchecked` is safe: only `init` and `deinit` change the properties.
 package final class WebhookSecrets: @unchecked Sendable {
     /// Names the file and the line, and never quotes it.
     package struct FileError: Error, Equatable, CustomStringConvertible {
@@ -12,6 +12,9 @@ package final class WebhookSecrets: @unchecked Sendable {
 
     /// For each secret, the state of an HMAC that has not received any data.
     private var keys: [crypto_auth_hmacsha256_state] = []
+
+    /// The value of the header `Authorization`, for a site behind a proxy that asks for one.
+    private(set) var authorization: String?
 
     private static let prefix = "whsec_".utf8
     /// The sizes in bytes that the specification allows.
@@ -22,15 +25,12 @@ package final class WebhookSecrets: @unchecked Sendable {
     private static let base64 = sodium_base64_VARIANT_ORIGINAL
 
     /// Reads a file with one secret in each line. Empty lines and comments with `#` are skipped.
-    package init(path: String) throws(FileError) {
+    ///
+    /// - Parameter authorization: the path of a file with the value of that header.
+    package init(path: String, authorization: String? = nil) throws(FileError) {
         func fault(_ reason: String) -> FileError { FileError(description: "\(path): \(reason)") }
-        var bytes: [UInt8]?
-        do {
-            bytes = try PrivateFile.readText(path, bytesMax: Self.fileBytesMax)
-        } catch { throw fault("cannot read the file: \(error)") }
-        guard var text = bytes.take() else {
-            throw fault("other users have access to the file; run chmod 600 on it")
-        }
+        if let authorization { self.authorization = try Self.headerValue(in: authorization) }
+        var text = try Self.read(path)
         defer { sodium_memzero(&text, text.count) }
         // Growing would leave copies of the keys behind.
         keys.reserveCapacity(Self.countMax)
@@ -47,6 +47,30 @@ package final class WebhookSecrets: @unchecked Sendable {
             }
         }
         guard !keys.isEmpty else { throw fault("the file has no secret") }
+    }
+
+    private static func read(_ path: String) throws(FileError) -> [UInt8] {
+        var bytes: [UInt8]?
+        do { bytes = try PrivateFile.readText(path, bytesMax: fileBytesMax) } catch {
+            throw FileError(description: "\(path): cannot read the file: \(error)")
+        }
+        guard let text = bytes.take() else {
+            throw FileError(
+                description: "\(path): other users have access to the file; run chmod 600 on it")
+        }
+        return text
+    }
+
+    private static func headerValue(in path: String) throws(FileError) -> String {
+        let words = try read(path).split { $0 <= 0x20 }
+        // A line that was copied with the header's name means the same.
+        let skipped = words.first?.last == UInt8(ascii: ":") ? 1 : 0
+        let value = Array(words.dropFirst(skipped).joined(separator: [0x20]))
+        guard !value.isEmpty, value.allSatisfy({ $0 < 0x7F }) else {
+            throw FileError(
+                description: "\(path): expected the value of a header, as in Bearer TOKEN")
+        }
+        return String(decoding: value, as: UTF8.self)
     }
 
     deinit { keys.withUnsafeMutableBytes { sodium_memzero($0.baseAddress, $0.count) } }
@@ -83,7 +107,8 @@ package final class WebhookSecrets: @unchecked Sendable {
     }
 
     func hasSameKeys(as other: WebhookSecrets) -> Bool {
-        signatures(id: "", timestamp: 0, body: [])
-            == other.signatures(id: "", timestamp: 0, body: [])
+        authorization == other.authorization
+            && signatures(id: "", timestamp: 0, body: [])
+                == other.signatures(id: "", timestamp: 0, body: [])
     }
 }

@@ -15,6 +15,7 @@ package final class WebhookSender: Sendable {
     private let client: HTTPClient
     private let target: String
     private let secretFile: String
+    private let authorizationFile: String?
     private let timeMax: TimeAmount
     private let log: Logger
     private let secrets: Mutex<(valid: WebhookSecrets, problem: String?)>
@@ -25,13 +26,15 @@ package final class WebhookSender: Sendable {
     ///   - timeMax: for a whole request. The specification recommends 15 to 30 s.
     ///   - loop: one of a `MultiThreadedEventLoopGroup`.
     package init(
-        to address: WebhookAddress, secretFile: String, timeMax: Duration = .seconds(15),
+        to address: WebhookAddress, secretFile: String, authorizationFile: String? = nil,
+        timeMax: Duration = .seconds(15),
         on loop: any EventLoop = NIOSingletons.posixEventLoopGroup.next(), log: Logger
     ) throws(WebhookSecrets.FileError) {
-        secrets = Mutex((try WebhookSecrets(path: secretFile), nil))
+        secrets = Mutex(
+            (try WebhookSecrets(path: secretFile, authorization: authorizationFile), nil))
         client = HTTPClient(address.endpoint, keptConnectionsMax: Self.requestsMax, on: loop)
         target = address.target
-        self.secretFile = secretFile
+        (self.secretFile, self.authorizationFile) = (secretFile, authorizationFile)
         self.timeMax = TimeAmount(timeMax)
         self.log = log
     }
@@ -41,11 +44,12 @@ package final class WebhookSender: Sendable {
         id: String, body: [UInt8], completion: @escaping @Sendable (DeliveryOutcome) -> Void
     ) {
         let now = SystemClock.seconds
-        let signatures = secrets.withLock { $0.valid }.signatures(
-            id: id, timestamp: now, body: body)
-        let headers = [
+        let valid = secrets.withLock { $0.valid }
+        let signatures = valid.signatures(id: id, timestamp: now, body: body)
+        var headers = [
             ("webhook-id", id), ("webhook-timestamp", "\(now)"), ("webhook-signature", signatures),
         ]
+        if let value = valid.authorization { headers.append(("Authorization", value)) }
         let request = HTTPClient.Request(
             "POST", target, headers: headers, body: body, responseBytesMax: Self.responseBytesMax,
             needsResponseBody: false)
@@ -77,7 +81,7 @@ package final class WebhookSender: Sendable {
     package func reloadSecrets() {
         let before = secrets.withLock { $0 }
         do {
-            let fresh = try WebhookSecrets(path: secretFile)
+            let fresh = try WebhookSecrets(path: secretFile, authorization: authorizationFile)
             secrets.withLock { $0 = (fresh, nil) }
             guard before.problem != nil || !fresh.hasSameKeys(as: before.valid) else { return }
             log.info("webhook secrets reloaded", metadata: ["file": "\(secretFile)"])

@@ -29,6 +29,7 @@ extension PeerFrame: BatchedFrame {
         case openTable = 12
         case tombstoneRequested = 13
         case tombstone = 14
+        case poolMatch = 15
     }
 
     public func write(to writer: inout WireWriter) {
@@ -82,6 +83,10 @@ extension PeerFrame: BatchedFrame {
         case .arrived(let session):
             writer.byte(Kind.arrived.rawValue)
             writer.fixed(session.rawValue)
+        case .poolMatch(let room, let users):
+            writer.head(.poolMatch, room)
+            writer.count(users.count)
+            for user in users { writer.fixed(user) }
         }
     }
 
@@ -131,6 +136,13 @@ extension PeerFrame: BatchedFrame {
             let table = try OpenTable(from: &reader)
             self = .vacancy(table.room, freeSeats: try reader.count(max: Seat.all.count), table)
         case .arrived: self = .arrived(SessionID(try reader.fixed()))
+        case .poolMatch:
+            let room = try RoomCode(from: &reader)
+            var users: [UInt64] = []
+            for _ in 0..<(try reader.count(max: Seat.all.count)) {
+                users.append(try reader.fixed())
+            }
+            self = .poolMatch(room, users: users)
         }
     }
 }

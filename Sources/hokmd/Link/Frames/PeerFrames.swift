@@ -34,6 +34,9 @@ public enum PeerFrame: Equatable, Sendable {
     /// To the owner of the lobby: a player that it sent to a room has a seat there, or no longer
     /// wants one.
     case arrived(SessionID)
+    /// To the owner of the lobby: the digests of the users who play the match of a pool in this room;
+    /// none when it has ended.
+    case poolMatch(RoomCode, users: [UInt64])
 }
 
 /// What a server remembers of a room of which it has no copy.

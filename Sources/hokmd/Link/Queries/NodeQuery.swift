@@ -33,6 +33,16 @@ package struct NodeQuery: Hashable, Sendable {
         case challenge = 16
         /// Ends the delivery of stored events.
         case giveUpWebhook = 17
+        /// A page of the matches that have no result yet, from a server.
+        case runningMatches = 18
+        /// Stores that a user's earlier tokens are refused.
+        case revoke = 19
+        /// A page of these revocations, from the store's primary.
+        case revocations = 20
+        /// Tells a node of a revocation that has just been stored.
+        case revoked = 21
+        /// Erases a user from the stored results and events.
+        case erase = 22
     }
 
     package var topic: Topic
@@ -48,6 +58,12 @@ package struct NodeQuery: Hashable, Sendable {
 
     package var isForLedger: Bool {
         [.matches, .webhooks, .testWebhook, .resendWebhook, .giveUpWebhook, .revenue].contains(
-            topic)
+            topic) || needsStore
+    }
+
+    /// Whether only the store can answer, and no ledger of release 0.3.0.
+    package var needsStore: Bool {
+        [.revoke, .revocations, .erase].contains(topic)
+            || topic == .matches && parameters["user"] != nil
     }
 }

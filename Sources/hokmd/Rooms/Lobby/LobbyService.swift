@@ -81,7 +81,7 @@ struct LobbyService {
             preferences: preferences, using: &generator)
     }
 
-    /// Handles a `vacancy` or an `arrived`.
+    /// Handles a `vacancy`, an `arrived` or a `poolMatch`.
     mutating func receive(_ frame: PeerFrame, from server: NodeID, load: NodeReport.Load)
         -> [LobbyEffect]
     {
@@ -93,7 +93,10 @@ struct LobbyService {
             lobby.arrived(session)
             matchmaker.arrived(session)
             return []
-        default: preconditionFailure("the lobby receives only vacancies and arrivals")
+        case .poolMatch(let room, let users):
+            matchmaker.matches.record(users, in: room, on: server)
+            return []
+        default: preconditionFailure("the lobby receives only reports about seats")
         }
     }
 

@@ -7,7 +7,7 @@ internal import PlayerProtocol
 /// Forms whole tables from the users whose tokens state a pool, a party or a rating, as a state
 /// machine without I/O. It runs beside `Lobby`, and `Pairing` decides who sits together.
 ///
-/// A user waits at most once. The queue is not replicated: when the lobby moves, gateways ask again
+/// A user waits at most once, and one who plays a pool's match is sent back to it. The queue is not replicated: when the lobby moves, gateways ask again
 /// for each of their users, whose waiting times begin anew.
 struct Matchmaker {
     struct Seeker {
@@ -19,6 +19,8 @@ struct Matchmaker {
         var since: Milliseconds
         /// Increases with each new user, and orders the queue.
         var ticket: UInt64
+        /// Of the user's ID.
+        var digest: UInt64 = 0
     }
 
     /// A user on his way to a table.
@@ -26,12 +28,15 @@ struct Matchmaker {
         let seeker: Seeker
         let server: NodeID?
         let until: Milliseconds
+        /// Set if that is the table of the user's running match.
+        var running: RoomCode?
     }
 
     private var waiting: [SessionID: Seeker] = [:]
     /// The session of each waiting user, by the bytes of his ID, as rooms compare it.
     private var sessions: [[UInt8]: SessionID] = [:]
     private var assignments: [SessionID: Assignment] = [:]
+    var matches = PoolMatches()
     private var lastTicket: UInt64 = 0
     private var placement = RoomPlacement()
     /// When `advance` must be called next.
@@ -46,7 +51,10 @@ struct Matchmaker {
     /// reason to launch a server.
     var queueLength: Int { waiting.isEmpty || placement.hasSeats ? 0 : waiting.count }
 
-    mutating func install(_ view: View) { placement.install(view) }
+    mutating func install(_ view: View) {
+        placement.install(view)
+        matches.doubt { [placement] in placement.owner(of: PlacementKey(code: $0.number)) != $1 }
+    }
 
     /// Updates the load of a server. It does not include the users who are on their way there.
     mutating func record(_ load: NodeReport.Load, of node: NodeID) {
@@ -68,6 +76,7 @@ struct Matchmaker {
         var effects: [LobbyEffect] = []
         let refused = assignments.removeValue(forKey: session)
         if wasFull, let server = refused?.server { placement.markFull(server) }
+        if let running = refused?.running { matches.doubt { room, _ in room == running } }
         var former = remove(session) ?? refused?.seeker
         if let other = sessions[Array(user.id.utf8)], let replaced = remove(other) {
             effects.append(LobbyEffect(replaced.gateway, .close(other, .takenOver)))
@@ -79,7 +88,7 @@ struct Matchmaker {
         lastTicket += 1
         var seeker = Seeker(
             gateway: gateway, session: session, region: region, user: user, since: now,
-            ticket: lastTicket)
+            ticket: lastTicket, digest: Revocations.digest(of: user.id))
         if let former, former.user.pool == user.pool {
             (seeker.since, seeker.ticket) = (former.since, former.ticket)
         }
@@ -104,11 +113,15 @@ struct Matchmaker {
     }
 
     /// Handles the loss of the connection to a server.
-    mutating func lost(_ server: NodeID) { placement.markFull(server) }
+    mutating func lost(_ server: NodeID) {
+        placement.markFull(server)
+        matches.doubt { $1 == server }
+    }
 
     /// Empties the queue because another server has the lobby now. The users ask there.
     mutating func close() -> [LobbyEffect] {
         defer { (waiting, sessions, assignments, nextDeadline) = ([:], [:], [:], nil) }
+        matches = PoolMatches()
         return queue.map { LobbyEffect($0.gateway, .moved($0.session)) }
     }
 
@@ -118,10 +131,13 @@ struct Matchmaker {
     {
         defer { nextDeadline = waiting.isEmpty && assignments.isEmpty ? nil : now + Self.interval }
         assignments = assignments.filter { $0.value.until > now }
-        guard placement.hasSeats else { return [] }
+        var effects = returnToMatches(now: now)
+        guard placement.hasSeats else { return effects }
         let regions = Set(waiting.values.map(\.region)).filter(placement.hasSeats(in:))
-        var effects: [LobbyEffect] = []
-        for table in Pairing.tables(of: queue, regions: regions, now: now) {
+        // Their first devices are on the way to a table, which has not reported them yet.
+        let assigned = Set(assignments.values.map(\.seeker.digest))
+        let free = queue.filter { !assigned.contains($0.digest) }
+        for table in Pairing.tables(of: free, regions: regions, now: now) {
             let room = placement.newRoom(in: table.region, using: &generator) { !$1 }
             guard let room else { break }
             let server = placement.owner(of: PlacementKey(code: room.number))
@@ -139,6 +155,20 @@ struct Matchmaker {
             }
         }
         return effects
+    }
+
+    private mutating func returnToMatches(now: Milliseconds) -> [LobbyEffect] {
+        matches.expire(now: now)
+        return waiting.values.compactMap { seeker in
+            matches.room(of: seeker.digest).map { (seeker, $0) }
+        }
+        .sorted { $0.0.ticket < $1.0.ticket }
+        .map { seeker, room in
+            remove(seeker.session)
+            assignments[seeker.session] = Assignment(
+                seeker: seeker, server: nil, until: now + Self.arrivalTimeMax, running: room)
+            return LobbyEffect(seeker.gateway, .matched(seeker.session, room, isNew: false))
+        }
     }
 
     private var queue: [Seeker] { waiting.values.sorted { $0.ticket < $1.ticket } }

@@ -7,7 +7,7 @@ internal import PlayerProtocol
 /// members could help each other: a third member waits for a fourth, and plays at another table.
 ///
 /// The side that has waited longest gets the closest ratings within its range. When it has waited
-/// for `botsAfter`, any rating will do, and bots take the remaining seats.
+/// for `botsAfter`, any rating will do, and bots take the remaining seats. The pool's settings may limit both.
 enum Pairing {
     /// A user, or two who must be partners.
     struct Side {
@@ -36,7 +36,7 @@ enum Pairing {
         func seated(using generator: inout some RandomNumberGenerator)
             -> [(seeker: Matchmaker.Seeker, seat: Seat)]
         {
-            var free = Seat.all.shuffled(using: &generator)
+            var free = sides[0].first.user.poolSettings.options.seats.shuffled(using: &generator)
             var seated: [(seeker: Matchmaker.Seeker, seat: Seat)] = []
             for side in sides.filter({ $0.size == 2 }) + sides.filter({ $0.size == 1 }) {
                 let seat = free.removeLast()
@@ -52,7 +52,12 @@ enum Pairing {
     /// A name within a pool: that of a party or of a region.
     private struct Key: Hashable {
         let pool: String
+        let settings: PoolSettings
         let name: String
+
+        init(_ user: SignedUser, name: String) {
+            (pool, settings, self.name) = (user.pool ?? "", user.poolSettings, name)
+        }
     }
 
     static let botsAfter = Milliseconds(RoomSettings.quickBotsAfterSeconds) * 1_000
@@ -74,9 +79,7 @@ enum Pairing {
         -> [Table]
     {
         let groups = Dictionary(grouping: sides(of: queue).filter { $0.since <= now }) { side in
-            Key(
-                pool: side.first.user.pool ?? "",
-                name: regions.contains(side.first.region) ? side.first.region : "")
+            Key(side.first.user, name: regions.contains(side.first.region) ? side.first.region : "")
         }
         return groups.values.flatMap { tables(of: $0, now: now) }
             .sorted { $0.sides[0].first.ticket < $1.sides[0].first.ticket }
@@ -86,11 +89,14 @@ enum Pairing {
         var sides: [Side] = []
         var incomplete: [Key: Int] = [:]
         for seeker in queue {
-            guard let party = seeker.user.party else {
+            // Only a table of four has partners.
+            guard let party = seeker.user.party,
+                seeker.user.poolSettings.options.houseRules.players == Seat.all.count
+            else {
                 sides.append(Side(first: seeker, since: seeker.since))
                 continue
             }
-            let key = Key(pool: seeker.user.pool ?? "", name: party)
+            let key = Key(seeker.user, name: party)
             if let index = incomplete.removeValue(forKey: key) {
                 sides[index].second = seeker
                 sides[index].since = seeker.since
@@ -107,21 +113,26 @@ enum Pairing {
         guard sides.count > 1 || now - sides[0].since >= botsAfter else { return [] }
         var ladder = Ladder(sides.map(\.rating))
         var tables: [Table] = []
+        let settings = sides[0].first.user.poolSettings
+        let widest = settings.ratingDifferenceMax.map(UInt.init) ?? .max
         for (index, side) in sides.enumerated() where ladder.contains(index) {
             let waited = now - side.since
             let isOverdue = waited >= botsAfter
             let range = isOverdue ? .max : UInt(firstRange + rangePerSecond * Int(waited) / 1_000)
-            var (chosen, free) = ([index], Seat.all.count - side.size)
-            for other in ladder.neighbours(of: index, within: range).prefix(candidatesMax) {
+            var (chosen, free) = ([index], settings.options.houseRules.players - side.size)
+            for other in ladder.neighbours(of: index, within: min(range, widest)).prefix(
+                candidatesMax)
+            {
                 let party = sides[other].first.user.party
                 guard sides[other].size <= free,
+                    chosen.allSatisfy({ ladder.distance($0, other) <= widest }),
                     party == nil || !chosen.contains(where: { sides[$0].first.user.party == party })
                 else { continue }
                 chosen.append(other)
                 free -= sides[other].size
                 if free == 0 { break }
             }
-            guard free == 0 || isOverdue else { continue }
+            guard free == 0 || isOverdue && settings.allowsBots else { continue }
             for taken in chosen { ladder.remove(taken) }
             tables.append(Table(sides: chosen.map { sides[$0] }))
         }
@@ -155,12 +166,13 @@ private struct Ladder {
         if let higher { links[higher]?.lower = lower }
     }
 
+    func distance(_ one: Int, _ other: Int) -> UInt {
+        UInt(bitPattern: max(ratings[one], ratings[other]) &- min(ratings[one], ratings[other]))
+    }
+
     /// The other indices whose ratings differ by at most `range`, the closest first.
     func neighbours(of index: Int, within range: UInt) -> some Sequence<Int> {
-        func distance(_ other: Int) -> UInt {
-            let (own, theirs) = (ratings[index], ratings[other])
-            return UInt(bitPattern: max(own, theirs) &- min(own, theirs))
-        }
+        func distance(_ other: Int) -> UInt { self.distance(index, other) }
         return sequence(state: (lower: links[index]?.lower, higher: links[index]?.higher)) { next in
             if let lower = next.lower, next.higher.map({ distance(lower) <= distance($0) }) ?? true
             {

@@ -29,6 +29,11 @@ struct Reception {
         guard rooms[code]?.room.hasEnded != true else {
             return turn.send(.moved(arrival.session), to: arrival.gateway)
         }
+        let hasUsers =
+            arrival.profile.user != nil || rooms[code]?.room.state.site?.users.isEmpty == false
+        guard turn.revocations != nil || !hasUsers else {
+            return turn.send(.moved(arrival.session), to: arrival.gateway)
+        }
         var refusal: ErrorCode?
         do throws(ErrorCode) {
             guard try prepare(for: attach, of: arrival, to: code, &rooms, cluster, in: &turn) else {
@@ -80,7 +85,14 @@ struct Reception {
         // The session has its seat already if the answer was lost with the previous owner.
         let hasSeat = rooms[code]?.room.state.players.seat(of: arrival.session) != nil
         let isExpected = hasSeat || rooms[code]?.room.state.expects(arrival.profile.user) == true
+        if let user = arrival.profile.user, turn.revocations?.refuses(user) == true {
+            if case .rejoin = attach { throw .badToken }
+            throw .removed
+        }
         switch attach {
+        case .quick where isExpected && rooms[code]?.room.state.site?.pool != nil:
+            // The matchmaker sends a second device to the user's running match.
+            if let options { try Level1.requireSupport(of: options, by: arrival) }
         case .create(_, let wanted):
             try Level1.requireSupport(of: wanted, by: arrival)
             if hasSeat { break }
@@ -115,12 +127,9 @@ struct Reception {
             }
             if !hasSeat { try requireCapacity(opensRoom: options == nil) }
             guard options == nil else { break }
-            var matched = TableOptions()
-            matched.hasStandIn = arrival.level > 1
-            matched.botsAfterSeconds = RoomSettings.matchedBotsAfterSeconds
-            open(code, matched, &rooms, cluster, in: &turn)
-            rooms[code]?.room.state.site = SiteState(origin: .matchmaker(pool: pool))
-            rooms[code]?.room.state.seatBots(except: players)
+            open(code, Pools.options(for: arrival.profile.user), &rooms, cluster, in: &turn)
+            guard let running = rooms[code] else { break }
+            Pools.open(for: arrival.profile.user, players: players, in: &running.room.state)
         case .join, .watch:
             guard let options else { throw missing(.noSuchRoom) }
             try Level1.requireSupport(of: options, by: arrival)

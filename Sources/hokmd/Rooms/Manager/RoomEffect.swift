@@ -24,6 +24,8 @@ public enum RoomEffect: Equatable, Sendable {
     case vacancy(RoomCode, freeSeats: Int, OpenTable?)
     /// The lobby need not keep a seat for this player any longer: he has one here, or gave it up.
     case arrived(SessionID)
+    /// The digests of the users who play the match of a pool in this room.
+    case poolMatch(RoomCode, users: [UInt64])
     /// A player reported this name to the operator.
     case reported(RoomCode, name: String)
 }

@@ -224,7 +224,7 @@ public struct RoomManager {
             cluster.learn(views, from: peer, in: &turn)
             decideTakeovers()
         case .replicatedViews(let views): cluster.learn(replicated: views)
-        case .vacancy, .arrived: invariant(false, "the lobby's frames reach no room")
+        case .vacancy, .arrived, .poolMatch: invariant(false, "the lobby's frames reach no room")
         }
     }
 

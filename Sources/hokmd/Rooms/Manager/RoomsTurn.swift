@@ -1,11 +1,14 @@
 internal import Game
 internal import Link
+internal import PlayerProtocol
 
 /// One turn of `RoomManager`: the time at which it runs, and what it produces.
 struct RoomsTurn {
     /// A monotonic clock in milliseconds.
     private(set) var now = Milliseconds.min
     var tokens: TokenIssuer
+    /// Nil while a server that has just started waits for the list.
+    var revocations: Revocations? = Revocations()
     var effects: [RoomEffect] = []
     var counters = RoomCounters()
 

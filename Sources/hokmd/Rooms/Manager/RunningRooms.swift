@@ -1,6 +1,7 @@
 internal import Core
 internal import Game
 internal import Link
+internal import PlayerProtocol
 
 /// The rooms that run on this server: changes them, runs their timers and replicates their changes.
 struct RunningRooms {
@@ -61,6 +62,9 @@ struct RunningRooms {
         if store.copiesEnds { ended.forget(running.code) }
         guard !running.room.hasEnded else { return markChanged(running) }
         running.room.begin(at: turn.now, tokens: turn.tokens)
+        if let revocations = turn.revocations {
+            Removals.apply(revocations, in: &running.room.state)
+        }
         finishChange(of: running, since: nil, in: &turn)
     }
 
@@ -334,11 +338,14 @@ struct RunningRooms {
         markChanged(running)
     }
 
-    /// Reports the free seats of every waiting room again, for a lobby that may not know them.
+    /// Reports the free seats and the pools' matches again, for a lobby that may lack them.
     func announceVacancies(in turn: inout RoomsTurn) {
         for running in sorted(where: { $0.room.announcedVacancy?.hasSeats == true }) {
             guard let vacancy = running.room.announcedVacancy else { continue }
             turn.effects.append(vacancy.report(of: running.room.state))
+        }
+        for running in sorted(where: { !$0.room.announcedUsers.isEmpty }) {
+            turn.effects.append(.poolMatch(running.code, users: running.room.announcedUsers))
         }
     }
 

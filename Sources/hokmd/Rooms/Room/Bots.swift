@@ -50,7 +50,7 @@ struct Bots {
 
     mutating func fill(_ room: inout RoomState) {
         fillAt = nil
-        if room.position.isWaiting { room.seatBots() }
+        if room.position.isWaiting, Pools.endWait(in: &room) { room.seatBots() }
     }
 
     // MARK: Moves
@@ -67,7 +67,11 @@ struct Bots {
             if !room.position.isWaiting || !isWanted { fillAt = nil }
         }
         var turn = hasEnded || room.position.isPaused ? nil : room.table.turn
-        if let seat = turn?.seat, !room.position.isPlayedByBot(seat) { turn = nil }
+        if let seat = turn?.seat,
+            !room.position.isPlayedByBot(seat) || Forfeits.waits(for: seat, in: room)
+        {
+            turn = nil
+        }
         guard turn != planned?.turn else { return }
         if isSearching { effects.append(.cancelBotMove(room.code)) }
         planned = nil
@@ -107,26 +111,29 @@ struct Bots {
     /// Shows the planned move.
     func move(in room: inout RoomState, using generator: inout some RandomNumberGenerator) {
         guard let planned else { return }
-        if let found = planned.found { return Self.make(found, by: planned.turn.seat, in: &room) }
+        let seat = planned.turn.seat
+        if let found = planned.found { return Self.make(found, by: seat, as: .bot, in: &room) }
         Self.play(
-            planned.turn, strength(on: planned.turn.seat, in: room), in: &room, using: &generator)
+            planned.turn, strength(on: seat, in: room), as: .bot, in: &room, using: &generator)
     }
 
     /// Chooses and makes a move on the event loop.
     static func play(
-        _ turn: Turn, _ strength: BotStrength, in room: inout RoomState,
-        using generator: inout some RandomNumberGenerator
+        _ turn: Turn, _ strength: BotStrength, as maker: MatchJournal.Maker,
+        in room: inout RoomState, using generator: inout some RandomNumberGenerator
     ) {
         let view = room.table.view(for: .seat(turn.seat))
         guard let move = Bot(strength).choose(view, using: &generator) else {
             return room.brokenRule = "the seat on turn has a move"
         }
-        make(move, by: turn.seat, in: &room)
+        make(move, by: turn.seat, as: maker, in: &room)
     }
 
-    private static func make(_ move: Action, by seat: Seat, in room: inout RoomState) {
+    private static func make(
+        _ move: Action, by seat: Seat, as maker: MatchJournal.Maker, in room: inout RoomState
+    ) {
         room.site?.sheet?.places[seat.index].botMoves += 1
-        room.apply(move, by: seat)
+        room.apply(move, by: seat, as: maker)
     }
 }
 

@@ -21,6 +21,8 @@ struct Room {
     private(set) var hasEnded = false
     /// The seats that were last reported to the lobby; nil before this server's first report.
     private(set) var announcedVacancy: SeatOffer?
+    /// The users of a pool's match, as they were last reported to the lobby.
+    private(set) var announcedUsers: [UInt64] = []
     private var invariants = RoomInvariants()
 
     init(state: RoomState, bots: Bots, expiry: RoomExpiry, occupancy: Occupancy) {
@@ -55,7 +57,7 @@ struct Room {
         case .create, .join, .quick, .matched, .watch:
             guard state.site?.closing == nil else { throw .matchOver }
             if let user = arrival.profile.user {
-                arrival.profile.key = state.register(user: user.id)
+                arrival.profile.key = state.register(user)
             }
         }
         switch attach {
@@ -103,7 +105,8 @@ struct Room {
         func consider(_ time: Milliseconds?) {
             if let time { next = min(next ?? time, time) }
         }
-        consider(state.table.deadline)
+        consider(Forfeits.turnDeadline(in: state))
+        consider(Forfeits.nextForfeit(in: state))
         consider(state.site?.countdown?.end)
         consider(bots.fillAt)
         consider(bots.moveAt)
@@ -121,14 +124,17 @@ struct Room {
         if let until = state.restoration.heldUntil {
             if isDue(until) { Restarts.endHold(in: &state) }
         } else if isDue(state.site?.countdown?.end) {
-            Orders.handleTimeout(in: &state)
+            let kind = state.site?.countdown.take()?.kind
+            if kind == .join { Orders.endWait(in: &state) }
+            if kind == .abandon { Results.close(.abandoned, in: &state) }
+        } else if isDue(Forfeits.nextForfeit(in: state)) {
+            Forfeits.handleTimeout(in: &state)
         } else if isDue(bots.fillAt) {
             bots.fill(&state)
         } else if isDue(bots.moveAt) {
             bots.move(in: &state, using: &generator)
-        } else if isDue(state.table.deadline), let turn = state.table.turn {
-            Bots.play(turn, .normal, in: &state, using: &generator)
-            Absences.missedTurn(on: turn.seat, in: &state)
+        } else if isDue(Forfeits.turnDeadline(in: state)), let turn = state.table.turn {
+            Absences.missed(turn, in: &state, using: &generator)
         } else if let awaited = state.audience.awaited.first, isDue(awaited.until) {
             Departures.giveUp(awaited.session, in: &state)
         } else if let timeout = Absences.nextTimeout(in: state), isDue(timeout.at) {
@@ -172,9 +178,9 @@ struct Room {
         reportsResults: Bool, using generator: inout some RandomNumberGenerator,
         effects: inout [RoomEffect]
     ) {
-        while let (seat, name) = state.players.takeReport() {
-            effects.append(.reported(state.code, name: name))
-            if reportsResults { Results.report(seat, in: &state) }
+        while let report = state.players.takeReport() {
+            if report.isFirst { effects.append(.reported(state.code, name: report.name)) }
+            if reportsResults { Reports.post(report, in: &state) }
         }
         if state.site?.sheet != nil { Results.update(isWanted: false, in: &state) }
         if !hasEnded, state.site?.closing == nil {
@@ -201,13 +207,19 @@ struct Room {
             state.audience.announce(.countdown(botsAt: bots.fillAt), now: state.now)
         }
         announceVacancy(isOver: isOver, effects: &effects)
+        guard state.site?.pool != nil else { return }
+        let users = hasEnded ? [] : Pools.users(in: state)
+        if exchange(&announcedUsers, with: users) != users {
+            effects.append(.poolMatch(state.code, users: users))
+        }
     }
 
     private mutating func finishForSite(_ reportsResults: Bool) {
         Orders.update(in: &state)
         Results.update(isWanted: reportsResults, in: &state)
+        Forfeits.update(in: &state)
         if state.position.isRunning, isDeserted() { Results.close(.abandoned, in: &state) }
-        guard let reason = state.site?.closing else { return }
+        guard let reason = state.site?.closing else { return Forfeits.announce(in: &state) }
         Results.dismissAll(for: reason, in: &state)
         hasEnded = !owesSite()
     }

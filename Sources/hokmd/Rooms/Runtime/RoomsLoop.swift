@@ -162,7 +162,15 @@ final class RoomsLoop {
         run { $0.handle(request, ticket: lastTicket, now: $1) }
     }
 
-    func announce(_ text: String) { run { $0.announce(text, now: $1) } }
+    func announce(_ text: String) {
+        run { server, now in server.change(now: now) { $0.announce(text, now: now) } }
+    }
+
+    func use(_ revocations: Revocations?) { run { $0.change(now: $1) { $0.use(revocations) } } }
+
+    func matches(_ filter: RunningMatches.Filter) -> RunningMatches? {
+        RunningMatches(filter, in: server.manager)
+    }
 
     func setWeightFactor(_ factor: UInt32) { server.reporter.weightFactor = factor }
 
@@ -310,7 +318,11 @@ final class RoomsLoop {
         case .processBacklog(afterPause: true): processBacklogAfterPause()
         case .findBotMove(let request):
             botWorkers.findMove(request, for: loop) { action in
-                self.run { $0.botMoved(action, for: request, now: $1) }
+                self.run { server, now in
+                    server.change(now: now) { manager in
+                        manager.change(request.room) { $0.botMoved(action, at: request.mark) }
+                    }
+                }
             }
         case .cancelBotMove(let room): botWorkers.cancel(room)
         case .ready: gossip.update { [readiness = server.readiness] in readiness.apply(to: &$0) }

@@ -152,6 +152,16 @@ public final class RoomsService: RoomsPort {
         }
     }
 
+    /// Nil while rooms are moving to this server.
+    package func matches(_ filter: RunningMatches.Filter) -> EventLoopFuture<RunningMatches?> {
+        loop.submit { self.state.value.matches(filter) }
+    }
+
+    /// Removes the users whose tokens are refused now. With nil, signed users wait for the next call.
+    package func use(_ revocations: Revocations?) -> EventLoopFuture<Void> {
+        loop.submit { self.state.value.use(revocations) }
+    }
+
     /// Sends a notice to every session in every room that runs here.
     public func announce(_ text: String) -> EventLoopFuture<Void> {
         loop.submit { self.state.value.announce(text) }

@@ -69,10 +69,10 @@ public struct RoomServer {
         manager.setDelay(delay, now: now)
     }
 
-    /// Handles the move that a `findBotMove` effect asked for.
-    mutating func botMoved(_ action: Action, for request: BotMoveRequest, now: Milliseconds) {
+    /// Changes the rooms in a turn of their own: with a bot's move, a notice, or the site's revocations.
+    package mutating func change(now: Milliseconds, _ body: (inout RoomManager) -> Void) {
         manager.turn.advance(to: now)
-        manager.change(request.room) { $0.botMoved(action, at: request.mark) }
+        body(&manager)
         finishTurn(now)
     }
 
@@ -80,12 +80,6 @@ public struct RoomServer {
     public mutating func handle(_ request: MatchRequest, ticket: UInt64, now: Milliseconds) {
         manager.turn.advance(to: now)
         desk.handle(request, ticket: ticket, &manager)
-        finishTurn(now)
-    }
-
-    /// Sends a notice to every session in every room that runs here.
-    mutating func announce(_ text: String, now: Milliseconds) {
-        manager.announce(text, now: now)
         finishTurn(now)
     }
 
@@ -245,11 +239,12 @@ public struct RoomServer {
     public mutating func receive(
         _ batch: FrameBatch<PeerFrame>, from peer: ServerInstance, now: Milliseconds
     ) {
+        let hasLobby = lobby.isHere || batch.view > manager.map.number
         for frame in batch.frames {
             switch frame {
             // The lobby has moved on. If it returned, it would list an outdated table.
-            case .vacancy where !lobby.isHere && batch.view <= manager.map.number: break
-            case .vacancy, .arrived:
+            case .vacancy where !hasLobby, .poolMatch where !hasLobby: break
+            case .vacancy, .arrived, .poolMatch:
                 gateways.send(lobby.receive(frame, from: peer.id, load: seatLoad))
             default: manager.receive(frame, from: peer, view: batch.view, now: now)
             }
@@ -352,6 +347,7 @@ public struct RoomServer {
         case .vacancy(let room, let free, let table):
             sendToLobby(.vacancy(room, freeSeats: free, table))
         case .arrived(let session): sendToLobby(.arrived(session))
+        case .poolMatch(let room, let users): sendToLobby(.poolMatch(room, users: users))
         case .committed(let time, let endsPause):
             effects.append(.committed(after: time, endsPause: endsPause))
         case .failedOver(let time): effects.append(.failedOver(after: time))
@@ -375,6 +371,7 @@ public struct RoomServer {
         if owner == instance.id {
             gateways.send(lobby.receive(frame, from: owner, load: seatLoad))
         } else if let peer = peers.connectedServer(owner) {
+            if case .poolMatch = frame, manager.cluster.olderServers.contains(peer) { return }
             peers.send(frame, to: peer)
         }
     }

@@ -14,6 +14,7 @@ public enum MatchJSON {
         let bot: Bool
         let botMoves: Int
         let absent: Bool
+        let forfeited: Bool
         let replacedBy: MatchSheet.Person?
     }
 
@@ -31,7 +32,20 @@ public enum MatchJSON {
         let room: String
         let user: String?
         let name: String?
+        let reporter: MatchSheet.Person?
+        let match: String?
+        let chat: [ChatJSON]
     }
+
+    private struct ChatJSON: Encodable {
+        let seat: Int
+        let user: String?
+        let name: String?
+        let text: String
+    }
+
+    /// The lines in a report.
+    private static let chatMax = 20
 
     /// The match of a result.
     public static func ended(_ result: LedgerEntry) -> [UInt8] {
@@ -41,13 +55,39 @@ public enum MatchJSON {
         }
     }
 
-    /// An ordered match that has no result.
-    static func open(_ placed: PlacedOrder, in room: borrowing RoomState) -> [UInt8] {
-        let state = room.position.isWaiting ? "waiting" : "playing"
-        return object(id: placed.id, room: room.code, state: state, ref: placed.order.ref) {
+    /// A match that has no result.
+    static func open(_ room: borrowing RoomState) -> [UInt8] {
+        let (pool, seats) = (pool(of: room.matchNumber, in: room), seats(places(of: room)))
+        let ref = room.site?.placed?.order.ref ?? []
+        return object(id: id(of: room), room: room.code, state: state(of: room), ref: ref) {
+            $0.member("pool", encoding: pool)
+            $0.member("seats", encoding: seats)
             $0.key("result")
             $0.null()
         }
+    }
+
+    /// The ID of a match in this room; by default that of the present one.
+    static func id(of room: borrowing RoomState, match: Int? = nil) -> String {
+        room.site?.placed?.id ?? "~" + origin(match ?? room.matchNumber, in: room)
+    }
+
+    static func state(of room: borrowing RoomState) -> String {
+        room.site?.closing != nil ? "ended" : room.position.isWaiting ? "waiting" : "playing"
+    }
+
+    static func places(of room: borrowing RoomState) -> [MatchSheet.Place] {
+        room.site?.sheet?.places ?? room.options.seats.map { .init(person: room.person(on: $0)) }
+    }
+
+    /// A lost match ends in another room than it began.
+    private static func origin(_ match: Int, in room: borrowing RoomState) -> String {
+        "\(room.code)-\(String(room.site?.placed?.instance ?? room.instance, radix: 16))-\(match)"
+    }
+
+    /// The matchmaker has formed only the first match of a table.
+    private static func pool(of match: Int, in room: borrowing RoomState) -> String? {
+        match == 1 ? room.site?.pool : nil
     }
 
     static func isCancelled(_ result: LedgerEntry) -> Bool {
@@ -59,11 +99,8 @@ public enum MatchJSON {
     static func entry(for event: SiteEvent, in room: borrowing RoomState) -> LedgerEntry {
         let (placed, code) = (room.site?.placed, room.code)
         let ref = placed?.order.ref ?? []
-        // A lost match ends in another room than it began.
-        func origin(_ match: Int) -> String {
-            "\(code)-\(String(placed?.instance ?? room.instance, radix: 16))-\(match)"
-        }
-        func id(_ match: Int) -> String { placed?.id ?? "~" + origin(match) }
+        func origin(_ match: Int) -> String { Self.origin(match, in: room) }
+        func id(_ match: Int) -> String { Self.id(of: room, match: match) }
         func entry(_ type: WebhookEvent?, match: Int, fingerprint: UInt64, data: [UInt8])
             -> LedgerEntry
         {
@@ -80,29 +117,38 @@ public enum MatchJSON {
             return entry(nil, match: 1, fingerprint: room.instance, data: bytes.bytes)
         case .started(let sheet, let time):
             let data = object(id: id(sheet.match), room: code, ref: ref) { writer in
-                writer.member("pool", encoding: room.site?.pool)
-                writer.member("seats", encoding: seats(of: sheet))
+                writer.member("pool", encoding: pool(of: sheet.match, in: room))
+                writer.member("seats", encoding: seats(sheet.places))
             }
             return LedgerEntry(.matchStarted, origin: origin(sheet.match), time: time, data: data)
         case .ended(let sheet, let ending):
-            let data = object(id: id(sheet.match), room: code, ref: ref) { writer in
-                writer.member("pool", encoding: room.site?.pool)
+            let identity =
+                room.position.company?.playing(match: sheet.match).identity ?? room.table.identity
+            var data = object(id: id(sheet.match), room: code, ref: ref) { writer in
+                writer.member("pool", encoding: pool(of: sheet.match, in: room))
                 writer.member("reason", encoding: ending.reason.rawValue)
                 writer.member("winner", encoding: ending.winner?.index)
                 writer.member("score", encoding: ending.score)
                 let time = ending.reason == .lost ? nil : LedgerEntry.text(seconds: ending.time)
                 writer.member("ended_at", encoding: time)
-                writer.member("seats", encoding: seats(of: sheet))
-                writer.member("hands", encoding: hands(of: sheet, at: room.table))
+                writer.member("seats", encoding: seats(sheet.places))
+                writer.member("hands", encoding: hands(of: sheet, identity))
             }
+            let body = ending.reason == .lost ? nil : MatchRecord.body(of: sheet, identity)
+            let fields = try? JSONValue.parse(data, depthMax: MatchRecord.depthMax)
+            let record = body.flatMap { body in fields.map { MatchRecord.text(body, in: $0) } }
+            data.insert(
+                contentsOf: Array(#","record":"#.utf8) + record.encodedJSON, at: data.count - 1)
             event.encode(into: &bytes)
             var result = entry(
                 .matchEnded, match: sheet.match, fingerprint: ShortHash.number(of: bytes.bytes),
                 data: data)
             result.timestamp = ending.time
             return result
-        case .reported(let person, let revision, let time):
-            let data = ReportJSON(room: code.description, user: person.user, name: person.name)
+        case .reported(let person, let revision, let time, let details):
+            let data = ReportJSON(
+                room: code.description, user: person.user, name: person.name,
+                reporter: details.reporter, match: details.match.map(id), chat: chat(in: room))
             return LedgerEntry(
                 .playerReported, origin: "\(origin(0))-\(revision)", time: time,
                 data: data.encodedJSON)
@@ -125,20 +171,34 @@ public enum MatchJSON {
         return writer.bytes
     }
 
-    private static func seats(of sheet: MatchSheet) -> [SeatJSON] {
-        let variant = Variant(HouseRules(players: sheet.places.count))
-        return zip(variant.seats, sheet.places).map { seat, place in
+    /// The latest lines of the table's history, which has the present hand and the one before.
+    private static func chat(in room: borrowing RoomState) -> [ChatJSON] {
+        var lines: [ChatJSON] = []
+        for commit in room.table.commits(after: room.table.history.baseVersion) ?? [] {
+            for case .said(let seat, let text) in commit.events {
+                let present = Seat.all.first {
+                    commit.seating.after.seat(of: room.position.number(on: $0)) == seat
+                }
+                let author = present.flatMap { room.person(on: $0) }
+                lines.append(
+                    ChatJSON(seat: seat.index, user: author?.user, name: author?.name, text: text))
+            }
+        }
+        return Array(lines.suffix(chatMax))
+    }
+
+    private static func seats(_ places: [MatchSheet.Place]) -> [SeatJSON] {
+        let variant = Variant(HouseRules(players: places.count))
+        return zip(variant.seats, places).map { seat, place in
             SeatJSON(
                 seat: seat.index, team: variant.team(of: seat).index, user: place.person?.user,
                 name: place.person?.name, bot: place.person == nil, botMoves: place.botMoves,
-                absent: place.isAbsent, replacedBy: place.replacedBy)
+                absent: place.isAbsent, forfeited: place.hasForfeited, replacedBy: place.replacedBy)
         }
     }
 
-    private static func hands(of sheet: MatchSheet, at table: borrowing Table) -> [HandJSON] {
-        let identity =
-            table.position.company?.playing(match: sheet.match).identity ?? table.identity
-        return sheet.hands.map { hand in
+    private static func hands(of sheet: MatchSheet, _ identity: TableIdentity) -> [HandJSON] {
+        sheet.hands.map { hand in
             let seed = identity.secret.subkey(hand.number)
             return HandJSON(
                 hand: hand.number, hakem: hand.hakem.index, winner: hand.winner.index,

@@ -60,7 +60,9 @@ public struct MatchRequest: Equatable, Sendable {
 
     /// - Parameter lineage: that of the caller's view.
     public init(id: String, _ action: Action, lineage: UInt64) {
-        (self.id, self.action, room) = (id, action, Self.code(of: id, after: lineage))
+        // The ID of a match that was not ordered begins with its room.
+        let named = id.hasPrefix("~") ? RoomCode(String(id.dropFirst().prefix { $0 != "-" })) : nil
+        (self.id, self.action, room) = (id, action, named ?? Self.code(of: id, after: lineage))
     }
 
     /// The code to try if another room has the present one.

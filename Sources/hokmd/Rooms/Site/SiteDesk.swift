@@ -108,25 +108,25 @@ struct SiteDesk {
             return answer(query, .unavailable("the room is moving to another server"))
         }
         if let reason = store.refusal(ofOrder: false) { return answer(query, .refused(reason)) }
-        guard let site = manager.rooms[code]?.room.state.site, let placed = site.placed,
-            placed.id == query.request.id
+        guard let running = manager.rooms[code], let site = running.room.state.site,
+            MatchJSON.id(of: running.room.state) == query.request.id
         else {
             query.absentIn = manager.isCertainlyAbsent(code) ? manager.map.number : nil
             return lookUp(query, now: manager.turn.now)
         }
         if site.heldRevision != nil { return wait(query) }
-        guard site.sheet != nil, let running = manager.rooms[code] else {
-            return lookUp(query, now: manager.turn.now)
-        }
+        guard running.room.state.hasOpenMatch else { return lookUp(query, now: manager.turn.now) }
         switch query.request.action {
-        case .order(let order) where order.digest != placed.order.digest:
+        case .order(let order) where order.digest != site.placed?.order.digest:
             answer(query, .conflict(Self.otherOrder))
         case .order, .get:
-            let json = MatchJSON.open(placed, in: running.room.state)
+            let json = MatchJSON.open(running.room.state)
             answer(query, query.hasOpenedRoom ? .created(json) : .found(json))
         case .cancel:
             manager.change(code) { room in Results.close(.cancelled, in: &room.state) }
-            wait(query)
+            // Without a sheet there is no result to wait for.
+            site.sheet == nil
+                ? answer(query, .found(MatchJSON.open(running.room.state))) : wait(query)
         }
     }
 

@@ -21,7 +21,8 @@ struct RecordsSnapshot: Sendable {
         case .costs: CostsAnswer(snapshot: snapshot).answer(query.parameters)
         case .policies: .json(PoliciesAnswer(snapshot: snapshot).report.encodedJSON)
         case .scaling, .switchPolicy, .nodeHistory, .rollout, .changeRollout, .audit, .matches,
-            .webhooks, .testWebhook, .resendWebhook, .giveUpWebhook, .revenue, .challenge:
+            .webhooks, .testWebhook, .resendWebhook, .giveUpWebhook, .runningMatches, .revoke,
+            .revocations, .revoked, .erase, .revenue, .challenge:
             .refused(.unsupported, "the scaler's records do not answer this query")
         }
     }

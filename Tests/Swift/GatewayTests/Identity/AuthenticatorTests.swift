@@ -70,7 +70,7 @@ import Testing
 
     @Test func `only three parts of base64url within the limit are a token`() {
         let good = TokenFixture.signed()
-        let long = #"{"sub":"u","exp":2e9,"x":"\#(String(repeating: "x", count: 3_100))"}"#
+        let long = #"{"sub":"u","exp":2e9,"x":"\#(String(repeating: "x", count: 6_200))"}"#
         let bad = ["", "..", "\(good).", "\(good)=", "\(good)é", "Bearer \(good)", "\(good)\n"]
         for token in bad + [TokenFixture.signed(long)] {
             #expect(authenticator.refusal(of: token) == .malformed, "\(token)")
@@ -93,6 +93,11 @@ import Testing
         (#"{"sub":"u","exp":2e9,"hokm":{"pool":true}}"#, .claims),
         (#"{"sub":"u","exp":2e9,"hokm":{"rating":1e300}}"#, .claims),
         (#"{"sub":"u","exp":2e9,"name":null,"nbf":null,"hokm":null}"#, nil),
+        (#"{"sub":"u","exp":2e9,"hokm":{"rating":"1500.00","options":[]}}"#, nil),
+        (#"{"sub":"u","exp":2e9,"hokm":{"rating":"high"}}"#, .claims),
+        (#"{"sub":"u","exp":2e9,"hokm":{"options":{"targte":3}}}"#, .claims),
+        (#"{"sub":"u","exp":2e9,"hokm":{"on_absence":"wait"}}"#, .claims),
+        (#"{"sub":"u","exp":2e9,"x":"\#(String(repeating: "x", count: 6_000))"}"#, nil),
         ("[]", .malformed),
     ])
     func `claims are checked with a minute for clocks`(claims: String, cause: AuthRefusal?) {
@@ -106,6 +111,17 @@ import Testing
         #expect(try !user(#"{"sub":"u","exp":2e9}"#).hasPreferences)
         #expect(try user(#"{"sub":"u","exp":2e9,"hokm":[]}"#).hasPreferences)
         #expect(try user(#"{"sub":"u","exp":2e9,"hokm":{"pool":"","party":""}}"#).party == nil)
+    }
+
+    @Test func `a token has the settings of its pool`() throws {
+        let claims =
+            #"{"options":{"target":3},"on_absence":"forfeit","bots":false,"watchers":false,"#
+            + #""max_rating_difference":200,"rating":"1500.00"}"#
+        let user = try user(#"{"sub":"u","exp":2e9,"hokm":\#(claims)}"#)
+        let settings = user.poolSettings
+        #expect(user.rating == 1_500 && settings.ratingDifferenceMax == 200)
+        #expect(settings.options.target == 3 && settings.forfeits)
+        #expect(!settings.allowsBots && !settings.allowsWatchers)
     }
 
     @Test(arguments: [

@@ -18,7 +18,7 @@ import Testing
 
     @Test func `keys for other purposes are ignored and verify nothing`() throws {
         let others: [JSONValue] = [
-            try fixture.key("RS256", ["use": "enc"]), try fixture.key("RS256", ["alg": "PS256"]),
+            try fixture.key("RS256", ["use": "enc"]), try fixture.key("RS256", ["alg": "RS384"]),
             try fixture.key("RS256", ["key_ops": ["wrapKey"], "n": "AQAB"]),
             ["kty": "EC", "crv": "P-384"], ["kty": "OKP", "crv": "X25519"], ["kty": "AKP"],
         ]
@@ -66,7 +66,8 @@ import Testing
 
     @Test(arguments: [
         ("", "not JSON"), (#"{"keys":[{"kty":"oct""#, "not JSON"), ("{}", "this is no JWKS"),
-        (#"{"keys":[]}"#, "no key is for signatures"), ("-----BEGIN PUBLIC KEY", "this is PEM"),
+        (#"{"keys":[]}"#, "no key is for signatures"),
+        ("-----BEGIN PUBLIC KEY", "block 1 is no public key"),
     ])
     func `a file without keys is refused with its cause`(text: String, expected: String) {
         #expect(reason(text)?.hasPrefix(expected) == true)

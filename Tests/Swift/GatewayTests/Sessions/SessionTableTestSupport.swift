@@ -169,3 +169,7 @@ struct TableBench {
         .output([id], version: version, message: [UInt8(version ?? 0)])
     }
 }
+
+extension Router.Route {
+    var node: NodeID? { if case .open(let node) = self { node } else { nil } }
+}

@@ -1,5 +1,6 @@
 import Core
 import Game
+import PlayerProtocol
 import Testing
 
 @testable import Rooms
@@ -46,7 +47,7 @@ private enum LaterPart: RecordPart {
         let stage = TableStage(players: 2)
         stage.ask(stage[0], .strength(.easy))
         stage.watch(name: "Bo")
-        _ = stage.room.state.register(user: "u1")
+        _ = stage.room.state.register(SignedUser(id: "u1"))
         stage.room.state.restoration.informed = 5
         stage.room.state.duty = .save
         for part in later.all { #expect(part.isNeeded(by: stage.room.state) == true) }

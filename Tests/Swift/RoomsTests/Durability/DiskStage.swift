@@ -48,6 +48,8 @@ final class DiskStage {
         var gotState = false
         var refusal: ErrorCode?
         var notices: [String] = []
+        /// The latest message that answered no request.
+        var latest: [UInt8] = []
     }
 
     let code = RoomCode("ABC234")!
@@ -259,6 +261,7 @@ final class DiskStage {
             case .output(let audience, let version, let message)
             where audience.contains(players[index].session):
                 players[index].version = version ?? players[index].version
+                players[index].latest = message
                 let notice = version == nil ? (try? JSONValue.parse(message))?["code"]?.string : nil
                 if let notice { players[index].notices.append(notice) }
             default: break

@@ -276,7 +276,8 @@ final class ClusterStage {
                 connect(server.instance, target)
             case .vacancy(let room, let freeSeats, _): vacancies.append((room, freeSeats))
             case .failedOver(let time): failovers.append(time)
-            case .findBotMove, .cancelBotMove, .committed, .arrived, .reported, .brokeInvariant:
+            case .findBotMove, .cancelBotMove, .committed, .arrived, .poolMatch, .reported,
+                .brokeInvariant:
                 break
             }
         }

@@ -198,10 +198,14 @@ import Testing
         }
         let record = try File.read(path, bytesMax: 1 << 16)
         let read = try Room(record: record, revision: 1, settings: RoomSettings(), now: stage.now)
-        #expect(read.record(at: stage.now) == record)
+        #expect(read.record(at: stage.now).starts(with: record))
         let entries = try [room, read].map {
             MatchJSON.entry(for: try #require($0.state.site?.unstored.first?.event), in: $0.state)
         }
-        #expect(!entries[0].contradicts(entries[1]) && entries[0].body == entries[1].body)
+        #expect(!entries[0].contradicts(entries[1]))
+        // That release kept no moves.
+        var expected = try JSONValue.parse(entries[0].data)
+        expected["record"] = JSONValue.null
+        #expect(try JSONValue.parse(entries[1].data) == expected)
     }
 }

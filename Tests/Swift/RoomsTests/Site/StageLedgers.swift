@@ -123,16 +123,47 @@ extension DiskStage {
     }
 
     /// Lets the user "uN" join as player N.
-    func signIn(_ player: Int, as user: String? = nil, level: Int = 2, _ how: Attach? = nil) {
+    func signIn(
+        _ player: Int, as user: String? = nil, level: Int = 2, _ how: Attach? = nil,
+        claims: (inout SignedUser) -> Void = { _ in }
+    ) {
         while players.count <= player { players.append(Player(session: SessionID(0))) }
         players[player].profile = ClientProfile(level: level)
-        players[player].profile.user = SignedUser(id: user ?? "u\(player)")
+        var signed = SignedUser(id: user ?? "u\(player)")
+        claims(&signed)
+        players[player].profile.user = signed
         attach(player, how ?? .join(name: "P\(player)", nil))
     }
 
     func startOrdered(_ order: MatchOrder = .ofFour()) {
         #expect(ask(.order(order))?.isCreated == true)
         for player in 0..<4 { signIn(player) }
+    }
+
+    /// Makes a legal move for the seat on turn, with any house rules.
+    func move() {
+        var generator = SplitMix64(seed: table?.version ?? 0)
+        guard let table, let turn = table.turn else { return }
+        switch Bot(.easy).choose(table.view(for: .seat(turn.seat)), using: &generator) {
+        case .trump(let suit): input(turn.seat.index, .trump(suit))
+        case .play(let card): input(turn.seat.index, .play(card, turn.mark))
+        case .house(let move): input(turn.seat.index, .house(move, turn.mark))
+        default: Issue.record("the seat on turn has no move")
+        }
+    }
+
+    func revoke(_ user: String, until time: UInt64 = 100) {
+        var revocations = Revocations()
+        revocations.add(Revocations.digest(of: user), until: time)
+        for node in nodes { node.server?.change(now: now) { $0.use(revocations) } }
+        wait(100)
+    }
+
+    /// The seats that the first result names as forfeiters.
+    var forfeiters: [Int] {
+        results.first?["seats"]?.array?.filter { $0["forfeited"] == true }.compactMap {
+            $0["seat"]?.int
+        } ?? []
     }
 
     /// Plays until the next card ends the match.

@@ -42,7 +42,10 @@ import Testing
             ["state": "Ended", "result": result], ["result": result],
             ["matches": [match, ["id": "m2", "state": "playing", "result": nil]]],
         ]
-        let verdict = ["match m1: completed, team 1 won, 2:3, 2 hands dealt as promised"]
+        let verdict = [
+            "match m1: completed, team 1 won, 2:3, 2 hands dealt as promised; it has no record, "
+                + "so its moves, its players and who won each hand are not checked"
+        ]
         for form in forms { #expect(try verify("\(form)".replacing(",", with: ",\n")) == verdict) }
         let other: JSONValue = ["type": "match.started", "data": ["id": "m2"]]
         #expect(try verify((forms + [other]).map(\.description).joined(separator: "\n")) == verdict)

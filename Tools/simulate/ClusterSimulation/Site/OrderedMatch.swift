@@ -38,6 +38,8 @@ final class OrderedMatch: SocketOwner {
     private var sent: [Action] = []
     private var acceptedBody: Int?
     private var devices: [UserDevice] = []
+    /// The seats whose users never move.
+    private var cheaters: [Int] = []
 
     /// A server answers within 4 s.
     private static let answerMax = 6_000
@@ -214,9 +216,16 @@ final class OrderedMatch: SocketOwner {
         for (seat, place) in order.seats.enumerated() {
             guard case .user(let user) = place, !site.random.chance(0.1) else { continue }
             let arrival = site.random.chance(0.85) ? 0...1_500 : 0...25_000
-            devices.append(UserDevice(of: user, seat: seat, in: self, arrivesIn: arrival))
+            // Without a time for turns, a cheat holds a match up for longer than a run lasts.
+            let cheats = order.options.turnSeconds > 0 && site.random.chance(0.15)
+            let conduct: UserDevice.Conduct =
+                !cheats ? .moves : site.random.chance(0.5) ? .stalls : .reconnects
+            if cheats { cheaters.append(seat) }
+            devices.append(
+                UserDevice(of: user, seat: seat, in: self, arrivesIn: arrival, conduct: conduct))
             guard site.random.chance(0.25) else { continue }
-            devices.append(UserDevice(of: user, seat: seat, in: self, arrivesIn: 0...10_000))
+            devices.append(
+                UserDevice(of: user, seat: seat, in: self, arrivesIn: 0...10_000, conduct: conduct))
         }
         if site.random.chance(0.3) {
             let user = site.random.chance(0.5) ? "\(id)-stranger" : nil
@@ -242,6 +251,7 @@ final class OrderedMatch: SocketOwner {
             seats.map { $0["user"]?.string } == users
                 && seats.allSatisfy { $0["replaced_by"]?.isNull == true },
             "other users have played: \(result)")
+        checkFairness(of: result, seats)
         switch result["reason"]?.string {
         case "cancelled": expect(sent.contains(.cancel), "the site has not cancelled it")
         case "forfeit": expect(order.onAbsence == .forfeit, "the order allows no forfeit")
@@ -249,5 +259,21 @@ final class OrderedMatch: SocketOwner {
             expect(site.players.oracle.mayBeLost(room), "it is lost, although a holder is alive")
         default: break
         }
+    }
+
+    private func checkFairness(of result: JSONValue, _ seats: [JSONValue]) {
+        let forfeiters = seats.filter { $0["forfeited"] == true }
+        expect(
+            forfeiters.allSatisfy { $0["team"] != result["winner"] }
+                && (result["reason"] != "forfeit" || !forfeiters.isEmpty),
+            "the result does not say who has forfeited: \(result)")
+        if order.onAbsence == .forfeit, !cheaters.isEmpty {
+            site.count("cheated")
+            expect(result["hands"] == [], "a bot has played a hand for a user: \(result)")
+        }
+        do {
+            let hasRecord = try MatchRecord(of: result) != nil
+            expect(hasRecord || result["reason"] == "lost", "the result has no record: \(result)")
+        } catch { expect(false, "\(error): \(result)") }
     }
 }

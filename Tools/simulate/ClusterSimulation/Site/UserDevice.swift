@@ -9,6 +9,15 @@ internal import Simulation
 
 /// Simulates one device of a user in an ordered match, or that of a stranger who has its code.
 final class UserDevice: SocketOwner {
+    /// What the user does when it is the user's turn.
+    enum Conduct {
+        case moves
+        /// Sends `back`, to keep a stand-in away.
+        case stalls
+        case reconnects
+    }
+
+    private let conduct: Conduct
     /// Nil for a guest.
     private let user: String?
     /// The seat that the order names; nil for a stranger.
@@ -32,8 +41,11 @@ final class UserDevice: SocketOwner {
     private var room: String { match.room.map { "\($0)" } ?? "" }
     private var name: String { "\(user ?? "a guest") at \(match.id)" }
 
-    init(of user: String?, seat: Int?, in match: OrderedMatch, arrivesIn time: ClosedRange<Int>) {
-        (self.user, self.seat, self.match) = (user, seat, match)
+    init(
+        of user: String?, seat: Int?, in match: OrderedMatch, arrivesIn time: ClosedRange<Int>,
+        conduct: Conduct = .moves
+    ) {
+        (self.user, self.seat, self.match, self.conduct) = (user, seat, match, conduct)
         hasLevelTwo = !match.order.options.houseRules.isStandard || match.site.random.chance(0.7)
         viewer = referee.addViewer()
         connectAt = match.site.moment(in: time)
@@ -54,6 +66,8 @@ final class UserDevice: SocketOwner {
             (socket, connectAt) = (site.connect(self, to: node), site.moment(in: 40_000...40_000))
         } else if moveAt <= site.now {
             moveAt = .never
+            if conduct == .reconnects { return disconnect(for: 100...12_000) }
+            if conduct == .stalls { return }
             guard let move = referee.choose(for: viewer, using: &site.random) else { return }
             moveID = nextID
             request(move.message(id: nextID))

@@ -19,6 +19,7 @@ struct RecordParts {
     /// A new part goes at the end, since release 0.3.0 reads nothing after a part that it lacks.
     var all: [any RecordPart.Type] = [
         SiteRecord.self, SpectatorRecord.self, TableNotes.self, Subscribers.self, StoreDuty.self,
+        StakeRecord.self,
     ]
 
     static let current = RecordParts()
@@ -40,16 +41,20 @@ struct RecordParts {
     }
 
     func decode(from reader: inout WireReader, into room: inout RoomState) throws(WireError) {
+        var found: [UInt8: [UInt8]] = [:]
         while reader.remaining > 0 {
             let tag = try reader.byte()
-            let part = all.first { $0.tag == tag }
             if format.hasLength(tag) {
-                let bytes = try reader.bytes(max: reader.remaining)
-                var fields = WireReader(bytes.span.bytes)
-                try part?.decode(from: &fields, into: &room)
+                found[tag] = try reader.bytes(max: reader.remaining)
             } else {
-                try part?.decode(from: &reader, into: &room)
+                try all.first { $0.tag == tag }?.decode(from: &reader, into: &room)
             }
+        }
+        // In this order, because a part may extend an earlier one.
+        for part in all {
+            guard let bytes = found[part.tag] else { continue }
+            var fields = WireReader(bytes.span.bytes)
+            try part.decode(from: &fields, into: &room)
         }
     }
 }

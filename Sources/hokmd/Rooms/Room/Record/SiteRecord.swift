@@ -16,17 +16,19 @@ enum SiteRecord: RecordPart {
     ) {
         guard let site = room.site else { return }
         let (placed, pool) = (site.placed, site.pool)
-        writer.flags([placed != nil, pool != nil, site.sheet != nil, site.countdown != nil])
+        // `StakeRecord` has that of a pool.
+        let countdown = placed == nil ? nil : site.countdown
+        writer.flags([placed != nil, pool != nil, site.sheet != nil, countdown != nil])
         placed?.encode(into: &writer)
         if let pool { writer.text(pool) }
         writer.count(site.users.count)
-        for (key, id) in site.users {
-            writer.text(id)
+        for user in site.users {
+            writer.text(user.id)
             // A table of level 1 stores no keys.
-            writer.count(room.players.seats { $0.key == key }.first?.index ?? Seat.all.count)
+            writer.count(room.players.seats { $0.key == user.key }.first?.index ?? Seat.all.count)
         }
         site.sheet?.encode(into: &writer)
-        if let countdown = site.countdown {
+        if let countdown {
             writer.byte(countdown.kind.rawValue)
             writer.time(countdown.end - now)
         }
@@ -43,10 +45,11 @@ enum SiteRecord: RecordPart {
         if has[0] { site.origin = .order(try PlacedOrder(from: &reader)) }
         if has[1] { site.origin = .matchmaker(pool: try reader.user()) }
         for _ in 0..<(try reader.count(max: usersMax)) {
-            let id = try reader.user()
-            let (key, seat) = (room.key(ofUser: id), Seat(try reader.count(max: Seat.all.count)))
-            site.users.append((key, id))
-            if let seat { room.players[seat]?.key = key }
+            let user = SiteState.User(try reader.user(), in: room)
+            site.users.append(user)
+            if let seat = Seat(try reader.count(max: Seat.all.count)) {
+                room.players[seat]?.key = user.key
+            }
         }
         if has[2] { site.sheet = try MatchSheet(from: &reader) }
         if has[3] {
@@ -103,7 +106,7 @@ extension SiteEvent {
             writer.count(ending.winner.map { $0.index + 1 } ?? 0)
             writer.bytes(ending.score.map { UInt8(clamping: $0) })
             writer.varint(ending.time)
-        case .reported(let person, let revision, let time):
+        case .reported(let person, let revision, let time, _):
             writer.byte(Kind.reported.rawValue)
             writer.person(person)
             writer.varint(revision)
@@ -177,7 +180,7 @@ extension MatchSheet {
 }
 
 extension WireWriter {
-    fileprivate mutating func person(_ person: MatchSheet.Person?) {
+    mutating func person(_ person: MatchSheet.Person?) {
         byte((person?.user == nil ? 0 : 1) | (person?.name == nil ? 0 : 2))
         if let user = person?.user { text(user) }
         if let name = person?.name { text(name) }
@@ -190,7 +193,7 @@ extension WireWriter {
 
 extension WireReader {
     @_lifetime(self: copy self)
-    fileprivate mutating func person() throws(WireError) -> MatchSheet.Person? {
+    mutating func person() throws(WireError) -> MatchSheet.Person? {
         let has = try flags(count: 2)
         guard has[0] || has[1] else { return nil }
         return MatchSheet.Person(

@@ -46,8 +46,18 @@ enum Absences {
         }
     }
 
-    static func missedTurn(on seat: Seat, in room: inout RoomState) {
-        if room.players[seat]?.hasControls == true { beginStandIn(for: seat, in: &room) }
+    /// Handles the end of a turn's time.
+    static func missed(
+        _ turn: Turn, in room: inout RoomState, using generator: inout some RandomNumberGenerator
+    ) {
+        guard !Forfeits.waits(for: turn.seat, in: room) else {
+            room.site?.attendance.isOverdue = true
+            return room.audience.markChanged()
+        }
+        Bots.play(turn, .normal, as: .timeout, in: &room, using: &generator)
+        if room.players[turn.seat]?.hasControls == true, room.terms?.forfeits != true {
+            beginStandIn(for: turn.seat, in: &room)
+        }
     }
 
     static func beginStandIn(for seat: Seat, in room: inout RoomState) {

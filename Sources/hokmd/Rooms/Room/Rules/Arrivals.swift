@@ -79,7 +79,10 @@ enum Arrivals {
     }
 
     static func watch(_ arrival: Arrival, in room: inout RoomState) throws(ErrorCode) {
-        guard room.site?.placed?.order.allowsWatchers ?? true else { throw .notAllowed }
+        guard
+            room.site?.placed?.order.allowsWatchers ?? room.site?.poolSettings.allowsWatchers
+                ?? true
+        else { throw .notAllowed }
         room.audience.remove(arrival.session)
         guard room.audience.spectatorCount < RoomSettings.spectatorsMax else { throw .overloaded }
         // As for a rejoin: an owner that missed its own removal must not show an old state.
@@ -240,6 +243,7 @@ enum Arrivals {
         in room: inout RoomState
     ) {
         if let seat { room.restoration.fork?.seats.remove(seat) }
+        if seat == nil { Removals.register(arrival, in: &room) }
         var connection = arrival.connection(to: seat)
         connection.hasExtras = Subscribers.register(arrival, in: &room)
         let attached = Attached(

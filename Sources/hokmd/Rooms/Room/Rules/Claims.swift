@@ -29,7 +29,7 @@ enum Claims {
         while room.brokenRule == nil, let hand = room.position.hand, hand.number == claimed.number,
             let card = hand.turn == own ? leads.popFirst() : hand.legalPlays(of: hand.turn).lowest
         {
-            room.apply(.play(card), by: hand.turn)
+            room.apply(.play(card), by: hand.turn, as: .claim)
         }
     }
 }

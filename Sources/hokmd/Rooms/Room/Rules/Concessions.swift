@@ -32,8 +32,11 @@ enum Concessions {
         }
         let rivals = variant.seats.filter { variant.team(of: $0) != loser }
         let winner = rivals.max { rank($0) < rank($1) }.map(variant.team)
-        let isAgreed = variant.seats.allSatisfy {
-            variant.team(of: $0) == winner || agreed.contains($0) || position.isPlayedByBot($0)
+        let isAgreed = variant.seats.allSatisfy { seat in
+            // With a stake, a third user who is away for a moment does not lose by the others' choice.
+            let isAsked = room.terms != nil && room.players[seat] != nil && rivals.contains(seat)
+            return variant.team(of: seat) == winner || agreed.contains(seat)
+                || position.isPlayedByBot(seat) && !isAsked
         }
         return isAgreed ? winner : nil
     }

@@ -22,7 +22,9 @@ enum Departures {
         room.audience.remove(session)
         // A signed user needs no token to return, and may have played on another device.
         let isUser = room.players[seat].map { room.isUser($0.key) } ?? false
-        if isUser, !room.position.isWaiting { return room.setOnline(false, seat) }
+        if isUser, !room.position.isWaiting || room.site?.placed != nil {
+            return room.setOnline(false, seat)
+        }
         room.vacate(seat)
     }
 

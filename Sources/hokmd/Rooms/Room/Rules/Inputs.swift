@@ -48,6 +48,12 @@ enum Inputs {
         _ input: RoomInput, from sender: Connection, in room: inout RoomState
     ) throws(ErrorCode) {
         switch (input, sender.seat) {
+        // The stand-in may have been faster.
+        case (.trump, let seat?), (.house, let seat?), (.play, let seat?):
+            room.endStandInBeforeForfeit(seat)
+        default: break
+        }
+        switch (input, sender.seat) {
         case (.table(let request), _): try TableRequests.perform(request, from: sender, in: &room)
         case (.leave, nil): Departures.detach(sender.gateway, sender.session, in: &room)
         case (.say(let text), nil):

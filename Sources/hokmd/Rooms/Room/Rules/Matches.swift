@@ -6,7 +6,7 @@ enum Matches {
     /// A full table starts by itself, unless it has a host who can send `start`.
     static func startIfFull(in room: inout RoomState) {
         guard room.position.isWaiting, room.position.freeSeats.isEmpty, room.site?.placed == nil,
-            room.site?.closing == nil
+            room.site?.closing == nil, Pools.goneSeats(in: room).isEmpty
         else { return }
         let host = room.position.hostSeat.flatMap { room.players[$0] }
         if !room.options.isHosted || host?.hasControls == false { start(in: &room) }
@@ -22,6 +22,8 @@ enum Matches {
 
     /// Bots stand in for the players who did not answer.
     static func startRematch(in room: inout RoomState) {
+        for seat in Pools.goneSeats(in: room) { room.vacate(seat) }
+        guard room.players.count > 0 else { return }
         let ready = room.position.readySeats
         let silent = room.players.seats(where: \.hasControls).filter { !ready.contains($0) }
         start(in: &room)

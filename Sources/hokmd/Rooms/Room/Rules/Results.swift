@@ -14,11 +14,25 @@ enum Results {
             record(room.table.isConceded ? .conceded : .completed, winner: winner, in: &room)
         } else if isWanted, room.position.isRunning, room.site?.sheet == nil {
             let places = room.options.seats.map { MatchSheet.Place(person: room.person(on: $0)) }
-            let sheet = MatchSheet(match: room.position.company?.match ?? 1, places: places)
+            let sheet = MatchSheet(
+                match: room.matchNumber, places: places, journal: journal(of: room))
             room.site = room.site ?? SiteState()
             room.site?.sheet = sheet
             announceStart(in: &room)
         }
+    }
+
+    /// Nil if the match has had a move already.
+    private static func journal(of room: borrowing RoomState) -> MatchJournal? {
+        guard let hand = room.position.hand, hand.number == 1, hand.turnKind == .trump,
+            hand.houseMoves.isEmpty
+        else { return nil }
+        var journal = MatchJournal(room.options, start: room.wallClock)
+        journal.recordDeal(of: hand.number, to: hand.hakem)
+        for seat in room.players.seats(where: { $0.offlineSince != nil }) {
+            journal.note(.offline, seat, time: room.wallClock)
+        }
+        return journal
     }
 
     static func announceStart(in room: inout RoomState) {
@@ -26,18 +40,17 @@ enum Results {
         add(.started(sheet, time: room.wallClock), in: &room)
     }
 
-    static func report(_ seat: Seat, in room: inout RoomState) {
-        guard let person = room.person(on: seat) else { return }
-        room.site = room.site ?? SiteState()
-        let revision = room.audience.newestRevision << 2 | UInt64(seat.rawValue)
-        add(.reported(person, revision: revision, time: room.wallClock), in: &room)
-    }
-
     /// Ends the match early, unless it has a result, and then the room.
-    static func close(_ reason: MatchEnding.Reason, winner: Team? = nil, in room: inout RoomState) {
+    ///
+    /// - Parameter forfeiters: the seats whose users have caused a forfeit.
+    static func close(
+        _ reason: MatchEnding.Reason, winner: Team? = nil, by forfeiters: [Seat] = [],
+        in room: inout RoomState
+    ) {
         guard room.site?.closing == nil else { return }
-        let closing = room.site?.sheet == nil ? .completed : reason
+        let closing = room.hasOpenMatch ? reason : .completed
         room.site?.closing = closing
+        for seat in forfeiters { room.site?.sheet?.places[seat.index].hasForfeited = true }
         record(reason, winner: winner, in: &room)
         room.audience.markChanged()
     }
@@ -68,7 +81,8 @@ enum Results {
         for seat in room.options.seats where reason != .lost {
             let place = sheet.places[seat.index]
             sheet.places[seat.index].isAbsent =
-                place.person != nil && (place.replacedBy != nil || isAbsent(seat, in: room))
+                place.person != nil
+                && (place.hasForfeited || place.replacedBy != nil || isAbsent(seat, in: room))
         }
         var score = room.position.score
         if reason == .conceded, let winner {
@@ -87,12 +101,15 @@ enum Results {
         add(.ended(sheet, ending), in: &room)
     }
 
-    static func add(_ event: SiteEvent, in room: inout RoomState) {
+    /// - Returns: false if the event is dropped, because too many wait for the store.
+    @discardableResult
+    static func add(_ event: SiteEvent, in room: inout RoomState) -> Bool {
         guard let count = room.site?.unstored.count,
             event.holdsPlayers || count < SiteState.unstoredMax
-        else { return }
+        else { return false }
         room.audience.markChanged()
         room.site?.unstored.append((event, room.audience.newestRevision))
         if event.holdsPlayers { room.needsCheckpoint = true }
+        return true
     }
 }

@@ -13,10 +13,7 @@ enum TableRequests {
         case (.unknown, _): throw .notSupported
         case (.replay, _): break  // It only has a reply.
         case (.silent, let own): if let own { Absences.beginStandIn(for: own, in: &room) }
-        case (.report(let seat), _):
-            guard room.players[seat] != nil, let name = room.position.seats[seat.index]?.name
-            else { throw .badMessage }
-            if room.players.report(seat, name: name) { room.audience.markChanged() }
+        case (.report(let seat), _): try Reports.add(seat, by: sender, in: &room)
         case (.sit, _) where !room.isOpen: throw .notAllowed
         case (.again, _) where room.site?.placed != nil: throw .notAllowed
         case (.sit(let wanted, let name, let picture), nil):

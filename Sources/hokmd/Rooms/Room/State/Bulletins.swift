@@ -7,18 +7,21 @@ internal import PlayerProtocol
 /// They are no events and have no history. A session gets the present content when it attaches and
 /// after each change, so a new owner simply sends them again.
 struct Bulletins {
-    enum Kind { case latecomers, spectators, countdown }
+    enum Kind { case latecomers, spectators, countdown, forfeits }
 
     enum Content: Equatable {
         case latecomers(Latecomers)
         case spectators(SpectatorList)
         case countdown(botsAt: Milliseconds?)
+        /// When each seat forfeits, if its countdown runs.
+        case forfeits([Milliseconds?])
 
         var kind: Kind {
             switch self {
             case .latecomers: .latecomers
             case .spectators: .spectators
             case .countdown: .countdown
+            case .forfeits: .forfeits
             }
         }
 
@@ -27,6 +30,9 @@ struct Bulletins {
             case .latecomers(let latecomers): latecomers.json()
             case .spectators(let list): list.json()
             case .countdown(let time): ServerMessage.countdown(botsIn: time.map { $0 - now })
+            case .forfeits(let ends):
+                ServerMessage.forfeit(
+                    zip(Seat.all, ends).compactMap { seat, end in end.map { (seat, $0 - now) } })
             }
         }
     }

@@ -72,8 +72,8 @@ struct Players {
     private(set) var lapsed: [Lapsed] = []
     private(set) var latestNumber: PlayerNumber = 0
     private(set) var creatorKey: UInt64 = 0
-    /// Reported players that the server has not logged yet.
-    private var reports: [(seat: Seat, name: String)] = []
+    /// The reports of the present change.
+    private var reports: [Report] = []
 
     init() {}
 
@@ -208,12 +208,12 @@ struct Players {
     // MARK: Reports
 
     /// - Returns: false if the player was reported before.
-    mutating func report(_ seat: Seat, name: String) -> Bool {
-        guard self[seat]?.isReported == false else { return false }
+    mutating func report(_ seat: Seat, name: String, by reporter: (UInt64, String?, Bool)) -> Bool {
+        let isFirst = self[seat]?.isReported == false
         self[seat]?.isReported = true
-        reports.append((seat, name))
-        return true
+        reports.append(Report(seat: seat, name: name, isFirst: isFirst, reporter: reporter))
+        return isFirst
     }
 
-    mutating func takeReport() -> (seat: Seat, name: String)? { reports.popLast() }
+    mutating func takeReport() -> Report? { reports.popLast() }
 }

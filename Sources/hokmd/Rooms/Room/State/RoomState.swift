@@ -70,9 +70,7 @@ struct RoomState {
         table.postponeDeadline(by: pause, at: now)
         players.postpone(by: pause, at: now)
         rematchAt = rematchAt.map { min($0 + pause, now + RoomSettings.rematchAfter) }
-        guard var site = site.take() else { return }
-        Orders.postpone(by: pause, at: now, in: &site)
-        self.site = site
+        postponeCountdowns(by: pause, at: now)
     }
 
     // MARK: After a restart
@@ -100,6 +98,10 @@ struct RoomState {
         guard table.restart(skipping: versions, at: now) else { return false }
         (restoration.wasOutdated, restoration.isDealtAnew) = (true, position.isRunning)
         bans.beginHand()
+        if let hand = position.hand {
+            site?.sheet?.journal?.recordDeal(of: hand.number, to: hand.hakem)
+        }
+        site?.attendance.isOverdue = false
         for each in audience.connections {
             audience.remove(each.session)
             audience.put(.close(each.session, .restart), to: each.gateway)
@@ -117,10 +119,25 @@ struct RoomState {
     // MARK: Actions
 
     /// Applies an action that a client asked for, and sends its events.
-    mutating func attempt(_ action: Action, by seat: Seat) throws(RuleViolation) {
+    ///
+    /// - Parameter maker: who chose the action, if it is a move.
+    mutating func attempt(_ action: Action, by seat: Seat, as maker: MatchJournal.Maker = .player)
+        throws(RuleViolation)
+    {
         let (hand, hakem) = (position.handNumber, position.hakem)
-        let events = try table.apply(action, by: seat, at: now)
-        site?.sheet?.record(events, hakem: hakem)
+        let wasPaused = site != nil && position.isPaused
+        var events = try table.apply(action, by: seat, at: now)
+        if site != nil {
+            let time = wallClock
+            site?.sheet?.record(events, hakem: hakem)
+            site?.sheet?.journal?.record(action, by: seat, maker, events: events, time: time)
+            if action.isMove || position.isPaused != wasPaused,
+                let limit = Forfeits.turnChanged(
+                    after: seat, action.isMove ? maker : nil, in: &self)
+            {
+                table.shortenTurn(to: limit, in: &events, at: now)
+            }
+        }
         audience.markChanged()
         updateClocks()
         if position.handNumber > hand {
@@ -139,15 +156,21 @@ struct RoomState {
     }
 
     /// Applies an action of the room itself. The caller has checked that the rules allow it.
-    mutating func apply(_ action: Action, by seat: Seat = Seat.all[0]) {
+    mutating func apply(
+        _ action: Action, by seat: Seat = Seat.all[0], as maker: MatchJournal.Maker = .player
+    ) {
         do {
-            try attempt(action, by: seat)
+            try attempt(action, by: seat, as: maker)
         } catch { brokenRule = "the table accepts the actions of its room" }
     }
 
     /// Ends the running match, which must not be paused.
     mutating func concede(to winner: Team) {
         guard position.isRunning else { return brokenRule = "only a running match is conceded" }
+        for seat in options.seats where notes?.entry(on: seat, in: position)?.concedes == true {
+            let time = wallClock
+            site?.sheet?.journal?.note(.conceded, seat, time: time)
+        }
         table.concede(to: winner)
         (needsCheckpoint, restoration.isDealtAnew) = (true, false)
         countMatch(wonBy: winner)
@@ -176,6 +199,7 @@ struct RoomState {
 
     /// Does nothing if the seat has no player, or the table shows this already.
     mutating func setOnline(_ isOnline: Bool, _ seat: Seat) {
+        defer { if isOnline { endStandInBeforeForfeit(seat) } }
         guard players[seat] != nil, position.seats[seat.index]?.isOnline != isOnline else { return }
         apply(.presence(online: isOnline), by: seat)
     }
@@ -184,6 +208,11 @@ struct RoomState {
     mutating func setAbsence(_ absence: Guest.Absence, _ seat: Seat) {
         guard let old = position.seats[seat.index]?.guest?.absence, old != absence else { return }
         apply(.change(.absence(absence)), by: seat)
+    }
+
+    /// Where a stand-in leads to a forfeit, any sign of the player ends it. Not all clients send `back`.
+    mutating func endStandInBeforeForfeit(_ seat: Seat) {
+        if site != nil, terms?.forfeits == true { setAbsence(.present, seat) }
     }
 
     mutating func seatBots(except reserved: [Seat] = []) {
@@ -233,6 +262,7 @@ struct RoomState {
 
     /// Takes a seat from its player, whose tokens become invalid. In a match, a bot gets it.
     mutating func vacate(_ seat: Seat) {
+        if position.isRunning { site?.attendance[seat].hasLeft = true }
         apply(.leave, by: seat)
         forgetPlayer(on: seat)
     }

@@ -1,6 +1,7 @@
 internal import Core
 internal import Game
 internal import Ledger
+internal import Link
 internal import PlayerProtocol
 
 /// What a room stores for a game site: its signed users, its order, and its results until the
@@ -13,17 +14,40 @@ struct SiteState {
         case matchmaker(pool: String)
     }
 
-    /// The time until an ordered match starts without some users, or ends early.
+    /// The time until an ordered match starts without some users, or a match is abandoned.
     struct Countdown: Equatable {
+        /// Only records of release 0.3.0 have `forfeit`. The next change of the room replaces it.
         enum Kind: UInt8 { case join, forfeit, abandon }
 
         let kind: Kind
         var end: Milliseconds
     }
 
+    struct User {
+        let key: UInt64
+        let id: String
+        /// That of the token with which the user has entered last.
+        var issuedAt: UInt64?
+        let digest: UInt64
+
+        init(_ id: String, issuedAt: UInt64? = nil, in room: borrowing RoomState) {
+            (key, self.id, self.issuedAt) = (room.key(ofUser: id), id, issuedAt)
+            digest = Revocations.digest(of: id)
+        }
+
+        func isRefused(by revocations: Revocations) -> Bool {
+            revocations.refuses(digest, issuedAt: issuedAt)
+        }
+    }
+
     var origin: Origin?
-    /// The signed users by their keys.
-    var users: [(key: UInt64, id: String)] = []
+    var poolSettings = PoolSettings()
+    var attendance = Attendance()
+    var users: [User] = []
+    /// No record has these: a session that rejoins names its user again.
+    var watchers: [(session: SessionID, user: User)] = []
+    /// A number for each pair of a reporter and a reported player.
+    var reports: [UInt64] = []
     /// The match that has no result yet, if the site gets one.
     var sheet: MatchSheet?
     var countdown: Countdown?
@@ -42,6 +66,18 @@ struct SiteState {
     var heldRevision: UInt64? { unstored.first { $0.event.holdsPlayers }?.revision }
 
     func user(_ key: UInt64) -> String? { users.first { $0.key == key }?.id }
+}
+
+/// What an absence means in a match with a stake.
+struct StakeTerms {
+    let forfeits: Bool
+    /// The time of a countdown to a forfeit.
+    let grace: Milliseconds
+
+    /// Whatever an order's `joinWithin` is.
+    fileprivate static let graceMax: Milliseconds = 120_000
+    /// That of an order with the default `joinWithin`.
+    fileprivate static let graceInPools: Milliseconds = 60_000
 }
 
 /// An order with what the cluster has added when it accepted it.
@@ -63,7 +99,7 @@ enum SiteEvent: Equatable {
     case started(MatchSheet, time: UInt64)
     case ended(MatchSheet, MatchEnding)
     /// - Parameter revision: distinguishes it from the room's other reports.
-    case reported(MatchSheet.Person, revision: UInt64, time: UInt64)
+    case reported(MatchSheet.Person, revision: UInt64, time: UInt64, ReportDetails = .init())
 
     var holdsPlayers: Bool {
         switch self {
@@ -73,75 +109,59 @@ enum SiteEvent: Equatable {
     }
 }
 
-/// Who plays a match and how its hands ended. With the table's secret it gives the whole result.
-struct MatchSheet: Equatable {
-    struct Person: Equatable, Encodable {
-        var user: String?
-        /// Nil for a user who never came.
-        var name: String?
-    }
-
-    struct Place: Equatable {
-        /// The player at the start of the match; nil for a bot.
-        var person: Person?
-        /// The latest other player who took the seat.
-        var replacedBy: Person?
-        var botMoves = 0
-        /// Whether `person` was missing at the end.
-        var isAbsent = false
-    }
-
-    struct HandScore: Equatable {
-        let number: Int
-        let hakem: Seat
-        let winner: Team
-        let kot: Kot
-        let points: Int
-    }
-
-    /// The number of the match at its table.
-    let match: Int
-    var places: [Place]
-    var hands: [HandScore] = []
-
-    /// Records that a player has taken a seat.
-    mutating func seat(_ person: Person, on seat: Seat) {
-        let user = places[seat.index].person?.user
-        guard let user, person.user?.utf8.elementsEqual(user.utf8) == true else {
-            return places[seat.index].replacedBy = person
-        }
-        (places[seat.index].person, places[seat.index].replacedBy) = (person, nil)
-    }
-
-    /// - Parameter hakem: the hakem before these events.
-    mutating func record(_ events: [Event], hakem: Seat?) {
-        for case .hand(let hand) in events {
-            guard let hakem else { continue }
-            hands.append(
-                HandScore(
-                    number: hand.hand, hakem: hakem, winner: hand.winner, kot: hand.kot,
-                    points: hand.points))
-        }
-    }
-}
-
-struct MatchEnding: Equatable {
-    /// The order of the cases is part of the room's record.
-    enum Reason: String, CaseIterable {
-        case completed, forfeit
-        case noShow = "no_show"
-        case abandoned, cancelled, lost, conceded
-    }
-
-    let reason: Reason
-    let winner: Team?
-    /// One number for each team.
-    let score: [Int]
-    /// Seconds since 1970. For a lost match it is that of the order, so that all servers agree.
-    let time: UInt64
+struct ReportDetails: Equatable {
+    /// Nil for a guest without a name.
+    var reporter: MatchSheet.Person?
+    /// The number of the match at the table; nil before it.
+    var match: Int?
 }
 
 extension RoomState {
+    var matchNumber: Int { position.company?.match ?? 1 }
+
+    /// Nil unless the present match has a stake. The players at a pool's table agree on a rematch themselves.
+    var terms: StakeTerms? {
+        switch site?.origin {
+        case .order(let placed):
+            StakeTerms(
+                forfeits: placed.order.onAbsence == .forfeit,
+                grace: min(placed.order.joinWithin, StakeTerms.graceMax))
+        case .matchmaker where matchNumber == 1:
+            StakeTerms(
+                forfeits: site?.poolSettings.forfeits == true, grace: StakeTerms.graceInPools)
+        case .matchmaker, nil: nil
+        }
+    }
+
+    /// Whether the site can read and cancel the present match. That of a pool has no sheet without a webhook.
+    var hasOpenMatch: Bool {
+        site?.sheet != nil
+            || site?.pool != nil && site?.closing == nil && matchNumber == 1 && !position.isOver
+    }
+
+    /// Starts the countdown of this kind unless it runs, or stops the running one.
+    mutating func count(_ kind: SiteState.Countdown.Kind?) {
+        guard kind != site?.countdown?.kind else { return }
+        let countdown = kind.map { SiteState.Countdown(kind: $0, end: now + duration(of: $0)) }
+        site?.countdown = countdown
+        audience.markChanged()
+    }
+
+    /// Extends the site's times by a pause that ends now, but not beyond their full length.
+    mutating func postponeCountdowns(by pause: Milliseconds, at now: Milliseconds) {
+        guard let terms else { return }
+        if let countdown = site?.countdown {
+            let end = min(countdown.end + pause, now + duration(of: countdown.kind))
+            site?.countdown?.end = end
+        }
+        site?.attendance.postpone(
+            by: pause, forfeitMax: now + terms.grace, turnMax: now + Milliseconds(Forfeits.turnMax))
+    }
+
+    private func duration(of kind: SiteState.Countdown.Kind) -> Milliseconds {
+        kind == .join ? site?.placed?.order.joinWithin ?? 0 : Forfeits.abandonedAfter
+    }
+
     /// No client can send a key with this bit.
     private static let userBit: UInt64 = 1 << 63
 
@@ -167,14 +187,15 @@ extension RoomState {
     }
 
     /// Remembers a signed user who arrives, and forgets those who have gone.
-    mutating func register(user id: String) -> UInt64 {
-        let key = key(ofUser: id)
+    mutating func register(_ signed: SignedUser) -> UInt64 {
+        let user = SiteState.User(signed.id, issuedAt: signed.issuedAt, in: self)
+        let key = user.key
         let present =
             Seat.all.compactMap { players[$0]?.key } + players.lapsed.map(\.player.key)
             + spectators.all.map(\.key)
         var site = site.take() ?? SiteState()
         site.users.removeAll { $0.key == key || !present.contains($0.key) }
-        site.users.append((key, id))
+        site.users.append(user)
         self.site = site
         return key
     }

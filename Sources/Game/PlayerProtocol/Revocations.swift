@@ -1,0 +1,35 @@
+internal import CSodium
+
+/// The users whom their site has removed, each with the time up to which the user's tokens are refused.
+package struct Revocations: Equatable, Sendable {
+    /// Seconds since 1970, by the users' digests.
+    private var times: [UInt64: UInt64] = [:]
+
+    package init() {}
+
+    package var isEmpty: Bool { times.isEmpty }
+
+    /// Stands for a user's ID, which may be erased later. It has 59 bits, so it can be the ID of a row.
+    package static func digest(of id: String) -> UInt64 {
+        var hash = [UInt8](repeating: 0, count: 16)
+        crypto_generichash(&hash, hash.count, Array(id.utf8), UInt64(id.utf8.count), nil, 0)
+        return hash.prefix(8).reduce(0) { $0 << 8 | UInt64($1) } >> 5
+    }
+
+    /// - Returns: whether more tokens are refused now.
+    @discardableResult
+    package mutating func add(_ digest: UInt64, until time: UInt64) -> Bool {
+        guard times[digest].map({ $0 < time }) ?? true else { return false }
+        times[digest] = time
+        return true
+    }
+
+    /// A token that does not state when it was issued may be an earlier one.
+    package func refuses(_ digest: UInt64, issuedAt: UInt64?) -> Bool {
+        times[digest].map { issuedAt ?? 0 <= $0 } ?? false
+    }
+
+    package func refuses(_ user: SignedUser) -> Bool {
+        !isEmpty && refuses(Self.digest(of: user.id), issuedAt: user.issuedAt)
+    }
+}

@@ -1,0 +1,30 @@
+import Admin
+import ArgumentParser
+
+/// `hokmd users`: removes and erases the users of a site.
+struct UsersCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "users", abstract: "Removes or erases a user of your site.",
+        subcommands: [Remove.self, Erase.self])
+
+    struct Remove: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "remove",
+            abstract: "Takes a user from all tables, and refuses the user's earlier tokens.")
+        @Argument(help: "The ID of the user.")
+        var user: String
+        @OptionGroup var options: OperatorOptions
+
+        func run() throws { try options.perform(.removeUser, [("user", user)]) }
+    }
+
+    struct Erase: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "erase", abstract: "Takes a user's ID and name out of the stored results.")
+        @Argument(help: "The ID of the user.")
+        var user: String
+        @OptionGroup var options: OperatorOptions
+
+        func run() throws { try options.perform(.eraseUser, [("user", user)]) }
+    }
+}

@@ -1,0 +1,167 @@
+import Admin
+import Core
+import Gateway
+import Gossip
+import Logging
+import NIOCore
+import NIOPosix
+import Synchronization
+
+/// Keeps the keys for players' tokens up to date, from `auth-keys-file` and `auth-keys-url`. While a source
+/// fails, its last keys stay in use and the node has an alarm.
+final class AuthKeys: Sendable {
+    private struct Source {
+        var keys = VerificationKeys()
+        var problem: String?
+    }
+
+    private struct State {
+        var file = Source()
+        var url = Source()
+        /// The latest read of the file, so that each change is handled and logged once.
+        var content: Result<AuthKeysFile, SettingsError>?
+        var fetchedAt = ContinuousClock.now
+        var hasWarned = false
+    }
+
+    let authenticator: Authenticator
+    private let site: SiteOptions
+    private let url: AuthKeysURL?
+    private let timeScale: TimeScale
+    private let node: LocalNode
+    private let log: Logger
+    private let state = Mutex(State())
+    private let isReading = Atomic(false)
+
+    /// A key that the provider has withdrawn is refused after this time.
+    private static let fetchInterval = Duration.seconds(300)
+    /// Any client can send a token with an unknown `kid`.
+    private static let fetchIntervalMin = Duration.seconds(10)
+    private static let audienceWarning =
+        "public keys without auth-audience also admit the tokens that their owner signs for other services"
+
+    init(_ settings: Settings, node: LocalNode, log: Logger) async throws(SettingsError) {
+        (site, url, timeScale) = (settings.site, AuthKeysURL(settings), settings.timeScale)
+        (self.node, self.log) = (node, log)
+        var names = Authenticator.ClaimNames()
+        (names.user, names.name) = (
+            site.authUserClaim?.text ?? names.user, site.authNameClaim?.text ?? names.name
+        )
+        authenticator = Authenticator(
+            mode: site.auth, keys: VerificationKeys(), issuer: site.authIssuer?.text,
+            audience: site.authAudience?.text, names: names)
+        await node.revocations.attach(authenticator)
+        if let path = site.authKeysFile?.text {
+            let content = AuthKeysFile.read(path)
+            let keys = try content.get().keys()
+            change { ($0.content, $0.file.keys) = (content, keys) }
+            log.info("auth keys loaded", metadata: ["keys": "\(Self.summary(keys))"])
+        }
+        guard let stored = url?.storedKeys() else {
+            await fetch()
+            return
+        }
+        change { $0.url.keys = stored }
+        Task { await fetch() }
+    }
+
+    /// Checks the options and the file. It sends no request.
+    static func findings(for settings: Settings) -> [CheckFinding] {
+        guard settings.checksTokens else { return [] }
+        var (findings, isPublic) = ([CheckFinding](), settings.site.authKeysURL != nil)
+        if let path = settings.site.authKeysFile?.text {
+            findings.append(
+                .of("auth keys") {
+                    let keys = try AuthKeysFile.read(path).get().keys()
+                    isPublic = isPublic || keys.hasPublicKey
+                    return "\(path): \(summary(keys))"
+                })
+        }
+        if settings.site.authKeysURL != nil, settings.stateDirectory == nil {
+            let text =
+                "without a state-dir, a node that starts while auth-keys-url is down lacks its keys"
+            findings.append(CheckFinding("auth keys", .warning, text))
+        }
+        guard isPublic, settings.site.authAudience == nil else { return findings }
+        return findings + [CheckFinding("auth audience", .warning, audienceWarning)]
+    }
+
+    var metric: MetricFamily {
+        let refusals = authenticator.refusals
+        return MetricFamily(
+            "hokmd_auth_refusals_total", .counter, "Players refused for their token, by reason.",
+            by: "reason", AuthRefusal.allCases.map { ($0.rawValue, Double(refusals[$0] ?? 0)) })
+    }
+
+    /// Starts the reads that are due. Call it every few seconds.
+    func refresh() {
+        NIOThreadPool.singleton.submit { _ in self.reloadFile() }
+        guard url != nil else { return }
+        let isDue = state.withLock { state in
+            func hasWaited(_ time: Duration) -> Bool {
+                state.fetchedAt + Duration(timeScale.amount(time)) <= .now
+            }
+            guard hasWaited(Self.fetchIntervalMin),
+                authenticator.takeUnknownKey() || state.url.problem != nil
+                    || hasWaited(Self.fetchInterval)
+            else { return false }
+            state.fetchedAt = .now
+            return true
+        }
+        if isDue { Task { await fetch() } }
+    }
+
+    /// Reads the file, which blocks.
+    func reloadFile() {
+        guard let path = site.authKeysFile?.text, !isReading.exchange(true, ordering: .acquiring)
+        else { return }
+        defer { isReading.store(false, ordering: .releasing) }
+        let content = AuthKeysFile.read(path)
+        guard state.withLock({ exchange(&$0.content, with: content) }) != content else { return }
+        do throws(SettingsError) {
+            let keys = try content.get().keys()
+            change { $0.file = Source(keys: keys) }
+            log.notice("auth keys reloaded", metadata: ["keys": "\(Self.summary(keys))"])
+        } catch {
+            change { $0.file.problem = error.description }
+            log.error("auth keys refused", metadata: ["reason": "\(error)"])
+        }
+    }
+
+    private func fetch() async {
+        let former = state.withLock { $0.url }
+        switch await url?.fetch() {
+        case .success(let keys):
+            change { $0.url = Source(keys: keys) }
+            let isNews = former.problem != nil || former.keys.algorithms != keys.algorithms
+            log.log(
+                level: isNews ? .info : .debug, "auth keys fetched",
+                metadata: ["keys": "\(Self.summary(keys))"])
+        case .failure(let failure):
+            change { $0.url.problem = failure.reason }
+            if former.problem == nil {
+                log.error("auth keys refused", metadata: ["reason": "\(failure.reason)"])
+            }
+        case nil: break
+        }
+    }
+
+    private func change(_ body: (inout State) -> Void) {
+        state.withLock { state in
+            body(&state)
+            authenticator.keys = state.file.keys.adding(state.url.keys)
+            let problem = state.file.problem ?? state.url.problem
+            node.fileProblems.withLock { $0[.authKeysRefused] = problem }
+            guard site.authAudience == nil,
+                state.file.keys.hasPublicKey || state.url.keys.hasPublicKey,
+                !exchange(&state.hasWarned, with: true)
+            else { return }
+            log.warning("\(Self.audienceWarning)")
+        }
+    }
+
+    private static func summary(_ keys: VerificationKeys) -> String {
+        keys.algorithms.joined(separator: ", ")
+            + keys.ignored.map { "; \($0) is of another kind, and ignored" }.joined()
+    }
+}

@@ -1,0 +1,121 @@
+import Admin
+import ClusterStore
+import Gateway
+import Gossip
+import Link
+import NIOCore
+import PlayerProtocol
+import Rooms
+import Synchronization
+
+/// Keeps this node's copy of the store's revocations, for its rooms and for its check of tokens.
+///
+/// The node that takes a site's request tells all others at once. Each node also asks the store regularly, so
+/// one that has just started, or was out of reach, gets them too.
+final class RevocationFollower: Sendable {
+    private struct State {
+        var list = Revocations()
+        /// Whether rooms let signed users in.
+        var isLoaded = false
+        var rooms: RoomsService?
+        var authenticator: Authenticator?
+    }
+
+    private let state = Mutex(State())
+
+    private static let interval = Duration.seconds(5)
+    private static let firstInterval = TimeAmount.milliseconds(50)
+    /// After this time, users may play although the store does not answer. No match with a stake begins then,
+    /// and a user who was removed loses the seat as soon as the store is back.
+    private static let loadingMax = Duration.seconds(5)
+
+    func attach(_ rooms: RoomsService) async { await update { $0.rooms = rooms } }
+    func attach(_ authenticator: Authenticator) async {
+        await update { $0.authenticator = authenticator }
+    }
+
+    /// Answers the query `revoked` when the user has left this node's tables.
+    func receive(_ query: NodeQuery) async -> NodeAnswer {
+        guard let revocation = Revocation(query) else { return .refused(.invalid, "no revocation") }
+        await add([revocation])
+        return .json(Array("{}".utf8))
+    }
+
+    func run(_ queries: NodeQueries) async {
+        let (gossip, end) = (queries.gossip, ContinuousClock.now + Self.loadingMax)
+        var last = Revocation(user: 0, time: 0, storedAt: -1)
+        var source: UInt64?
+        while !Task.isCancelled {
+            let snapshot = gossip.snapshot
+            var isComplete =
+                snapshot.view != nil
+                && (snapshot.view?.usesStore != true || snapshot.replicas.isEmpty)
+            if !isComplete, let primary = snapshot.ledgers.first {
+                // The clock of a recovered store may be behind.
+                if exchange(&source, with: primary.instance) != primary.instance {
+                    last.storedAt = -1
+                }
+                isComplete = await read(from: primary, after: &last, queries)
+            }
+            let wasLoaded = state.withLock { $0.isLoaded }
+            if !wasLoaded, isComplete || end <= .now { await update { $0.isLoaded = true } }
+            let pause =
+                isComplete || wasLoaded
+                ? gossip.timeScale.amount(Self.interval) : Self.firstInterval
+            try? await gossip.eventLoop.scheduleTask(in: pause) {}.futureResult.get()
+        }
+    }
+
+    /// - Returns: whether this node has all revocations now.
+    private func read(
+        from primary: ClusterMember, after last: inout Revocation, _ queries: NodeQueries
+    )
+        async -> Bool
+    {
+        // A later batch may have the same time.
+        last.user = 0
+        while true {
+            guard
+                let answer = try? await queries.ask(
+                    primary, last.query(.revocations), within: .seconds(1)),
+                let page = try? [Revocation](json: answer.json)
+            else { return false }
+            await add(page)
+            last = page.last ?? last
+            if page.count < UserActions.revocationsPerPage { return true }
+        }
+    }
+
+    private func add(_ revocations: [Revocation]) async {
+        let isNew = state.withLock { state in
+            revocations.count { state.list.add($0.user, until: $0.time) } > 0
+        }
+        if isNew { await update { _ in } }
+    }
+
+    /// The lock keeps the lists in their order on the way to the rooms.
+    private func update(_ change: (inout State) -> Void) async {
+        let applied = state.withLock { state in
+            change(&state)
+            state.authenticator?.revocations = state.list
+            return state.rooms?.use(state.isLoaded ? state.list : nil)
+        }
+        try? await applied?.get()
+    }
+}
+
+extension Revocation {
+    init?(_ query: NodeQuery) {
+        let numbers = ["user", "time", "stored"].compactMap {
+            query.parameters[$0].flatMap { Int64($0) }
+        }
+        guard numbers.count == 3 else { return nil }
+        self.init(
+            user: UInt64(clamping: numbers[0]), time: UInt64(clamping: numbers[1]),
+            storedAt: numbers[2])
+    }
+
+    func query(_ topic: NodeQuery.Topic) -> NodeQuery {
+        NodeQuery(topic, ["user": "\(user)", "time": "\(time)", "stored": "\(storedAt)"])
+    }
+}

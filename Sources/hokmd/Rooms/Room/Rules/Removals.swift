@@ -1,0 +1,54 @@
+internal import Game
+internal import Link
+package import PlayerProtocol
+
+/// Takes the users whom their site has removed out of a room. Their seat tokens end with their seats.
+enum Removals {
+    /// Whether the room has such a user.
+    static func isDue(_ revocations: Revocations, in room: borrowing RoomState) -> Bool {
+        guard !revocations.isEmpty else { return false }
+        return room.site?.users.contains { $0.isRefused(by: revocations) } == true
+            || room.site?.watchers.contains { $0.user.isRefused(by: revocations) } == true
+    }
+
+    /// A removed player counts as one who has left.
+    static func apply(_ revocations: Revocations, in room: inout RoomState) {
+        guard isDue(revocations, in: room), let site = room.site else { return }
+        let keys = site.users.filter { $0.isRefused(by: revocations) }.map(\.key)
+        let seats = room.players.seats { keys.contains($0.key) }
+        let sessions =
+            room.spectators.all.filter { keys.contains($0.key) }.map(\.session)
+            + site.watchers.filter { $0.user.isRefused(by: revocations) }.map(\.session)
+        let notice = ServerMessage.notice("the site has removed you", code: "auth_revoked")
+        room.audience.dismiss(notice) {
+            $0.seat.map(seats.contains) ?? sessions.contains($0.session)
+        }
+        for session in sessions { _ = room.spectators.remove(session) }
+        for seat in seats { room.vacate(seat) }
+        for key in keys { room.players.forgetLapsed(key) }
+        room.site?.users.removeAll { keys.contains($0.key) }
+        room.site?.watchers.removeAll { sessions.contains($0.session) }
+        room.needsCheckpoint = true
+    }
+
+    /// Remembers the user of a session that watches. A room has no other record of one of level 1.
+    static func register(_ arrival: Arrival, in room: inout RoomState) {
+        guard let signed = arrival.profile.user, room.site != nil else { return }
+        let others = room.site?.watchers.filter { room.audience.has($0.session) } ?? []
+        let user = SiteState.User(signed.id, issuedAt: signed.issuedAt, in: room)
+        room.site?.watchers = others + [(arrival.session, user)]
+    }
+}
+
+extension RoomManager {
+    /// Removes the users whose tokens are refused now.
+    ///
+    /// - Parameter revocations: nil makes signed users wait for them.
+    package mutating func use(_ revocations: Revocations?) {
+        turn.revocations = revocations
+        guard let revocations else { return }
+        for running in rooms.sorted(where: { Removals.isDue(revocations, in: $0.room.state) }) {
+            change(running.code) { Removals.apply(revocations, in: &$0.state) }
+        }
+    }
+}

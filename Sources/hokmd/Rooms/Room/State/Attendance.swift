@@ -1,0 +1,65 @@
+internal import Core
+internal import Game
+
+/// What the users of a match with a stake have missed. `Forfeits` has the rules.
+struct Attendance: Equatable {
+    struct User: Equatable {
+        /// The moves that a bot has made for the user in this match.
+        var missedMoves = 0
+        /// The turns that the user has let pass since the last own move.
+        var lapses = 0
+        /// For how long the match has waited for the user beyond the time of a turn.
+        var overtime: Milliseconds = 0
+        /// When the user forfeits; nil unless the countdown runs.
+        var forfeitAt: Milliseconds?
+        var hasLeft = false
+    }
+
+    private var users = [User](repeating: User(), count: Seat.all.count)
+    /// Whether the time of the turn is over, and no bot may move for its user.
+    var isOverdue = false
+    /// When the turn ends, at a table without a time limit.
+    var turnEnd: Milliseconds?
+    /// Whether a countdown has run, so that clients may show one.
+    var hadCountdown = false
+
+    subscript(seat: Seat) -> User {
+        get { users[seat.index] }
+        set { users[seat.index] = newValue }
+    }
+
+    /// Extends the times by a pause that ends now, but not beyond these limits.
+    mutating func postpone(by pause: Milliseconds, forfeitMax: Milliseconds, turnMax: Milliseconds)
+    {
+        turnEnd = turnEnd.map { min($0 + pause, turnMax) }
+        for seat in Seat.all {
+            let latest = forfeitMax - self[seat].overtime
+            self[seat].forfeitAt = self[seat].forfeitAt.map { min($0 + pause, latest) }
+        }
+    }
+
+    func encode(into writer: inout WireWriter, now: Milliseconds) {
+        writer.flags([isOverdue, hadCountdown] + users.map(\.hasLeft))
+        writer.time(turnEnd.map { $0 - now })
+        for user in users {
+            writer.count(user.missedMoves)
+            writer.count(user.lapses)
+            writer.time(user.overtime)
+            writer.time(user.forfeitAt.map { $0 - now })
+        }
+    }
+
+    init() {}
+
+    init(from reader: inout WireReader, now: Milliseconds) throws(WireError) {
+        let flags = try reader.flags(count: 2 + users.count)
+        (isOverdue, hadCountdown) = (flags[0], flags[1])
+        turnEnd = try reader.time().map { now + $0 }
+        for index in users.indices {
+            users[index] = User(
+                missedMoves: try reader.count(max: Int(Int32.max)),
+                lapses: try reader.count(max: Int(Int32.max)), overtime: try reader.time() ?? 0,
+                forfeitAt: try reader.time().map { now + $0 }, hasLeft: flags[2 + index])
+        }
+    }
+}

@@ -1,0 +1,237 @@
+internal import Core
+internal import Game
+package import JSON
+internal import Ledger
+internal import PlayerProtocol
+
+/// The field `record` of a result: the match's journal, with which its hands are played again.
+///
+/// It is base64url of: the version, the journal, the seeds of the hands that the
+/// result does not list, and a checksum of these and all other fields of the result. The checksum reveals
+/// damage and edits. It has no key, so only the webhook's signature proves where a result is from.
+package struct MatchRecord {
+    package struct Fault: Error, Equatable, CustomStringConvertible {
+        package let description: String
+    }
+
+    private struct Hand {
+        let number: Int
+        let hakem: Seat
+        var replay: HandReplay
+        var steps: [(events: [Event], maker: MatchJournal.Maker?)]
+    }
+
+    private struct Note: Encodable {
+        let type: String
+        let seat: Int?
+        let at: String?
+        /// The hand in progress, or 0 before the first, and the number of its moves so far.
+        let hand: Int
+        let moves: Int
+    }
+
+    private let result: JSONValue
+    private let room: RoomCode
+    private let options: TableOptions
+    private var hands: [Hand] = []
+    private var notes: [Note] = []
+
+    private static let version: UInt8 = 1
+    private static let checksumBytes = 8
+    /// A site's `ref` is the deepest part of a result.
+    package static let depthMax = 32
+
+    package var moveCount: Int { hands.reduce(0) { $0 + $1.steps.count - 1 } }
+
+    // MARK: Writing
+
+    /// The record without its checksum; nil if the sheet has no journal.
+    static func body(of sheet: MatchSheet, _ identity: TableIdentity) -> [UInt8]? {
+        guard let journal = sheet.journal, let items = try? journal.items() else { return nil }
+        var writer = WireWriter()
+        writer.byte(version)
+        journal.encode(into: &writer)
+        for case .deal(let hand, _) in items
+        where !sheet.hands.contains(where: { $0.number == hand }) {
+            writer.raw(identity.secret.subkey(hand).bytes)
+        }
+        return writer.bytes
+    }
+
+    /// The value of `record` for a result.
+    static func text(_ body: [UInt8], in result: JSONValue) -> String {
+        var writer = WireWriter()
+        writer.bytes(body)
+        digest(.object(result.members?.filter { $0.key != "record" } ?? []), into: &writer)
+        var checksum = WireWriter()
+        checksum.fixed(ShortHash.number(of: writer.bytes))
+        return Base64URL.encode(body + checksum.bytes)
+    }
+
+    /// The body of a result's record; nil if it has none, or the checksum is wrong.
+    static func body(in result: JSONValue) -> [UInt8]? {
+        guard let stated = result["record"]?.string,
+            let bytes = Base64URL.decode(stated, count: stated.utf8.count * 3 / 4)
+        else { return nil }
+        let body = Array(bytes.dropLast(checksumBytes))
+        return text(body, in: result) == stated ? body : nil
+    }
+
+    package static func isSame(_ one: JSONValue, _ other: JSONValue) -> Bool {
+        var writers = (WireWriter(), WireWriter())
+        digest(one, into: &writers.0)
+        digest(other, into: &writers.1)
+        return writers.0.bytes == writers.1.bytes
+    }
+
+    /// A site's JSON library may sort the keys, write numbers in another form, or `{}` as `[]`.
+    private static func digest(_ value: JSONValue, into writer: inout WireWriter) {
+        let members = value.members?.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
+        if let parts = members?.flatMap({ [.string($0.key), $0.value] }) ?? value.array {
+            writer.byte(members?.isEmpty == false ? 0 : 1)
+            writer.count(parts.count)
+            for part in parts { digest(part, into: &writer) }
+        } else if let number = value.double {
+            writer.byte(2)
+            writer.fixed((number + 0).bitPattern)
+        } else if let text = value.string {
+            writer.byte(3)
+            writer.text(text)
+        } else {
+            writer.byte(value.bool.map { $0 ? 4 : 5 } ?? 6)
+        }
+    }
+
+    // MARK: Reading
+
+    /// Plays the match again, and compares that with the result.
+    ///
+    /// - Returns: nil if the result has no record.
+    package init?(of result: JSONValue) throws(Fault) {
+        guard result["record"]?.isNull == false else { return nil }
+        guard let body = Self.body(in: result),
+            let room = result["room"]?.string.flatMap({ RoomCode($0) })
+        else {
+            throw Fault(
+                description: "it was changed or damaged: the checksum of its record is wrong")
+        }
+        guard body.first == Self.version else {
+            throw Fault(description: "a newer release wrote its record")
+        }
+        var reader = WireReader(body.span.bytes)
+        let (options, items, seeds): (TableOptions, [MatchJournal.Item], [UInt8])
+        do throws(WireError) {
+            try reader.skip(1)
+            let journal = try MatchJournal(from: &reader)
+            (options, items) = (journal.options, try journal.items())
+            seeds = try reader.take(reader.remaining)
+        } catch { throw Fault(description: "its record is malformed") }
+        (self.result, self.room, self.options) = (result, room, options)
+        try play(items, seeds: seeds[...])
+        try compareWithResult()
+    }
+
+    private var variant: Variant { Variant(options.houseRules) }
+    private var score: TeamCounts {
+        hands.compactMap(\.replay.result).last?.score ?? variant.emptyCounts
+    }
+
+    private mutating func play(_ items: [MatchJournal.Item], seeds: ArraySlice<UInt8>) throws(Fault)
+    {
+        var (makers, seeds) = (Seat.all.map { _ in MatchJournal.Maker.player }, seeds)
+        for item in items {
+            let (hand, moves) = (
+                hands.last?.number ?? 0, hands.last.map { $0.steps.count - 1 } ?? 0
+            )
+            switch item {
+            case .deal(let number, let hakem): try deal(number, to: hakem, seeds: &seeds)
+            case .move(let move):
+                guard !hands.isEmpty, let (seat, events) = hands[hands.count - 1].replay.make(move)
+                else {
+                    throw Fault(description: "hand \(hand): move \(moves + 1) breaks the rules")
+                }
+                hands[hands.count - 1].steps.append((events, makers[seat.index]))
+            case .maker(let seat, let maker): makers[seat.index] = maker
+            case .note(let seat, let note, let time):
+                let time = LedgerEntry.text(seconds: time)
+                notes.append(
+                    Note(type: note.rawValue, seat: seat.index, at: time, hand: hand, moves: moves))
+            case .overflow:
+                notes.append(Note(type: "omitted", seat: nil, at: nil, hand: hand, moves: moves))
+            }
+        }
+    }
+
+    private mutating func deal(_ number: Int, to hakem: Seat, seeds: inout ArraySlice<UInt8>)
+        throws(Fault)
+    {
+        var bytes = result["hands"]?.array?.first { $0["hand"]?.int == number }?["seed"]?.string
+            .flatMap { Hex.decode($0) }
+        if bytes == nil {
+            (bytes, seeds) = (Array(seeds.prefix(Seed.byteCount)), seeds.dropFirst(Seed.byteCount))
+        }
+        // A hand without a result was dealt anew, to the same hakem.
+        let due = hands.last.map { last in
+            last.replay.result.map { variant.nextHakem(after: last.hakem, winner: $0.winner) }
+                ?? last.hakem
+        }
+        guard let seed = bytes.flatMap(Seed.init(bytes:)), variant.seats.contains(hakem),
+            hakem == due ?? hakem,
+            (hands.last?.number ?? 0) < number, score.highest < options.target
+        else { throw Fault(description: "hand \(number): its deal does not follow from the match") }
+        let replay = HandReplay(
+            number: number, hakem: hakem, seed: seed, room: room, options: options, score: score)
+        hands.append(
+            Hand(number: number, hakem: hakem, replay: replay, steps: [(replay.opening, nil)]))
+    }
+
+    private func compareWithResult() throws(Fault) {
+        let played: [[JSONValue?]] = hands.compactMap { hand in
+            hand.replay.result.map {
+                [hand.number, hand.hakem.index, $0.winner.index, $0.points].map { .int(Int64($0)) }
+            }
+        }
+        let stated = result["hands"]?.array?.map {
+            [$0["hand"], $0["hakem"], $0["winner"], $0["points"]]
+        }
+        guard played == stated,
+            (score.highest >= options.target) == (result["reason"] == "completed")
+        else {
+            throw Fault(description: "its hands do not follow from its moves")
+        }
+    }
+
+    /// The record as a replay file, which the page opens. Its header has the result, when players left and
+    /// returned, and the hands that were not finished.
+    ///
+    /// - Parameter text: the result as it is stored.
+    package func file(result text: [UInt8]) -> [UInt8] {
+        let names =
+            result["seats"]?.array?.map { $0["bot"] == true ? nil : $0["name"]?.string ?? "?" }
+            ?? []
+        func write(finished: Bool, to writer: inout JSONWriter) {
+            for hand in hands where (hand.replay.result != nil) == finished {
+                writer.raw(
+                    ServerMessage.replay(
+                        room: room, hand: hand.number, options: options, names: names,
+                        steps: hand.steps))
+            }
+        }
+        var writer = JSONWriter(reserving: 64 << 10)
+        writer.beginArray()
+        writer.beginObject()
+        writer.member("type", encoding: "hokm_replay")
+        writer.member("version", encoding: 1)
+        writer.key("result")
+        writer.raw(text)
+        writer.member("presence", encoding: notes)
+        writer.key("unfinished")
+        writer.beginArray()
+        write(finished: false, to: &writer)
+        writer.endArray()
+        writer.endObject()
+        write(finished: true, to: &writer)
+        writer.endArray()
+        return writer.bytes
+    }
+}

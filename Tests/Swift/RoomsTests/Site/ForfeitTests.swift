@@ -1,0 +1,188 @@
+import Core
+import FaultInjection
+import Game
+import JSON
+import Link
+import PlayerProtocol
+import Testing
+
+@testable import Rooms
+
+@Suite struct ForfeitTests {
+    let stage = DiskStage.single()
+
+    private static func order(players: Int = 4, turnSeconds: Int = 30) -> MatchOrder {
+        .ofFour {
+            ($0.onAbsence, $0.options.turnSeconds) = (.forfeit, turnSeconds)
+            ($0.seats, $0.options.houseRules) = (
+                Array($0.seats.prefix(players)), HouseRules(players: players)
+            )
+        }
+    }
+
+    private func playUntilTurn(of seat: Int) {
+        while let turn = stage.table?.turn, turn.seat.index != seat { stage.move() }
+    }
+
+    /// One user makes no move from some point on, and does anything else that the protocol allows. The
+    /// others move in time, and reload their pages.
+    @Test(arguments: 0..<24)
+    func `a user who stops moving loses within the stated time, and no other one forfeits`(
+        round: Int
+    ) throws {
+        var random = SplitMix64(seed: TestSeed.value &+ UInt64(round))
+        let (players, turnSeconds) = (2 + round % 3, [0, 2, 30, 120][round % 4])
+        let cheat = Int.random(in: 0..<players, using: &random)
+        stage.ask(.order(Self.order(players: players, turnSeconds: turnSeconds)))
+        for player in 0..<players { stage.signIn(player, level: players == 4 ? 1 + round / 12 : 2) }
+        let turnTime = Milliseconds(turnSeconds == 0 ? 600 : turnSeconds) * 1_000
+        var (waited, fairMoves) = (Milliseconds(0), round % 2)
+        while let turn = stage.table?.turn, stage.results.isEmpty {
+            guard turn.seat.index == cheat, fairMoves == 0 else {
+                if turn.seat.index == cheat { fairMoves -= 1 }
+                if Int.random(in: 0..<4, using: &random) == 0 {
+                    stage.disconnect(turn.seat.index)
+                    stage.wait(1_000)
+                    stage.signIn(turn.seat.index)
+                }
+                stage.move()
+                continue
+            }
+            let start = stage.now
+            switch Int.random(in: 0..<100, using: &random) {
+            case 0: stage.input(cheat, .leave)
+            case 1..<20: stage.disconnect(cheat)
+            case 20..<40:
+                stage.signIn(cheat, level: players == 4 ? .random(in: 1...2, using: &random) : 2)
+            case 40..<60: stage.input(cheat, .table(.back))
+            case 60..<70: stage.input(cheat, .table(.silent))
+            case 70..<80: stage.input(cheat, .table(.again(isReady: true)))
+            default: stage.input(cheat, .play(Card(rawValue: 0)!, TurnMark(hand: 9, ply: 0)))
+            }
+            let end = stage.now + .random(in: 0...max(12_000, turnTime / 10), using: &random)
+            while stage.now < end, stage.table?.turn == turn { stage.wait(500) }
+            waited += stage.now - start
+            try #require(waited <= 2 * turnTime + 30_000 + 60_000)
+        }
+        let result = try #require(stage.results.first)
+        #expect(result["reason"] == "forfeit" && stage.forfeiters == [cheat])
+        #expect(result["winner"] != result["seats"]?[cheat]?["team"])
+        #expect(players == 3 || result["winner"] != .null)
+        #expect(try MatchRecord(of: result) != nil)
+    }
+
+    @Test(arguments: [MatchOrder.Absence.bot, .forfeit])
+    func `a missed turn halves the next one, until the user moves`(absence: MatchOrder.Absence) {
+        stage.startOrdered(.ofFour { ($0.onAbsence, $0.options.turnSeconds) = (absence, 40) })
+        var limits: [Milliseconds] = []
+        for isMissed in [true, true, false, false] {
+            playUntilTurn(of: 1)
+            let left = stage.table?.remaining(at: stage.now) ?? 0
+            limits.append((left + 500) / 1_000)
+            if isMissed { stage.wait(left + 1) } else { stage.move() }
+            stage.input(1, .table(.back))
+        }
+        #expect(limits == [40, 20, 10, 40])
+    }
+
+    @Test func `a user who returns without sending back plays on`() throws {
+        stage.startOrdered(Self.order())
+        playUntilTurn(of: 0)
+        stage.disconnect(1)
+        stage.wait(12_000)
+        let claim = try #require(stage.tokens.open(stage.players[1].token))
+        stage.attach(1, .resume(claim, version: 0))
+        while stage.table?.position.isRunning == true {
+            stage.wait(4_000)
+            stage.move()
+        }
+        #expect(stage.results.first?["reason"] == "completed")
+        #expect(stage.results.first?["seats"]?[1]?["bot_moves"] == 0)
+    }
+
+    @Test func `a user who reloads at the end of the wait has come`() {
+        stage.ask(.order(Self.order(players: 2)))
+        stage.signIn(0)
+        stage.wait(58_000)
+        stage.disconnect(0)
+        stage.signIn(1)
+        stage.wait(3_000)
+        stage.signIn(0)
+        #expect(stage.results.isEmpty && stage.table?.position.isRunning == true)
+    }
+
+    @Test func `all players see the countdown, and its end`() throws {
+        stage.ask(.order(Self.order(turnSeconds: 0)))
+        for player in 0..<4 { stage.signIn(player, level: player == 0 ? 1 : 2) }
+        stage.players[2].profile.hasExtras = true
+        stage.attach(2, .join(name: "P2", nil))
+        playUntilTurn(of: 0)
+        stage.disconnect(1)
+        stage.wait(10_000)
+        func latest(_ player: Int) throws -> JSONValue {
+            try JSONValue.parse(stage.players[player].latest)
+        }
+        #expect(try latest(2) == ["type": "forfeit", "seats": [["seat": 1, "in_ms": 60_000]]])
+        #expect(try latest(0)["text"] == "P1 is away, and forfeits the match in 60 s")
+        stage.signIn(1)
+        #expect(try latest(2) == ["type": "forfeit", "seats": []])
+    }
+
+    @Test func `a user who leaves forfeits even while an opponent is away`() {
+        stage.startOrdered(Self.order())
+        stage.disconnect(1)
+        stage.wait(11_000)
+        stage.input(0, .leave)
+        stage.wait(100)
+        #expect(stage.forfeiters == [0] && stage.results.first?["winner"] == 1)
+    }
+
+    @Test func `of three players, the result names the one who left`() {
+        stage.ask(.order(Self.order(players: 3)))
+        for player in 0..<3 { stage.signIn(player) }
+        stage.input(2, .leave)
+        stage.wait(100)
+        #expect(stage.forfeiters == [2] && stage.results.first?["winner"] == .null)
+    }
+
+    @Test func `of three players, one who is away does not lose by another one's concession`() {
+        stage.ask(.order(Self.order(players: 3)))
+        for player in 0..<3 { stage.signIn(player) }
+        stage.disconnect(1)
+        stage.wait(11_000)
+        stage.input(0, .table(.concede(true)))
+        #expect(stage.table?.position.isRunning == true)
+    }
+
+    @Test func `missed moves and the countdown outlast a failover`() {
+        let (stage, _, _) = DiskStage.cluster()
+        stage.startOrdered(Self.order(turnSeconds: 5))
+        for _ in 0...Forfeits.missedMovesMax {
+            while stage.table?.turn?.seat.index != 1 { stage.move() }
+            stage.wait(5_000)
+        }
+        stage.wait(40_000)
+        stage.kill(stage.owner)
+        stage.agree()
+        for player in 0..<4 { stage.signIn(player) }
+        // The successor can't know when the owner died, so the countdown may begin anew.
+        stage.wait(60_000)
+        #expect(stage.forfeiters == [1] && stage.results.first?["record"]?.string != nil)
+    }
+
+    @Test func `a user who faces bots can't pause the match for ever`() {
+        stage.ask(
+            .order(
+                .ofFour {
+                    ($0.onAbsence, $0.options.turnSeconds) = (.forfeit, 30)
+                    $0.seats = [.user("u0"), .bot(.easy), .bot(.easy), .bot(.easy)]
+                }))
+        for _ in 0..<60 where stage.results.isEmpty {
+            stage.signIn(0)
+            stage.wait(5_000)
+            stage.disconnect(0)
+            stage.wait(11_000)
+        }
+        #expect(stage.forfeiters == [0])
+    }
+}

@@ -283,7 +283,7 @@ export class App {
       this.#refusals.showLoss("ended");
       this.#disconnect();
       storage.forgetSeat(this.token);
-    } else if (frame.type === "notice" && frame.code === "removed") {
+    } else if (frame.type === "notice" && (frame.code === "removed" || frame.code === "auth_revoked")) {
       storage.forgetSeat(this.token);
       this.home();
       this.set({ refusal: errorText(frame) });

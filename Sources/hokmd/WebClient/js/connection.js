@@ -121,6 +121,8 @@ export class Connection {
     this.#deadline = setTimeout(() => this.#lose(), OPEN_WITHIN);
     socket.onopen = () => this.#socket === socket && this.#opened();
     socket.onmessage = ({ data }) => this.#socket === socket && this.#received(data);
+    // Node's library `ws` throws an error that has no listener. A close follows it.
+    socket.onerror = () => {};
     socket.onclose = ({ code }) => this.#socket === socket && this.#closed(code);
   }
 

@@ -187,6 +187,8 @@ export const en = {
   "hint.taken": "The best card of the suit that was led took the last trick.", "hint.ruffed": "A trump took the last trick: it beats all other suits.",
   "player": "Player", "sign.in": "Sign in to play",
   "error.auth_required": "Only signed-in players can play here. Please open the game from its site or app.",
+  "error.auth_revoked": "The site has signed you out of the game.",
+  "forfeit.in": "{name} is away, and forfeits in {n} s", "forfeit.in.me": "Play now, or you forfeit in {n} s",
   "error.auth_expired": "Your sign-in has expired. Please open the game again from its site or app.",
   "error.auth": "Your sign-in was not accepted ({code}). Please open the game again from its site or app.",
   "error.not_invited": "This match is reserved for other players.",

@@ -29,7 +29,7 @@ export const initial = Object.freeze({
   phase: null, seats: [null, null, null, null], target: 7, ...newMatch(4),
   chat: [], said: [null, null, null, null], muted: [], paused: null, notice: null, queued: null,
   latecomers: { waiting: [], seated: [] }, ordered: null, ending: null,
-  spectators: { count: 0, named: [], chat: false }, botsAt: null, seatRequest: null,
+  spectators: { count: 0, named: [], chat: false }, botsAt: null, seatRequest: null, forfeits: [],
 });
 
 /** Returns what the page needs if the table is gone: its last score, and the terms for a new one. */
@@ -56,6 +56,7 @@ export function reduce(state, frame, now) {
     case "queued": return { ...state, queued: frame.position };
     case "latecomers": return { ...state, latecomers: { waiting: frame.waiting, seated: frame.seated } };
     case "countdown": return { ...state, botsAt: clock(frame.bots_ms, now).endsAt };
+    case "forfeit": return { ...state, forfeits: frame.seats.map(({ seat, in_ms }) => ({ seat, at: now + in_ms })) };
     case "spectators": return { ...state, spectators: { count: frame.count, named: frame.named, chat: frame.chat } };
     case "spectator_said": {
       const { name, text, emote } = frame;
@@ -91,7 +92,7 @@ function joined(state, frame, now) {
     room: frame.room, seat, spectator: seat === null, queued: null, paused: null, level, ordered: frame.ordered ?? null,
     // A watcher's `sit` is answered on the same connection, whose list stays valid.
     spectators: state.spectator && seat !== null ? state.spectators : initial.spectators,
-    botsAt: null, seatRequest: seat === null ? state.seatRequest : null,
+    botsAt: null, forfeits: [], seatRequest: seat === null ? state.seatRequest : null,
     ...(level < 2 && { host: null, options: {} }),
   };
   // The seat was resumed without a gap: the missed events follow.

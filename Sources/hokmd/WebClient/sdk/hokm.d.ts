@@ -106,6 +106,8 @@ export interface State {
   readonly spectators: { count: number; named: readonly { ticket: number; name: string; picture: number }[]; chat: boolean };
   /** When bots take the free seats, on the clock of `Date.now()`, or null. */
   readonly botsAt: number | null;
+  /** The seats that forfeit unless their players return, each with that time on the clock of `Date.now()`. */
+  readonly forfeits: readonly { seat: number; at: number }[];
   /** A watcher's line has no seat. */
   readonly chat: readonly { seat: number | null; name: string; text?: string; emote?: string }[];
   /** The position in the line for a seat. */

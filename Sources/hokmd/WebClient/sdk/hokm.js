@@ -117,11 +117,13 @@ export class Client {
    */
   #receive(frame, isReply) {
     if (this.status.kind === "closed") return;
-    const before = this.state;
+    const before = this.state, isReturn = this.token !== null;
     this.state = reduce(before, frame, Date.now());
     if (frame.type === "joined" || frame.type === "seat") this.token = frame.token ?? null;
     if (frame.type === "joined") this.#resolve(this.state);
-    const isRemoved = frame.type === "notice" && frame.code === "removed";
+    // A bot may have stood in meanwhile, and would keep the seat.
+    if (frame.type === "joined" && isReturn && this.state.level > 1) this.#connection.send({ type: "back" });
+    const isRemoved = frame.type === "notice" && (frame.code === "removed" || frame.code === "auth_revoked");
     const isRefused = frame.type === "error" && !isReply && typeof frame.re === "number" && this.status.kind !== "open";
     if (isRefused || isRemoved || this.state.ending) this.#end(String(frame.code), frame.message);
     else if (this.state !== before) this.#onChange?.(this);

@@ -334,3 +334,6 @@ test("without onSilence, the first ping comes after 20 s", () =>
     pass(19_999);
     equal(socket.sent.length, 1);
   }));
+
+test("a socket's error has a listener, without which the library ws ends the process", () =>
+  withSockets(({ next }) => equal(typeof next().onerror, "function")));

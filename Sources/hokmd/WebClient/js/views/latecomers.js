@@ -1,10 +1,12 @@
 // The line at the top of the table about watchers and people who came during the match, and the host's buttons for
-// those who wait. During the first trick after a new deal, the line explains that instead.
+// those who wait. During the first trick after a new deal, the line explains that instead. So it does while
+// a countdown to a forfeit runs.
 
 import { h, keyed } from "../dom.js";
 import { isolate, t } from "../i18n.js";
 import { admitsLatecomers, isHost, ordinalOf } from "../state.js";
 import { audienceLine, audienceText } from "./audience.js";
+import { ForfeitCountdown } from "./forfeit.js";
 
 /** @typedef {{ticket: number, name: string, seat: number | null}} Waiting */
 /** @typedef {{name: string, hand: number, admitted: boolean}} Seated */
@@ -17,10 +19,11 @@ export class LatecomerLine {
   /** @param {import("../app.js").App} app */
   constructor(app) {
     this.app = app;
+    this.forfeit = new ForfeitCountdown();
     this.element = h("div", { class: "latecomers", role: "status" });
   }
 
-  /** @param {{state: LateState} & import("../news.js").CompanyModel} model */
+  /** @param {{state: LateState & import("./forfeit.js").ForfeitState} & import("../news.js").CompanyModel} model */
   update(model) {
     /** @type {LateState} */
     const state = model.state;
@@ -30,8 +33,12 @@ export class LatecomerLine {
     const people = seated.map(({ name, hand, admitted }) =>
       t(admitted ? "late.admitted" : "late.seated", { name: isolate(name), n: ordinalOf(state, hand) }));
     const audience = audienceText(model);
-    keyed(this.element, [people, requests, state.isDealtAnew, audience], () => [
-      state.isDealtAnew ? h("p", { class: "anew", text: t("dealt.anew") })
+    const isCounting = model.state.forfeits.length > 0;
+    this.forfeit.update(model.state);
+    // A screen reader would otherwise read the line each second.
+    this.element.setAttribute("aria-live", isCounting ? "off" : "polite");
+    keyed(this.element, [people, requests, state.isDealtAnew, audience, isCounting], () => [
+      isCounting ? this.forfeit.element : state.isDealtAnew ? h("p", { class: "anew", text: t("dealt.anew") })
         : (audience || people.length > 0) && h("div", {}, audienceLine(audience),
           people.length > 0 && h("p", { text: t("late.line", { people: people.join(t("comma")) }) })),
       ...requests.map(({ name, ticket }) => {

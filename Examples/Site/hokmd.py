@@ -26,7 +26,9 @@ class Hokmd:
 
     def token(self, user: str, name: str) -> str:
         """Signs who a player is. hokmd has the same key in its `auth-keys-file`."""
-        claims = {"sub": user, "name": name, "aud": AUDIENCE, "exp": int(time.time()) + TOKEN_SECONDS}
+        now = int(time.time())
+        # By `iat`, hokmd tells the tokens before a ban from those after it.
+        claims = {"sub": user, "name": name, "aud": AUDIENCE, "iat": now, "exp": now + TOKEN_SECONDS}
         return jwt.encode(claims, self.signing_key, algorithm="HS256", headers={"kid": KEY_ID})
 
     def order(self, match: str, users: list[str], target: int, stake: int) -> str:
@@ -39,11 +41,22 @@ class Hokmd:
             "on_absence": "forfeit",
             "ref": {"stake": stake},
         }
+        return str(self._call("PUT", f"/v1/matches/{match}", order)["room"])
+
+    def remove(self, user: str) -> None:
+        """Takes a user from all tables, and has the user's present tokens refused."""
+        self._call("POST", "/v1/users/remove", {"user": user})
+
+    def record(self, match: str) -> Any:
+        """Each move of a match that has ended, and when its players left and returned."""
+        return self._call("GET", f"/v1/matches/{match}/record")
+
+    def _call(self, method: str, path: str, body: object = None) -> Any:
         request = urllib.request.Request(
-            f"{self.admin_url}/v1/matches/{match}", json.dumps(order).encode(), method="PUT",
+            self.admin_url + path, None if body is None else json.dumps(body).encode(), method=method,
             headers={"Authorization": f"Bearer {self.admin_token}", "Content-Type": "application/json"})
         with urllib.request.urlopen(request, timeout=10) as answer:
-            return str(json.load(answer)["room"])
+            return json.load(answer)
 
     def event(self, body: bytes, headers: Mapping[str, str]) -> Any:
         """Parses a webhook's body. Raises WebhookVerificationError if its signature or its time is wrong."""

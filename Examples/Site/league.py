@@ -18,6 +18,8 @@ CREATE TABLE IF NOT EXISTS users (
 CREATE TABLE IF NOT EXISTS matches (id TEXT PRIMARY KEY, state TEXT DEFAULT 'open', target INTEGER, room TEXT);
 CREATE TABLE IF NOT EXISTS seats (user TEXT, match TEXT, reason TEXT, gain INTEGER, PRIMARY KEY (user, match));
 CREATE TABLE IF NOT EXISTS webhooks (id TEXT PRIMARY KEY);
+CREATE TABLE IF NOT EXISTS disputes (match TEXT PRIMARY KEY);
+CREATE TABLE IF NOT EXISTS bans (user TEXT PRIMARY KEY);
 """
 
 
@@ -64,6 +66,8 @@ class League:
                 return
             if db.execute("SELECT 1 FROM users WHERE id = ? AND coins < ?", [user, STAKE]).fetchone():
                 return
+            if db.execute("SELECT 1 FROM bans WHERE user = ?", [user]).fetchone():
+                return
             table = db.execute("SELECT id FROM matches WHERE state = 'open'").fetchone()
             match = table["id"] if table else f"league-{uuid.uuid4().hex}"
             db.execute("INSERT OR IGNORE INTO matches (id, target) VALUES (?, ?)", [match, self.target])
@@ -82,6 +86,20 @@ class League:
     def set_room(self, match: str, room: str) -> None:
         self.rows("UPDATE matches SET room = ? WHERE id = ?", room, match)
 
+    def dispute(self, user: str, match: str) -> None:
+        self.rows("INSERT OR IGNORE INTO disputes SELECT match FROM seats "
+                  "WHERE user = ? AND match = ? AND reason IS NOT NULL", user, match)
+
+    def disputes(self) -> list[str]:
+        return [row["match"] for row in self.rows("SELECT match FROM disputes ORDER BY rowid DESC LIMIT 50")]
+
+    def ban(self, user: str) -> None:
+        self.rows("INSERT OR IGNORE INTO bans VALUES (?)", user)
+        self.stand_up(user)
+
+    def is_banned(self, user: str) -> bool:
+        return bool(self.rows("SELECT 1 FROM bans WHERE user = ?", user))
+
     def settle(self, webhook_id: str, result: dict[str, Any]) -> None:
         """Pays a result out once. hokmd may repeat a webhook, so its ID is stored in the same transaction."""
         with self.transaction() as db:
@@ -90,10 +108,10 @@ class League:
             # Friendly matches have results too, but the league did not order them.
             if not db.execute("UPDATE matches SET state = 'ended' WHERE id = ?", [result["id"]]).rowcount:
                 return
-            # Without a winner the match is void, unless all players walked away from it.
-            counts = result["winner"] is not None or result["reason"] == "abandoned"
-            stake = result["ref"]["stake"] if counts else 0
             for seat in result["seats"]:
+                # Without a winner the match is void, except for the players who walked away from it.
+                counts = result["winner"] is not None or result["reason"] == "abandoned" or seat.get("forfeited", False)
+                stake = result["ref"]["stake"] if counts else 0
                 won = seat["team"] == result["winner"]
                 gain = stake if won else -stake
                 db.execute("UPDATE users SET coins = coins + ?, played = played + ?, won = won + ? WHERE id = ?",

@@ -1,4 +1,4 @@
-"""Starts the site and one node of hokmd on this machine. TELEGRAM_BOT_TOKEN enables the mini app."""
+"""Starts the site and one node of hokmd on this machine. README.md has the variables for Telegram."""
 
 import argparse
 import base64
@@ -6,6 +6,7 @@ import json
 import os
 import re
 import secrets
+import shutil
 import signal
 import socket
 import subprocess
@@ -37,6 +38,15 @@ def ports(node: subprocess.Popen[bytes], log: Path) -> tuple[str, str]:
     sys.exit(f"hokmd has ended:\n{log.read_text()}")
 
 
+def brand(state: Path) -> Path:
+    """A link to hokmd's page would bring an invited friend there without a token, so invitations open the mini app."""
+    folder = Path(shutil.copytree(Path(__file__).parent / "static/brand", state / "brand", dirs_exist_ok=True))
+    if link := os.environ.get("TELEGRAM_APP_LINK"):
+        file = folder / "brand.json"
+        file.write_text(json.dumps(json.loads(file.read_text()) | {"invitation": link + "?startapp={room}"}))
+    return folder
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--hokmd", default="hokmd", help="the program")
@@ -60,6 +70,7 @@ def main() -> None:
     webhook_secret = kept(state / "webhook.secret", f"whsec_{base64.b64encode(secrets.token_bytes(32)).decode()}")
     tokens = kept(state / "admin.tokens", f"league:site:{secrets.token_hex()}\nyou:operate:{secrets.token_hex()}\n")
     cookie_key = kept(state / "cookie.key", secrets.token_hex())
+    referee_password = kept(state / "referee.password", secrets.token_urlsafe())
     bot_token = os.environ.get("TELEGRAM_BOT_TOKEN")
 
     options = {
@@ -67,7 +78,7 @@ def main() -> None:
         "admin-token-file": state / "admin.tokens", "state-dir": state / "hokmd",
         "webhook-url": f"{origin}/webhook", "webhook-secret-file": state / "webhook.secret",
         "embed-origin": f"{origin},{TELEGRAM_ORIGIN}" if bot_token else origin,
-        "base-path": "/hokm", "brand-dir": Path(__file__).parent / "static/brand",
+        "base-path": "/hokm", "brand-dir": brand(state),
         # One process is enough here, so the scaler launches no servers.
         "name": "league", "dry-run": "true",
         **dict.fromkeys(["players", "admin", "gossip", "link"], "127.0.0.1:0"),
@@ -82,8 +93,9 @@ def main() -> None:
         players, admin = ports(node, state / "hokmd.log")
         hokmd = Hokmd(page_url=f"http://{players}/hokm", admin_url=f"http://{admin}", admin_token=tokens.split()[0],
                       signing_key=base64.urlsafe_b64decode(key["k"]), webhook_secret=webhook_secret)
-        site = create_site(League(state / "league.db", arguments.target), hokmd, cookie_key, bot_token)
-        print(f"site ready: url={origin} game={hokmd.page_url} admin={admin}", flush=True)
+        league = League(state / "league.db", arguments.target)
+        site = create_site(league, hokmd, cookie_key, referee_password, bot_token)
+        print(f"site ready: url={origin} game={hokmd.page_url} admin={admin} state={state}", flush=True)
         waitress.serve(site, sockets=[listener])
     finally:
         node.terminate()

@@ -10,12 +10,15 @@ from standardwebhooks import WebhookVerificationError
 import telegram
 from hokmd import Hokmd
 from league import STAKE, League
+from referee import referee_pages
 
 TELEGRAM_ORIGIN = "https://web.telegram.org"
 
 
-def create_site(league: League, hokmd: Hokmd, cookie_key: str, bot_token: str | None = None) -> Flask:
+def create_site(league: League, hokmd: Hokmd, cookie_key: str, referee_password: str,
+                bot_token: str | None = None) -> Flask:
     site = Flask(__name__)
+    site.register_blueprint(referee_pages(league, hokmd, referee_password))
     site.config.update(
         SECRET_KEY=cookie_key, SESSION_COOKIE_SAMESITE="Lax", MAX_CONTENT_LENGTH=1 << 20,
         SESSION_COOKIE_SECURE=hokmd.page_url.startswith("https:"))
@@ -44,7 +47,9 @@ def create_site(league: League, hokmd: Hokmd, cookie_key: str, bot_token: str | 
     def home() -> Answer:
         match = league.last_match(session.get("user", ""))
         return render_template("home.html", stake=STAKE, leaderboard=league.leaderboard(), match=match,
-                               players=league.players(match["id"]) if match else [])
+                               players=league.players(match["id"]) if match else [],
+                               is_disputed=match and match["id"] in league.disputes(),
+                               is_banned=league.is_banned(session.get("user", "")))
 
     @site.post("/login")
     def login() -> Answer:
@@ -89,9 +94,17 @@ def create_site(league: League, hokmd: Hokmd, cookie_key: str, bot_token: str | 
             league.set_room(match_id, room)
         return render_template("game.html", page_url=hokmd.page_url, room=room, token_url="/token")
 
+    @site.post("/matches/<match_id>/dispute")
+    def dispute(match_id: str) -> Answer:
+        league.dispute(user(), match_id)
+        return redirect("/", 303)
+
+    def signed(user: str, name: str) -> str:
+        return abort(403) if league.is_banned(user) else hokmd.token(user, name)
+
     @site.post("/token")
     def token() -> Answer:
-        return {"token": hokmd.token(user(), session["name"])}
+        return {"token": signed(user(), session["name"])}
 
     @site.post("/webhook")
     def webhook() -> Answer:
@@ -111,7 +124,11 @@ def create_site(league: League, hokmd: Hokmd, cookie_key: str, bot_token: str | 
 
     @site.post("/telegram/token")
     def telegram_token() -> Answer:
-        found = telegram.verified_user(request.form["init_data"], bot_token) if bot_token else None
-        return {"token": hokmd.token(*found)} if found else abort(401)
+        """Telegram does not renew `initData` while the app is open, so the page gets a ticket for later tokens."""
+        data, ticket = request.form["init_data"], request.form.get("ticket", "")
+        found = telegram.verified_user(data, bot_token, ticket) if bot_token else None
+        if not found or not bot_token:
+            abort(401)
+        return {"token": signed(*found), "ticket": telegram.ticket(data, bot_token), "room": telegram.invited_room(data)}
 
     return site

@@ -9,18 +9,32 @@ function show(id) {
   document.getElementById(id)?.removeAttribute("hidden");
 }
 
-async function sendToken() {
+/** @param {string} [ticket] replaces the stored one */
+function keptTicket(ticket) {
+  try {
+    if (ticket) sessionStorage.setItem("ticket", ticket);
+    return sessionStorage.getItem("ticket") ?? "";
+  } catch {
+    // A frame may have no storage. The ticket then lasts until the next load.
+    if (ticket) frame.dataset.ticket = ticket;
+    return frame.dataset.ticket ?? "";
+  }
+}
+
+/** @param {boolean} isFirst whether the frame has just loaded */
+async function sendToken(isFirst) {
   // Telegram passes `initData` to a mini app in the fragment.
   const initData = new URLSearchParams(location.hash.slice(1)).get("tgWebAppData") ?? "";
-  const answer = await fetch(tokenUrl, { method: "POST", body: new URLSearchParams({ csrf, init_data: initData }) });
-  const { token } = await answer.json();
+  const body = new URLSearchParams({ csrf, init_data: initData, ticket: keptTicket() });
+  const { token, ticket, room: invited } = await (await fetch(tokenUrl, { method: "POST", body })).json();
+  keptTicket(ticket);
   // With "*" as the origin, any page that the frame has moved on to would get the token.
-  frame.contentWindow?.postMessage({ type: "auth", token, room: room || undefined }, gameOrigin);
+  frame.contentWindow?.postMessage({ type: "auth", token, room: room || (isFirst && invited) || undefined }, gameOrigin);
 }
 
 addEventListener("message", ({ source, origin, data }) => {
   if (source !== frame.contentWindow || origin !== gameOrigin) return;
-  if (data.type === "ready" || data.type === "expired") sendToken().catch(() => show("failed"));
+  if (data.type === "ready" || data.type === "expired") sendToken(data.type === "ready").catch(() => show("failed"));
   if (data.type === "ended" && room) show("ended");
   if (data.type === "leave" && room) location.assign("/");
 });

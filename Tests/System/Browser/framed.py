@@ -61,13 +61,14 @@ def signing_node(server: Server, *flags: object) -> Iterator[tuple[BareNode, Sig
 
 
 @contextlib.contextmanager
-def running_example(server: Server) -> Iterator[str]:
-    """Runs Examples/Site with a node of its own, and yields its URL."""
+def running_example(server: Server) -> Iterator[tuple[str, Path]]:
+    """Runs Examples/Site with a node of its own, and yields its URL and its state folder."""
     with tempfile.TemporaryDirectory(prefix="hokmd-browser-") as folder, Process(Path(folder, "site.log"), [
             ROOT / "Examples/Site/run", "--hokmd", server.binary, "--state", f"{folder}/state", "--port", 0, "--",
             *BOT_THINK]) as site:
         try:
-            yield site.wait_until("it is ready", lambda: re.search(r"site ready: url=(\S+)", site.text()))[1]
+            yield site.wait_until("it is ready", lambda: re.search(r"site ready: url=(\S+)", site.text()))[1], \
+                Path(folder, "state")
         finally:
             # Only a site that is asked to end waits for its node.
             site.terminate()

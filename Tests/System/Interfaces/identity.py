@@ -6,6 +6,7 @@ import subprocess
 import time
 
 import jwt
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from site_node import SiteNode, site_node
 
 from support.paths import BINARY
@@ -27,8 +28,8 @@ async def enter(node: SiteNode, token: str | None) -> str:
 async def each_algorithm_admits_its_user(node: SiteNode) -> None:
     for algorithm, signer in node.signers.items():
         assert await enter(node, signer.token(algorithm, name="<b>مینا</b>", **CLAIMS)) == "<b>مینا</b>", algorithm
-    largest = node.signers["HS256"].token("u", name="Large", more="x" * 2900, **CLAIMS)
-    assert 4050 < len(largest) <= 4096 and await enter(node, largest) == "Large"
+    largest = node.signers["HS256"].token("u", name="Large", more="x" * 5970, **CLAIMS)
+    assert 8140 < len(largest) <= 8192 and await enter(node, largest) == "Large"
 
 
 async def each_refusal_has_its_code_and_is_counted(node: SiteNode) -> None:
@@ -78,12 +79,24 @@ async def a_refused_file_leaves_the_last_keys_and_a_valid_one_replaces_them(node
     assert await enter(node, new.token("u", name="New", **CLAIMS)) == "New"
 
 
+async def keys_may_be_pem(node: SiteNode) -> None:
+    assert node.process
+    signers = [node.signers[algorithm] for algorithm in ("EdDSA", "ES256", "RS256", "PS256")]
+    forms = [PublicFormat.SubjectPublicKeyInfo] * 3 + [PublicFormat.PKCS1]
+    pem = b"".join(signer.key.public_key().public_bytes(Encoding.PEM, form) for signer, form in zip(signers, forms, strict=True))
+    node.keys_file.write_bytes(pem.replace(b"\n", b"\r\n"))
+    node.process.wait_until("it has the keys", lambda: "EdDSA, ES256, RS256, RS256" in node.text())
+    for signer in signers:
+        assert await enter(node, signer.token("u", name="PEM", **CLAIMS)) == "PEM", signer.algorithm
+
+
 async def main() -> None:
     with site_node("--auth", "required", "--auth-issuer", "site", "--auth-audience", "hokm",
                    "--log-level", "trace") as node:
         await each_algorithm_admits_its_user(node)
         await each_refusal_has_its_code_and_is_counted(node)
         await a_refused_file_leaves_the_last_keys_and_a_valid_one_replaces_them(node)
+        await keys_may_be_pem(node)
         log = node.text()
         assert not [part for token in sent for part in token.split(".") if len(part) > 20 and part in log]
     print(f"identity: {len(sent)} tokens had the expected outcome")

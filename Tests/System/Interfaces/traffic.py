@@ -63,6 +63,7 @@ async def ordered_matches(node: SiteNode) -> None:
         await player.enter("join", room=room, auth=token)
         await player.play()
     assert expect(node, 200, "GET", "/v1/matches/played")["result"]["reason"] == "completed"
+    assert len(expect(node, 200, "GET", "/v1/matches/played/record")) == 2
 
     room = expect(node, 201, "PUT", "/v1/matches/cancelled", {"seats": [{"user": "u1"}, {"user": 2}]})["room"]
     async with frames.CheckedPlayer(node.play_url) as player:
@@ -72,6 +73,22 @@ async def ordered_matches(node: SiteNode) -> None:
         await player.until("notice")
     expect(node, 404, "GET", "/v1/matches/unknown")
     assert expect(node, 200, "GET", "/v1/matches?limit=1")["cursor"]
+
+
+async def a_user_who_stalls_and_is_removed(node: SiteNode) -> None:
+    order = {"seats": [{"user": "idle"}, {"bot": "easy"}], "options": {"turn_seconds": 1}, "on_absence": "forfeit"}
+    room = expect(node, 201, "PUT", "/v1/matches/stalled", order)["room"]
+    async with frames.CheckedPlayer(node.play_url) as player:
+        await player.enter("join", room=room, auth=node.signers["EdDSA"].token("idle"), level=2, extras=True)
+        await player.until("forfeit")
+        assert expect(node, 200, "GET", "/v1/matches?state=running&user=idle")["matches"]
+        expect(node, 409, "GET", "/v1/matches/stalled/record")
+        expect(node, 409, "POST", "/v1/users/erase", {"user": "idle"})
+        expect(node, 200, "POST", "/v1/users/remove", {"user": "idle"})
+        await player.until("notice")
+    assert expect(node, 200, "GET", "/v1/matches/stalled/record")[0]["result"]["seats"][0]["forfeited"]
+    for target, field in [("state=over", "state"), ("user=", "user"), ("state=running&since=2020-01-01T00:00:00Z", "since")]:
+        assert expect(node, 400, "GET", f"/v1/matches?{target}")["reason"].startswith(field)
 
 
 def reports_fit(node: SiteNode) -> None:
@@ -107,6 +124,7 @@ async def main() -> None:
         await frames.tour(node.play_url)
         await frames.refused_by_both(node.play_url)
         await ordered_matches(node)
+        await a_user_who_stalls_and_is_removed(node)
         frames.require_all_seen()
         reports_fit(node)
         webhooks_fit(node)

@@ -14,9 +14,11 @@ from support.keys import write_secret
 
 GENERATORS = {
     "HS256": lambda: secrets.token_bytes(32),
+    "HS512": lambda: secrets.token_bytes(64),
     "EdDSA": ed25519.Ed25519PrivateKey.generate,
     "ES256": lambda: ec.generate_private_key(ec.SECP256R1()),
     "RS256": lambda: rsa.generate_private_key(65537, 2048),
+    "PS256": lambda: rsa.generate_private_key(65537, 2048),
 }
 
 

@@ -35,6 +35,7 @@ class Site(ThreadingHTTPServer):
             self.server.events.setdefault(match, set()).add((self.headers["webhook-id"], body))
             status, headers = self.server.answer(match), self.server.extra_headers
             self.server.requests.append(match)
+            self.server.authorization = self.headers["Authorization"]
             if status == 200 and match:
                 self.server.accepted.add(match)
             with contextlib.suppress(ConnectionError):

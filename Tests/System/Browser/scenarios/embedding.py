@@ -60,7 +60,7 @@ def hurry(tab: Tab) -> None:
 
 def example_site(server: Server, driver: Chrome, draw: Random) -> None:
     """A user plays in the example's frame, and ends the match on a second device that blocks storage."""
-    with running_example(server) as url:
+    with running_example(server) as (url, _):
         laptop = Tab(driver, DESKTOP)
         log_in(laptop, url)
         laptop.click("#sit")

@@ -69,6 +69,8 @@ extension SWIM {
         case .left(let id, let incarnation):
             applyLeft(id, incarnation)
         case .leave(let token, let incarnation):
+            // Without a record, this node could learn of the member later, and have it fail.
+            guard node.table[source.id] != nil else { return }
             applyLeft(source.id, incarnation)
             node.enqueue(
                 OutgoingPacket(

@@ -304,8 +304,9 @@ public struct SWIM: Sendable {
     /// Sets the current time, and detects that the process was suspended for a while.
     mutating func begin(_ time: Instant) {
         guard time > node.now else { return }
+        // Several inputs may come before the timers run, and must not count one pause again.
+        let late = max(nextDeadline, node.now).duration(to: time)
         node.now = time
-        let late = nextDeadline.duration(to: node.now)
         guard nextDeadline != .never, late > node.timing.lateness else { return }
         node.counters.lateWakeups += 1
         detector.discount(lateness: late, node: &node)

@@ -23,7 +23,8 @@ extension World {
         }
         runUntilIdle(index)
         node.spins = node.nextDeadline() <= now ? node.spins + 1 : 0
-        if node.spins > 3 { fail((.rest, "node \(index) has a deadline in the past")) }
+        // A server works off its takeovers in several turns in a row.
+        if node.spins > 20 { fail((.rest, "node \(index) has a deadline in the past")) }
     }
 
     /// Carries out the effects of a node's state machines until there are none left, and then runs

@@ -129,6 +129,7 @@ def create_site(league: League, hokmd: Hokmd, cookie_key: str, referee_password:
         found = telegram.verified_user(data, bot_token, ticket) if bot_token else None
         if not found or not bot_token:
             abort(401)
-        return {"token": signed(*found), "ticket": telegram.ticket(data, bot_token), "room": telegram.invited_room(data)}
+        ticket = telegram.ticket(data, bot_token)
+        return {"token": signed(*found), "ticket": ticket, "room": telegram.invited_room(data)}
 
     return site

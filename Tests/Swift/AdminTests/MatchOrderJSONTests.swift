@@ -47,7 +47,7 @@ import Testing
 
     @Test(arguments: [
         (#""seat":1"#, "seat is unknown"), (#""seats":[]"#, "seats is repeated"),
-        (#""options":[]"#, "options must be an object"),
+        (#""options":[1]"#, "options must be an object"),
         (#""options":{"target":26}"#, "options.target must be an integer from 1 to 25"),
         (#""options":{"turn_seconds":1.5}"#, "options.turn_seconds must be an integer"),
         (#""options":{"players":4}"#, "options.players must be the number of seats, 2"),

@@ -58,9 +58,11 @@ import Testing
     }
 
     @Test(arguments: AdminPath.allCases.filter { ![.dashboard, .health, .readiness].contains($0) })
-    func `a site may use the matches only, and a reader may not use them`(path: AdminPath) throws {
+    func `a site may use only the routes for sites, and a reader may not use the matches`(
+        path: AdminPath
+    ) throws {
         let tokens = try TokenFile(Array(Self.tokens.utf8), path: "tokens").tokens
-        let isForSites = path == .match || path == .matches
+        let isForSites = [.match, .matches, .matchRecord, .removeUser, .eraseUser].contains(path)
         for method: AdminRequest.Method in [.get, .post, .put, .delete] {
             let allowed = ["site", "look", "operate"].filter { role in
                 let request = AdminRequest(
@@ -69,8 +71,8 @@ import Testing
                 let verdict = AdminGuard(host: "h", tokens: tokens).verdict(on: request)
                 return if case .allowed = verdict { true } else { false }
             }
-            #expect(
-                allowed == (isForSites ? ["site"] : method == .get ? ["look"] : []) + ["operate"])
+            let site = isForSites || path == .resendWebhook ? ["site"] : []
+            #expect(allowed == site + (!isForSites && method == .get ? ["look"] : []) + ["operate"])
         }
     }
 

@@ -35,7 +35,7 @@ async def until(player: Player, kind: str) -> dict:
 
 
 def test_a_removed_user_leaves_all_tables_and_stays_out_after_restarts(world: World) -> None:
-    nodes = [add_node(world) for _ in range(3)]
+    nodes = [add_node(world, {"audit-log": f"audit-{index}.log"}) for index in range(3)]
     world.run_cluster()
     wait_for_replicas(nodes)
     old = world.signer.token("cheat", iat=int(time.time()))
@@ -60,7 +60,7 @@ def test_a_removed_user_leaves_all_tables_and_stays_out_after_restarts(world: Wo
     seat_tokens = asyncio.run(remove())
     assert [outcome(node, auth=old) for node in nodes] == ["auth_revoked"] * 3
     expect_refusals(nodes)
-    assert "users remove" in (nodes[0].state / "audit.log").read_text()
+    assert "users remove" in (world.folder / "audit-0.log").read_text()
     for node in nodes:
         node.kill()
     world.run_cluster()
@@ -94,7 +94,7 @@ def test_a_second_device_gets_the_running_match_of_its_pool_which_the_site_can_f
 
 def test_a_record_verifies_unless_it_is_changed_and_also_after_its_user_is_erased(world: World) -> None:
     write_secret(world.folder / "header", "Bearer sesame\n")
-    node = add_node(world, {"webhook-authorization-file": "header"}).run()
+    node = add_node(world, {"webhook-authorization-file": "header", "audit-log": "audit.log"}).run()
     world.site.answer_all(404)
     order = {"seats": [{"user": "user-7"}, *[{"bot": "easy"}] * 3], "options": {"target": 1}}
     wait("the order", lambda: node.request("/v1/matches/m1", order, "PUT")[0] in (200, 201))
@@ -130,7 +130,7 @@ def test_a_record_verifies_unless_it_is_changed_and_also_after_its_user_is_erase
     record = node.read("/v1/matches/m1/record")
     assert "user-7" not in record and "Mina" not in record and verify(record)[0] == 0
     assert node.get("/v1/matches?user=user-7")["matches"] == []
-    audit = (node.state / "audit.log").read_text()
+    audit = (world.folder / "audit.log").read_text()
     assert "users erase" in audit and "user-7" not in audit
 
 
@@ -167,7 +167,8 @@ def test_keys_from_a_url_follow_a_new_kid_and_outlast_an_outage_and_a_restart(wo
     provider.signers = [first, second]
     token = second.token("", user_id=7)
     assert [outcome(node, auth=token) for _ in range(3)] == ["auth_unknown_key"] * 3
-    wait("the new key is stored", lambda: any("second" in file.read_text() for file in node.state.glob("auth-keys-*.json")))
+    cache = "auth-keys-*.json"
+    wait("the new key is stored", lambda: any("second" in file.read_text() for file in node.state.glob(cache)))
     wait("the new key works", lambda: outcome(node, auth=token) == "joined")
     assert provider.fetches == 2
     provider.signers = []

@@ -83,7 +83,8 @@ async def keys_may_be_pem(node: SiteNode) -> None:
     assert node.process
     signers = [node.signers[algorithm] for algorithm in ("EdDSA", "ES256", "RS256", "PS256")]
     forms = [PublicFormat.SubjectPublicKeyInfo] * 3 + [PublicFormat.PKCS1]
-    pem = b"".join(signer.key.public_key().public_bytes(Encoding.PEM, form) for signer, form in zip(signers, forms, strict=True))
+    pairs = zip(signers, forms, strict=True)
+    pem = b"".join(signer.key.public_key().public_bytes(Encoding.PEM, form) for signer, form in pairs)
     node.keys_file.write_bytes(pem.replace(b"\n", b"\r\n"))
     node.process.wait_until("it has the keys", lambda: "EdDSA, ES256, RS256, RS256" in node.text())
     for signer in signers:

@@ -1011,6 +1011,7 @@ components:
           items:
             type: object
             required: [type]
+            additionalProperties: true
             properties:
               type: {type: string}
               by: {enum: [player, timeout, bot, claim], description: Who chose the move.}

@@ -26,7 +26,8 @@ def referee_pages(league: League, hokmd: Hokmd, password: str) -> Blueprint:
     def require_login() -> Answer | None:
         if hmac.compare_digest(request.form.get("password", "").encode(), password.encode()):
             session["referee"] = True
-        return None if session.get("referee") else (render_template("referee.html"), 403)
+        status = 200 if request.method == "GET" else 403
+        return None if session.get("referee") else (render_template("referee.html"), status)
 
     @pages.route("/", methods=["GET", "POST"])
     def overview() -> Answer:

@@ -18,6 +18,7 @@ RULES = re.compile("|".join([
     r"name either a match or a time",
     r'"until" needs a policy',
     r"^before must be a time",
+    r"^since is only for ended matches",
     # Values that depend on the time or on the cluster.
     r"is in the past",
     r"cursor must be that of an earlier answer",

@@ -86,7 +86,7 @@ async def keys_may_be_pem(node: SiteNode) -> None:
     pairs = zip(signers, forms, strict=True)
     pem = b"".join(signer.key.public_key().public_bytes(Encoding.PEM, form) for signer, form in pairs)
     node.keys_file.write_bytes(pem.replace(b"\n", b"\r\n"))
-    node.process.wait_until("it has the keys", lambda: "EdDSA, ES256, RS256, RS256" in node.text())
+    node.process.wait_until("it has the keys", lambda: 'keys="EdDSA, ES256, RS256, RS256"' in node.text())
     for signer in signers:
         assert await enter(node, signer.token("u", name="PEM", **CLAIMS)) == "PEM", signer.algorithm
 

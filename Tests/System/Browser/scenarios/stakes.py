@@ -75,7 +75,7 @@ def countdown(server: Server, driver: Chrome, draw: Random) -> None:
         room, tabs = admin.get("/v1/matches/m1")["room"], [Tab(driver), Tab(other)]
         for tab, user, language in zip(tabs, ("ann", "bob"), ("en", "fa"), strict=True):
             token = signer.token(user, name=user.title())
-            tab.go(f"http://{node.address('players')}/hokm/?lang={language}#auth={token}&room={room}")
+            tab.go(f"http://{node.address('players')}/hokm/#auth={token}&room={room}&language={language}")
             hurry(tab)
         seat = tabs[0].until("s.forfeits.length > 0 && [s.forfeits[0].seat]")[0]
         late, waiting = tabs if seat == 0 else tabs[::-1]

@@ -30,6 +30,25 @@ import Testing
                 2...] + [.room(1)])
     }
 
+    /// `UPDATE=1` writes a missing file.
+    @Test func `the golden file of format 2 has its users and revocations`() throws {
+        let path = Checkout.fixtures + "/Formats/store-2.db"
+        let revocation = Revocation(user: 9, time: 1, storedAt: 1)
+        let rows = [result("x", at: 9, of: "ann"), .revocation(revocation)]
+        var file = disk.open()
+        try file.append(rows)
+        let expected = try file.all
+        file.close()
+        if getenv("UPDATE") != nil, access(path, F_OK) != 0 {
+            try AtomicFile.write(disk.bytes(), to: path)
+        }
+        try disk.put(File.read(path, bytesMax: 1 << 20))
+        file = disk.open()
+        #expect(try file.all == expected && rows.allSatisfy(expected.contains))
+        let found = try file.events(of: "ann", after: .init(time: 0), resultsOnly: true, limit: 3)
+        #expect(found.map(\.entry.key) == ["x"])
+    }
+
     private func result(_ key: String, at time: UInt64, of user: String) -> StoreRow {
         let data =
             #"{"ref":{"user":"ref"},"seats":[{"user":"\#(user)"},{"replaced_by":{"user":"late"}}]}"#

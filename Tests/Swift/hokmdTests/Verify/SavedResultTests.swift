@@ -1,5 +1,7 @@
 import Game
 import JSON
+import Platform
+import TestSupport
 import Testing
 
 @testable import hokmd
@@ -72,6 +74,15 @@ import Testing
         let forged = try result().description.replacing(old, with: new)
         let error = #expect(throws: SavedResult.Fault.self) { try verify(forged) }
         #expect(error?.description.contains(fault) == true, "\(String(describing: error))")
+    }
+
+    @Test func `the golden result with a record of version 1 is replayed`() throws {
+        let path = Checkout.fixtures + "/Formats/result-record-1.json"
+        let text = String(decoding: try File.read(path, bytesMax: 4_096), as: UTF8.self)
+        #expect(
+            try verify(text) == [
+                "match m1: completed, team 1 won, 0:2, 2 hands dealt as promised, 98 moves replayed"
+            ])
     }
 
     @Test func `a conceded match needs a winner, who may be behind`() throws {

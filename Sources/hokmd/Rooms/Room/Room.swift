@@ -105,9 +105,13 @@ struct Room {
         func consider(_ time: Milliseconds?) {
             if let time { next = min(next ?? time, time) }
         }
-        consider(Forfeits.turnDeadline(in: state))
-        consider(Forfeits.nextForfeit(in: state))
-        consider(state.site?.countdown?.end)
+        if state.site == nil {
+            consider(state.table.deadline)
+        } else {
+            consider(Forfeits.turnDeadline(in: state))
+            consider(Forfeits.nextForfeit(in: state))
+            consider(state.site?.countdown?.end)
+        }
         consider(bots.fillAt)
         consider(bots.moveAt)
         consider(occupancy.deadline)

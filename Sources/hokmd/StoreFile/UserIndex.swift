@@ -9,8 +9,8 @@ internal import Store
 struct UserIndex {
     let tables: StoreTables
 
-    /// A range has about 20 pages, and 300,000 results have 450 ranges.
-    private static let bucketBits = 11
+    /// A range has about 40 pages, and 300,000 results have 220 ranges.
+    private static let bucketBits = 12
 
     /// Adds the stored row of this entry, or removes it. Call it while the row exists.
     func update(_ entry: LedgerEntry, isAdded: Bool) throws(StoreProblem) {
@@ -34,7 +34,7 @@ struct UserIndex {
             """
             WITH RECURSIVE buckets(number) AS (
                 SELECT min(bucket) FROM users UNION ALL
-                SELECT (SELECT min(bucket) FROM users WHERE bucket > number) FROM buckets WHERE number IS NOT NULL)
+                SELECT number + 1 FROM buckets WHERE number < (SELECT max(bucket) FROM users))
             SELECT entries.* FROM buckets CROSS JOIN users ON bucket = number AND user = ?1
                 CROSS JOIN entries ON entries.id = entry
             WHERE (time, key) > (?2, ?3) \(resultsOnly ? "AND event = 'match.ended'" : "")

@@ -12,7 +12,7 @@ COMMON_FLAGS := -c release --static-swift-stdlib --disable-local-rpath \
 	-Xswiftc -Xfrontend -Xswiftc -disable-incremental-llvm-codegen -Xswiftc -use-ld=lld \
 	-Xswiftc -Xfrontend -Xswiftc -function-sections \
 	-Xlinker --no-export-dynamic -Xlinker --icf=safe -Xlinker --build-id=sha1 \
-	-Xlinker -z -Xlinker now -Xlinker -z -Xlinker relro -Xlinker -z -Xlinker pack-relative-relocs
+	-Xlinker -z -Xlinker now -Xlinker -z -Xlinker relro
 # The name of the profile contains its checksum, so that a new profile causes a new build.
 PROFILE := $(CURDIR)/.build/profile-$(firstword $(shell cksum packaging/profile.proftext))
 BUILD_RELEASE = packaging/profile index $(PROFILE) && $(BUILD)

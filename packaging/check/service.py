@@ -231,7 +231,7 @@ def upgraded(machine):
     machine.run("systemctl", "start", "hokmd-server@s1")
     wait("a server beside it", lambda: {"b1", "s1"} <= set(members(machine)))
     with handing_over(machine):
-        machine.run("apt-get", "install", "--yes", "-o", "Dpkg::Options::=--force-confold", "/next.deb")
+        machine.run("apt-get", "install", "--yes", "/next.deb")
     wait("the server is back, too", lambda: {"b1", "s1"} <= set(members(machine)))
     machine.run("apt-get", "purge", "--yes", "hokmd")
     units = machine.run("systemctl", "list-units", "--all", "--plain", "--no-legend", "hokmd*", fails=True)

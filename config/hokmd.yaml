@@ -29,6 +29,11 @@ gossip: 0.0.0.0:7946
 # --link HOST:PORT, HOKMD_LINK
 link: 0.0.0.0:7947
 
+# The ports for the further servers of this machine, such as those that the scaler launches. Each
+# takes two, for `gossip` and `link`.
+# --server-ports FIRST-LAST, HOKMD_SERVER_PORTS
+server-ports: 7700-7799
+
 # The host at which other nodes reach this one, if it differs from the listening address.
 # --advertise HOST, HOKMD_ADVERTISE
 # advertise: HOST

@@ -152,6 +152,19 @@ paths:
         "409": {$ref: "#/components/responses/Refusal", description: A match runs or an event is undelivered.}
         default: {$ref: "#/components/responses/Refusal"}
 
+  /v1/backup:
+    get:
+      operationId: getBackupPage
+      tags: [matches]
+      summary: A page of the store's orders, results and revocations, for `hokmd backup`. It needs the role `operate`.
+      parameters:
+        - {name: cursor, in: query, description: That of the previous page., schema: {type: string}}
+      responses:
+        "200":
+          description: The page. The last one is empty, and has no cursor.
+          content: {application/json: {schema: {$ref: "reports.yaml#/BackupPage"}}}
+        default: {$ref: "#/components/responses/Refusal"}
+
   /v1/webhooks:
     get:
       operationId: getWebhooks

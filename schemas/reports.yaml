@@ -82,6 +82,7 @@ Status:
         share: {type: [number, "null"]}
         requests_in_time: {type: integer}
         requests_missed: {type: integer}
+        down_seconds: {type: integer, description: The time without a balancer or a server. It is not part of `share`.}
     storage:
       type: [object, "null"]
       properties:
@@ -295,6 +296,7 @@ PolicyInForce:
     file: {type: string}
     loaded_at: {type: string, format: date-time}
     refusal: {type: [string, "null"], description: Why the latest edit of the file was refused.}
+    node: {type: [string, "null"], description: The scaler whose file decides.}
 
 Decision:
   type: [object, "null"]
@@ -409,6 +411,8 @@ History:
         refused: {type: integer}
         requests_in_time: {type: integer}
         requests_missed: {type: integer}
+        down_seconds: {type: integer}
+        names_reported: {type: integer, description: Only for the range `live`.}
         server_errors: {type: integer}
         rooms_moved: {type: integer}
         rooms_move_failed: {type: integer}
@@ -534,6 +538,7 @@ Costs:
           returned_7d: {type: integer}
           requests_in_time: {type: [integer, "null"]}
           requests_missed: {type: [integer, "null"]}
+          down_seconds: {type: [integer, "null"]}
     answered_by: {$ref: "#/AnsweredBy"}
 
 Policies:
@@ -573,6 +578,16 @@ Policies:
           scalings: {type: [integer, "null"]}
           reversals: {type: [integer, "null"]}
           seats: {type: [array, "null"], items: {type: [number, "null"]}}
+    answered_by: {$ref: "#/AnsweredBy"}
+
+BackupPage:
+  type: object
+  required: [rows, count, total]
+  properties:
+    rows: {type: string, description: "The rows in the format of a backup, as URL-safe base64."}
+    count: {type: integer}
+    total: {type: integer, description: About how many rows all pages have.}
+    cursor: {type: [string, "null"]}
     answered_by: {$ref: "#/AnsweredBy"}
 
 Webhooks:

@@ -1,7 +1,7 @@
 # One machine for everything: players, rooms and the scaler in one node.
 #
 # Copy this to /etc/hokmd/hokmd.yaml, change what you like, then:
-#   sudo -u hokmd hokmd check --config /etc/hokmd/hokmd.yaml && sudo systemctl restart hokmd
+#   sudo hokmd check && sudo systemctl restart hokmd
 mode: all
 name: hokmd
 

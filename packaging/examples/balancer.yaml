@@ -1,7 +1,7 @@
 # A balancer of a cluster: players connect to it, in a browser or by the protocol. It runs no rooms.
 #
 # Copy this to /etc/hokmd/hokmd.yaml, change names and addresses, then:
-#   sudo -u hokmd hokmd check --config /etc/hokmd/hokmd.yaml && sudo systemctl restart hokmd
+#   sudo hokmd check && sudo systemctl restart hokmd
 mode: balancer
 name: b1                                    # each node has another
 

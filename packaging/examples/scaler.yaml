@@ -2,7 +2,7 @@
 # them acts, and another takes its place when it is gone.
 #
 # Copy this to /etc/hokmd/hokmd.yaml, change names and addresses, then:
-#   sudo -u hokmd hokmd check --config /etc/hokmd/hokmd.yaml && sudo systemctl restart hokmd
+#   sudo hokmd check && sudo systemctl restart hokmd
 mode: scaler
 name: c1                                    # each node has another
 

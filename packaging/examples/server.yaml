@@ -1,7 +1,7 @@
 # A server of a cluster: it runs the rooms. Players never connect to it.
 #
 # Copy this to /etc/hokmd/hokmd.yaml, change names and addresses, then:
-#   sudo -u hokmd hokmd check --config /etc/hokmd/hokmd.yaml && sudo systemctl restart hokmd
+#   sudo hokmd check && sudo systemctl restart hokmd
 mode: server
 name: s1                                    # each node has another
 zone: rack-1                                # a room's copy is kept in another zone, if there is one

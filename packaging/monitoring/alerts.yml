@@ -56,10 +56,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} sees no majority of the voters"
-          description: Whole pairs play on, but no node joins, no room moves and the scaler rests. Bring back the voters that `hokmd status` names.
+          description: Whole pairs play on, but no node joins, no room moves and the scaler rests. Bring back the voters that `hokmd status` names, or run `hokmd recover` if they are gone for good.
 
       - alert: HokmdRoomsWithoutCopy
-        expr: hokmd_rooms_unreplicated > 0
+        # A single node with a state-dir raises no such alarm.
+        expr: hokmd_rooms_unreplicated > 0 unless on (job, instance) hokmd_alarm_active{alarm="rooms_unreplicated"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -254,7 +255,7 @@ groups:
       - alert: HokmdAlarm
         # Those without a rule of their own.
         expr: >-
-          max by (job, namespace, cluster, alarm, severity) (hokmd_alarm_active{alarm=~"isolated|name_taken|refused|unlinked|disk_slow|answers_slow|no_cluster|no_servers|mute_voter|founded_apart|servers_not_spread|incompatible_version|migration_slow|key_file_not_written|store_not_writable|store_discarded|rooms_not_stored|rooms_not_restored|lease_over|invariant_broken|webhook_failing|webhook_without_sender|webhook_secret_refused|results_waiting|results_too_large|auth_keys_refused|brand_refused|scaler_not_saved|scaler_budget_below_minimum|scaler_flapping|scaler_metrics_missing"})
+          max by (job, namespace, cluster, alarm, severity) (hokmd_alarm_active{alarm=~"isolated|name_taken|refused|unlinked|disk_slow|answers_slow|no_cluster|no_servers|no_balancers|settings_differ|restart_needed|certificate_expired|mute_voter|founded_apart|servers_not_spread|incompatible_version|migration_slow|key_file_not_written|store_not_writable|store_discarded|rooms_not_stored|rooms_not_restored|lease_over|invariant_broken|webhook_failing|webhook_without_sender|webhook_secret_refused|results_waiting|results_too_large|auth_keys_refused|brand_refused|scaler_not_saved|scaler_budget_below_minimum|scaler_flapping|scaler_metrics_missing"})
           > 0
         for: 2m
         annotations:

@@ -10,6 +10,10 @@ package enum Base64URL {
         return String(decoding: text.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }
 
+    package static func decode(_ text: String) -> [UInt8]? {
+        decode(text, count: text.utf8.count * 3 / 4)
+    }
+
     /// - Returns: `nil` unless the text encodes exactly `count` bytes.
     package static func decode(_ text: String, count: Int) -> [UInt8]? {
         guard text.utf8.count == (count * 4 + 2) / 3 else { return nil }

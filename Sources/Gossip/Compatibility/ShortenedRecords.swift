@@ -1,12 +1,16 @@
 internal import Core
 
-// Release 0.3.0 forwards a member's record without its capabilities and its machine. The table's
+// Release 0.3.0 forwards a member's record without its capabilities, its machine and its scaler's rank. The table's
 // hash does not show that, and SWIM ignores a second record with the same incarnation.
 
 extension Member {
-    /// This record, with the fields that only `other` has. They are constant while a process runs.
+    /// This record, with the fields that only `other` has. All but the rank are constant while a process runs.
     func completed(by other: Member) -> Member? {
-        guard metadata.machine.isEmpty, !other.metadata.machine.isEmpty,
+        let rank =
+            metadata.scalerRank
+            ?? (incarnation == other.incarnation ? other.metadata.scalerRank : nil)
+        guard metadata.machine.isEmpty || rank != metadata.scalerRank,
+            !other.metadata.machine.isEmpty,
             incarnation.instance == other.incarnation.instance,
             metadata.version == other.metadata.version
         else { return nil }
@@ -14,6 +18,7 @@ extension Member {
         whole.metadata.machine = other.metadata.machine
         whole.metadata.capabilities = other.metadata.capabilities
         whole.metadata.holdsKeepers = other.metadata.holdsKeepers
+        whole.metadata.scalerRank = rank
         return whole
     }
 }
@@ -35,9 +40,13 @@ extension MembershipState {
 
     /// Asks a member that has answered a ping for its own record, if the stored one may be short.
     mutating func requestWholeRecord(of source: PacketSource) {
-        guard !own.metadata.machine.isEmpty, table[source.id]?.member.metadata.machine == "" else {
+        guard !own.metadata.machine.isEmpty, let known = table[source.id]?.member.metadata else {
             return
         }
+        let lacksRank =
+            own.metadata.scalerRank != nil && known.modes.contains(.scaler)
+            && known.scalerRank == nil
+        guard known.machine.isEmpty || lacksRank else { return }
         enqueue(
             OutgoingPacket(
                 to: source.address, recipient: source.id, message: .pull([source.id]),

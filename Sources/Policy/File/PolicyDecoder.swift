@@ -9,14 +9,18 @@ extension ScalingPolicy {
     ///     there is none.
     ///   - hasZones: whether the machine has any time zones. If it has none, a missing time zone is
     ///     an error only if the active policy or one that it refers to needs it.
+    ///   - provisioner: replaces that of the file.
     package init(
-        _ bytes: Span<UInt8>, file: String, hasZones: Bool = true, zone: (String) -> [UInt8]?
+        _ bytes: Span<UInt8>, file: String, hasZones: Bool = true,
+        provisioner: ProvisionerChoice? = nil, zone: (String) -> [UInt8]?
     ) throws(YAMLError) {
         guard let root = try YAMLNode.parse(bytes, file: file)?.rejoiningCalls() else {
             throw YAMLError(at: Mark(file: file, line: 1, column: 1), "the file is empty")
         }
         let zones = try PolicyZones(root, hasZones: hasZones, zone: zone)
-        self = try PolicyDecoder(root: root, zones: zones).policy()
+        self = try PolicyDecoder(root: root, zones: zones).policy(with: provisioner)
+        let shared = try root.mapping().filter { $0.key != "provisioner" }
+        sharedText = YAMLNode(mark: root.mark, content: .mapping(shared)).canonicalText
         try requireZones(of: active)
         warnings = Lint(policy: self, root: root).warnings
         if let fatal = warnings.first(where: \.isFatal) {
@@ -30,7 +34,7 @@ private struct PolicyDecoder {
     let root: YAMLNode
     let zones: PolicyZones
 
-    func policy() throws(YAMLError) -> ScalingPolicy {
+    func policy(with given: ProvisionerChoice?) throws(YAMLError) -> ScalingPolicy {
         let known = [
             "apiVersion", "kind", "policy", "mode", "limits", "capacity", "cost", "guards",
             "policies", "provisioner", "rollout",
@@ -67,7 +71,7 @@ private struct PolicyDecoder {
             throw YAMLError(at: use.mark, "no policy \(quoted(use.name)); \(hint)")
         }
         try refuseCycles(policies)
-        let provisioner = try provisioner(root["provisioner"])
+        let provisioner = if let given { given } else { try provisioner(root["provisioner"]) }
         return ScalingPolicy(
             active: active, mode: try root["mode"]?.choice() ?? .act, limits: limits,
             capacity: try capacity(root.required("capacity")), cost: try root["cost"].map(cost),

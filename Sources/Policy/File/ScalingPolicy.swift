@@ -17,6 +17,8 @@ package struct ScalingPolicy: Equatable, Sendable {
     var missingZones: [MissingZone]
     /// Settings that are valid but probably not intended.
     package var warnings: [PolicyWarning]
+    /// The file as other scalers get it: without its comments and its provisioner.
+    package internal(set) var sharedText = ""
 
     package enum Mode: String, CaseIterable, Sendable {
         /// Decide and carry out the decisions.

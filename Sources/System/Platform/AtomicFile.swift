@@ -60,7 +60,8 @@ package enum AtomicFile {
         access(Folder.containing(path), W_OK) == 0
     }
 
-    private static func commit(_ draft: String, to path: String) throws(SystemError) {
+    /// Gives a synced draft its name.
+    package static func commit(_ draft: String, to path: String) throws(SystemError) {
         try SystemError.check(rename(draft, path))
         try Folder.sync(Folder.containing(path))
     }

@@ -11,6 +11,16 @@ package enum PrivateFile {
         return owner == 0 && mode & 0o077 == 0o040 && !isAccidental
     }
 
+    /// The command that makes a file private, and leaves it readable for this process.
+    package static func remedy(for path: String) -> String {
+        var status = stat()
+        guard stat(path, &status) == 0, status.st_uid == 0, geteuid() != 0 else {
+            return "chmod 600 \(path)"
+        }
+        let group = getgrgid(getegid()).map { String(cString: $0.pointee.gr_name) }
+        return "chgrp \(group ?? "\(getegid())") \(path) && chmod 640 \(path)"
+    }
+
     /// Reads at most `bytesMax` bytes of a file. Returns nil if other users have access to it.
     package static func read(_ path: String, bytesMax: Int) throws(SystemError) -> [UInt8]? {
         let file = try File(path)

@@ -29,6 +29,7 @@ package enum AdminPath: String, CaseIterable, Sendable {
     case removeUser = "/v1/users/remove"
     case eraseUser = "/v1/users/erase"
     case webhooks = "/v1/webhooks"
+    case backup = "/v1/backup"
     case drain = "/v1/drain"
     case announce = "/v1/announce"
     case forget = "/v1/forget"
@@ -232,6 +233,7 @@ enum AdminRoute: Hashable, Sendable {
         case .removeUser: return .perform(.removeUser(try body().user()))
         case .eraseUser: return .perform(.eraseUser(try body().user()))
         case .webhooks: return .query(NodeQuery(.webhooks))
+        case .backup: return .query(try request.query(.backup, "cursor"))
         case .drain: return .perform(.drain(node: try body().optional("node")))
         case .announce: return .perform(.announce(try body().announcement()))
         case .forget: return .perform(.forget(node: try body().required("node")))

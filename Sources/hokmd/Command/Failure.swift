@@ -55,6 +55,9 @@ extension Failure {
             end(Failure(.unavailable, "gossip cannot listen on \(address): \(reason)"))
         }
         if let error = error as? ListenError { end(Failure(.unavailable, error.description)) }
+        if case GossipError.stateDirectory(let path, EROFS) = error, PackageService.isInstalled {
+            end(Failure(.unavailable, "\(error); \(ServiceSandbox.advice(toWrite: path))"))
+        }
         if let error = error as? GossipError {
             // systemd does not restart after 78. Each restart would hold up the cluster again.
             if case .incompatible = error { end(Failure(.badConfiguration, error.description)) }
@@ -90,8 +93,15 @@ extension Failure {
 }
 
 /// Turns any error of `body` into a `Failure` with this exit code and the same text.
-func failing<Value>(as code: Failure.Code, _ body: () throws -> Value) throws(Failure) -> Value {
-    do { return try body() } catch { throw Failure(code, Failure.reason(of: error)) }
+///
+/// - Parameter path: begins the text.
+@discardableResult
+func failing<Value>(as code: Failure.Code, about path: String? = nil, _ body: () throws -> Value)
+    throws(Failure) -> Value
+{
+    do { return try body() } catch {
+        throw Failure(code, (path.map { "\($0): " } ?? "") + Failure.reason(of: error))
+    }
 }
 
 /// Refuses an option whose value is outside its range.

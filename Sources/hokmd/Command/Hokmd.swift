@@ -20,7 +20,8 @@ struct Hokmd: AsyncParsableCommand {
         subcommands: [
             RunCommand.self, StatusCommand.self, TopCommand.self, MembersCommand.self,
             RoomsCommand.self, CostCommand.self, DrainCommand.self, ForgetCommand.self,
-            RecoverCommand.self, InviteCommand.self, JoinCommand.self, HTTPSCommand.self,
+            RecoverCommand.self, InviteCommand.self, JoinCommand.self, LeaveCommand.self,
+            BackupCommand.self, RestoreCommand.self, HTTPSCommand.self,
             AnnounceCommand.self,
             KeysCommand.self, LogLevelCommand.self, AuditCommand.self, CheckCommand.self,
             KeygenCommand.self, VerifyCommand.self, PolicyCommand.self, LoadCommand.self,

@@ -2,7 +2,6 @@ import ArgumentParser
 internal import Core
 import Glibc
 import NIOCore
-import Platform
 import YAML
 
 /// `hokmd upgrade`: makes a balancer of this machine hand its players to a new process.
@@ -25,7 +24,10 @@ struct UpgradeCommand: AsyncParsableCommand {
     @Option(help: "How long the new process may take to become ready.")
     var timeout = "10s"
 
-    @Flag(help: "Send SIGHUP to the process of --pid if it does not hand over.")
+    @Flag(
+        help:
+            "Reload the process of --pid if it does not hand over; fail if a change needs a restart."
+    )
     var orReload = false
 
     static let timeoutSeconds = 1...600
@@ -49,9 +51,11 @@ struct UpgradeCommand: AsyncParsableCommand {
             print(try await channel.receive(.done, by: deadline).text)
         } catch let failure as Failure {
             guard orReload, let pid else { throw failure }
-            let isSent = kill(pid, SIGHUP) == 0
-            guard failure.code == .unavailable else { throw failure }
-            guard isSent else { throw Failure(.failed, "process \(pid): \(SystemError.last)") }
+            guard failure.code == .unavailable else {
+                kill(pid, SIGHUP)
+                throw failure
+            }
+            try ReloadOutcome.request(of: pid)
         }
     }
 

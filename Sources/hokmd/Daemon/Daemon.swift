@@ -64,6 +64,7 @@ struct Daemon: Sendable {
         let keyring = try KeyFile.keyring(of: settings)
         let policy = settings.mode.hasScaler ? try ScalerRuntime.InitialPolicy(settings) : nil
         try FilesCheck(settings: settings).requireUsable()
+        try settings.requireAddresses()
         let folder = settings.stateDirectory?.text
         var storeLoss: String?
         if let folder {
@@ -81,6 +82,10 @@ struct Daemon: Sendable {
             ClockFile(folder: folder).keepSaving()
         }
         let node = LocalNode(name: gossip.snapshot.own.name, storeLoss: storeLoss)
+        let recent = folder.map {
+            RecentFile(folder: $0, node: node, isHandover: predecessor != nil)
+        }
+        SharedSettings(settings: settings).keepDigests(of: node)
         node.loops.add(gossip.eventLoop)
         node.metrics.collect { output.families }
         FirstProcess.reapOrphans(on: gossip.eventLoop)
@@ -115,13 +120,15 @@ struct Daemon: Sendable {
         Task { await runHandovers(parts, inheritance, upgrader, group) }
         // The services have started by then.
         gossip.eventLoop.scheduleTask(in: .seconds(1)) { StartupPages.release() }
+        let reloader = Reloader(
+            settings: settings, read: reload, output: output, log: log, gossip: gossip, node: node,
+            scaler: scaler)
         let outcome = await result {
             try await withThrowingTaskGroup(of: Void.self) { tasks in
                 tasks.addTask {
                     await signals.run {
                         supervisor?.reloading()
-                        reload(output: output, log: log, gossip: gossip, node: node, scaler: scaler)
-                        scaler?.reload()
+                        reloader.run()
                         supervisor?.reloaded()
                     } stop: { signal in
                         await upgrader?.stop()
@@ -140,6 +147,7 @@ struct Daemon: Sendable {
             }
         }
         await scaler?.end()
+        if case .success = outcome { recent?.close() }
         await gossip.close()
         try outcome.get()
         if node.store?.hasFailedToDrain == true {
@@ -201,7 +209,7 @@ struct Daemon: Sendable {
                 "no key file",
                 metadata: ["consequence": "gossip and link are on loopback only"])
         }
-        let gossip = try await GossipService.start(options, log: log)
+        let gossip = try await ServerPorts(settings: settings).startGossip(options, log: log)
         log.info("listening", metadata: ["gossip": "\(gossip.boundAddress)"])
         return gossip
     }
@@ -232,37 +240,5 @@ struct Daemon: Sendable {
             cluster, supervisor, admin, game, MainNode.isBeside ? follower : nil,
         ]
         return (all.compactMap { $0 }, admin)
-    }
-
-    private func reload(
-        output: LogOutput, log: Logger, gossip: GossipService, node: LocalNode,
-        scaler: ScalerRuntime?
-    ) {
-        // Also needed if the configuration is refused: logrotate(8) sends SIGHUP after it has
-        // renamed the log.
-        node.audit?.reopenIfNeeded()
-        do {
-            let settings = try reload()
-            let keyring = try KeyFile.keyring(of: settings)
-            if settings.keyFile != nil, settings.keyFile == self.settings.keyFile {
-                gossip.setKeyring(keyring)
-            }
-            output.level = settings.logLevel
-            scaler?.setDryRun(settings.dryRun)
-            node.reloadCertificates()
-            log.notice("reloaded", metadata: ["log-level": "\(settings.logLevel.text)"])
-            let waiting = Settings.table.filter {
-                !$0.sets(\.logLevel) && !$0.sets(\.dryRun)
-                    && $0.texts(settings) != $0.texts(self.settings)
-            }
-            guard !waiting.isEmpty else { return }
-            log.warning(
-                "changed, and in force after a restart only",
-                metadata: ["options": "\(waiting.map(\.name).joined(separator: ","))"])
-        } catch {
-            log.error(
-                "reload refused",
-                metadata: ["reason": "\(Failure.reason(of: error))"])
-        }
     }
 }

@@ -41,7 +41,7 @@ struct Setting: Sendable {
     let inherited: Inheritance
     /// Returns the current values as a user would write them.
     let texts: @Sendable (Settings) -> [String]
-    /// Parses the values and replaces the current ones.
+    /// Parses the values and replaces the current ones. No values unset an option that has no default.
     let apply: @Sendable (inout Settings, [String]) throws(InvalidValue) -> Void
 
     /// The values in a text: for a list the parts between commas or spaces, otherwise the whole
@@ -61,6 +61,10 @@ struct Setting: Sendable {
     }
 
     func sets(_ property: PartialKeyPath<Settings>) -> Bool { path == property }
+
+    /// Whether the value is the path of a file, or of a folder.
+    var isFile: Bool { placeholder == FilePath.placeholder }
+    var isFolder: Bool { placeholder == FolderPath.placeholder }
 
     var flag: String { "--\(name)" }
     var variable: String { "HOKMD_" + name.uppercased().map { $0 == "-" ? "_" : "\($0)" }.joined() }
@@ -115,7 +119,8 @@ extension Setting {
             absent: absent, help: help, inFile: inFile, inherited: inherited,
             texts: { $0[keyPath: path].map { [$0.text] } ?? [] }
         ) { settings, values throws(InvalidValue) in
-            settings[keyPath: path] = try Value(text: try Setting.single(values))
+            settings[keyPath: path] =
+                values.isEmpty ? nil : try Value(text: try Setting.single(values))
         }
     }
 

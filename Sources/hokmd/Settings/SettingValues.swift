@@ -154,6 +154,26 @@ struct PortNumber: SettingValue, Equatable {
     }
 }
 
+/// Consecutive ports, as in `7700-7799`.
+struct PortRange: SettingValue, Equatable {
+    static let placeholder = "FIRST-LAST"
+    static let standard = PortRange(7700...7799)
+    let numbers: ClosedRange<Int>
+
+    var text: String { "\(numbers.lowerBound)-\(numbers.upperBound)" }
+
+    private init(_ numbers: ClosedRange<Int>) { self.numbers = numbers }
+
+    init(text: String) throws(InvalidValue) {
+        let ends = text.split(separator: "-", omittingEmptySubsequences: false).map { UInt16($0) }
+        guard ends.count == 2, let first = ends[0], let last = ends[1], 0 < first, first < last
+        else {
+            throw InvalidValue(text, expected: "a range of two or more ports, as in 7700-7799,")
+        }
+        numbers = Int(first)...Int(last)
+    }
+}
+
 /// The path of a folder as the operator wrote it, relative to the working directory.
 struct FolderPath: SettingValue, Equatable {
     static let placeholder = "DIR"

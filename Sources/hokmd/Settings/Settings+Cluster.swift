@@ -22,6 +22,7 @@ extension Settings {
         options.metadata.holdsKeepers = !allowsStore
         options.metadata.isSpot = isSpot
         options.metadata.machine = machineName
+        options.metadata.scalerRank = mode.hasScaler ? .reserve : nil
         return options
     }
 

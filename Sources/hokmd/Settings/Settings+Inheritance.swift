@@ -63,35 +63,16 @@ extension Settings {
         }
     }
 
-    /// The options that an invited node gets, because a room must behave alike on every server.
-    var clusterOptions: [String: String] {
-        let shared: [PartialKeyPath<Settings>] = [
-            \.cluster, \.rooms.replicas, \.rooms.durability, \.rooms.botStrength,
-            \.rooms.botThinkMilliseconds.durations,
-        ]
-        let rows = Self.table.filter { shared.contains(where: $0.sets) }
-        return Dictionary(uniqueKeysWithValues: rows.map { ($0.name, text(of: $0)) })
-    }
-
     /// The names of the options that differ from their defaults.
     var configuredNames: [String] { Self.table.filter { !hasDefault($0) }.map(\.name) }
-
-    /// Those of another node's options that this one lacks, although they protect the cluster or
-    /// connect it to a site.
-    func optionsToCopy(among names: [String]) -> [String] {
-        let guards: [PartialKeyPath<Settings>] =
-            [\.adminTokenFile] + (mode.hasBalancer ? [\.wordFilter, \.origins] : [])
-        let rows = Self.table.filter { guards.contains(where: $0.sets) } + Self.siteTable
-        return rows.filter { hasDefault($0) && names.contains($0.name) }.map(\.name)
-    }
 
     func hasDefault(_ setting: Setting) -> Bool {
         setting.texts(self) == setting.texts(Settings())
     }
 
-    private func text(of setting: Setting) -> String { setting.texts(self).joined(separator: ",") }
+    func text(of setting: Setting) -> String { setting.texts(self).joined(separator: ",") }
 
-    private static func isReadableFile(_ path: String) -> Bool {
+    static func isReadableFile(_ path: String) -> Bool {
         var about = stat()
         return stat(path, &about) == 0 && about.st_mode & S_IFMT == S_IFREG
             && access(path, R_OK) == 0

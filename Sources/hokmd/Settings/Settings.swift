@@ -13,6 +13,7 @@ struct Settings: Sendable {
     var join: [PeerAddress] = []
     var gossip = HostPort(host: "0.0.0.0", port: 7946)
     var link = HostPort(host: "0.0.0.0", port: 7947)
+    var serverPorts = PortRange.standard
     var advertise: HostName?
     var advertiseGossipPort: PortNumber?
     var advertiseLinkPort: PortNumber?
@@ -90,6 +91,10 @@ struct Settings: Sendable {
         Setting(
             "link", \.link, inherited: .assigned,
             "The TCP address on which a server accepts links from other nodes. Without a `key-file` it is on loopback only."
+        ),
+        Setting(
+            "server-ports", \.serverPorts, inherited: .onThisMachine,
+            "The ports for the further servers of this machine, such as those that the scaler launches. Each takes two, for `gossip` and `link`."
         ),
         Setting(
             "advertise", optional: \.advertise,

@@ -1,5 +1,5 @@
-internal import ClusterStore
-package import Ledger
+package import ClusterStore
+internal import Ledger
 internal import Platform
 package import Store
 
@@ -19,10 +19,10 @@ package enum ForeignFile {
         } catch { throw StoreProblem(error) }
     }
 
-    /// Passes the intact entries of all such files to `store`, and keeps the files as `*.old`.
+    /// Passes the intact entries and revocations of all such files to `store`, and keeps the files as `*.old`.
     ///
-    /// - Parameter store: returns when the entries are committed.
-    package static func exportAll(in folder: String, to store: ([LedgerEntry]) -> Void)
+    /// - Parameter store: returns when the rows are committed.
+    package static func exportAll(in folder: String, to store: ([StoreRow]) -> Void)
         throws(StoreProblem)
     {
         let names: [String]
@@ -40,17 +40,26 @@ package enum ForeignFile {
         }
     }
 
-    private static func export(_ path: String, to store: ([LedgerEntry]) -> Void)
+    private static func export(_ path: String, to store: ([StoreRow]) -> Void)
         throws(StoreProblem)
     {
-        var (page, bytes) = ([LedgerEntry](), 0)
-        try Salvage.read("entries", of: Database(path: path)) { row in
-            guard let stored = try? StoredEntry(checked: row.bytes(8)) else { return }
-            page.append(stored.entry)
-            bytes += StoreRow.entry(stored.entry.key, stored).byteCount
+        var (page, bytes) = ([StoreRow](), 0)
+        func add(_ row: StoreRow) {
+            page.append(row)
+            bytes += row.byteCount
             guard bytes >= pageBytesMax else { return }
             store(page)
             (page, bytes) = ([], 0)
+        }
+        let database = try Database(path: path)
+        try Salvage.read("revocations", of: database) { row in
+            if let revocation = try? Revocation(checked: row.bytes(2)) {
+                add(.revocation(revocation))
+            }
+        }
+        try Salvage.read("entries", of: database) { row in
+            guard let stored = try? StoredEntry(checked: row.bytes(8)) else { return }
+            add(.entry(stored.entry.key, stored))
         }
         if !page.isEmpty { store(page) }
     }

@@ -72,7 +72,8 @@ import Testing
                 return if case .allowed = verdict { true } else { false }
             }
             let site = isForSites || path == .resendWebhook ? ["site"] : []
-            #expect(allowed == site + (!isForSites && method == .get ? ["look"] : []) + ["operate"])
+            let isForReaders = !isForSites && path != .backup && method == .get
+            #expect(allowed == site + (isForReaders ? ["look"] : []) + ["operate"])
         }
     }
 

@@ -49,6 +49,24 @@ import Testing
             ])
     }
 
+    @Test func `an unknown result uses its ID up, and yields to any real entry`() throws {
+        var order = LedgerEntry.result("m1", fingerprint: 7)
+        order.event = nil
+        #expect(
+            try apply(.post(order), .adopt(order.withUnknownResult), .lookUp("m1")).last
+                == .entry(order))
+        order = .result("m2")
+        order.event = nil
+        let replies = try apply(
+            .adopt(order.withUnknownResult), .post(.result("m2")), .adopt(order), .lookUp("m2"),
+            .adopt(.result("m2")), .lookUp("m2"))
+        #expect(
+            replies == [
+                .done, .refused, .done, .entry(order.withUnknownResult), .done,
+                .entry(.result("m2")),
+            ])
+    }
+
     @Test func `a new room with the same code changes nothing`() throws {
         let replies = try apply(
             .save(code, room(1), nil), .save(code, room(2), .result("m2")),

@@ -167,7 +167,7 @@ extension EndToEnd {
             #expect(try await bad.ended() == .exit(1))
             #expect(
                 try await bad.remainingErrors() == [
-                    "hokmd: key file: key file \(key): others may read it; restrict it with chmod 600"
+                    "hokmd: key file: key file \(key): others may read it; restrict it with chmod 600 \(key)"
                 ])
             let node = try await ServerProcess.spawn(["--key-file", key])
             #expect(try await node.ended() == .exit(78))

@@ -31,13 +31,14 @@ extension EndToEnd {
                 #expect(try await join("second", ["--mode", "sever"]).hasPrefix("exit(64)"))
                 #expect(try await join("first").contains("has a node named first"))
                 let joined = try await join("second")
-                #expect(joined.hasPrefix("exit(0)") && joined.contains("base-path"))
+                #expect(joined == "exit(0) []")
                 #expect(try await join("second").contains("--force"))
                 #expect(try await join("third").contains("used by second"))
                 #expect(lines(of: "\(path)/third/cluster.key").isEmpty)
 
                 let config = "\(path)/second/hokmd.yaml"
                 #expect(lines(of: config).contains("replicas: 3"))
+                #expect(lines(of: config).contains("base-path: /hokm"))
                 add(try await ClusterNode.start("second", ["--config", config]))
                 try await first.wait("member", "node=second", "status=alive")
                 let audit = lines(of: "\(path)/audit").joined()

@@ -34,12 +34,14 @@ import Testing
     ]
 
     private static func golden(
-        storage: [UInt8] = [], steering: [UInt8] = [], adding extra: [UInt8] = []
+        storage: [UInt8] = [], steering: [UInt8] = [], author: [UInt8] = [],
+        adding extra: [UInt8] = []
     ) -> [UInt8] {
         func sized(_ bytes: [UInt8]) -> [UInt8] {
             [UInt8(bytes.count + extra.count)] + bytes + extra
         }
-        return head + sized([0, 0] + sized(ofNode + storage) + sized(ofCluster + steering))
+        return head
+            + sized([0, 0] + sized(ofNode + storage) + sized(ofCluster + steering) + author)
     }
 
     @Test func `the figures are part of the supplement, in a fixed format`() throws {
@@ -50,8 +52,8 @@ import Testing
 
     @Test func `fields and counts of a newer version are skipped`() throws {
         let newer = Self.golden(
-            storage: [0, 0, 7, 0, 0, 0, 0, 0, 0, 0],
-            steering: [3, 97, 99, 116, 1, 112, 1, 114, 1, 115], adding: [9, 9])
+            storage: [0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0],
+            steering: [3, 97, 99, 116, 1, 112, 1, 114, 1, 115], author: [0], adding: [9, 9])
         var report = Self.report
         report.status.cluster?.steering = .init(
             mode: "act", fallback: .init(policy: "p", reason: "r"))

@@ -91,10 +91,14 @@ import Testing
     }
 
     @Test func `the policy of the scaler that acts comes with its digest`() throws {
-        let policy = PolicyDigest(
+        var policy = PolicyDigest(
             name: "predictive", file: "/etc/hokmd/policy.yaml", milliseconds: 1_764_000_000_000,
             refusal: "policy.yaml:4:18: unknown key 'mux'")
-        var scaling = report
+        policy.node = "m2"
+        var (scaling, figures) = (report, NodeFigures(instance: 1, uptimeSeconds: 2))
+        (figures.downSeconds, figures.settings) = (0, [7, 0, .max])
+        figures.policy = PolicyStamp(time: 1_764_000_000_000, digest: .max)
+        scaling.status.figures = figures
         scaling.status.scaler = ScalerDigest(
             instances: 2, decision: nil, action: nil, policy: policy)
         #expect(try NodeReport(decoding: scaling.encode().span.bytes) == scaling)

@@ -28,6 +28,21 @@ import Testing
         #expect(fixture.takeActions() == ["launch:auto-1", "launch:auto-2"])
     }
 
+    @Test(
+        arguments: [(ScalerRank.reserve, true), (.able, false), (nil, false)]
+            as [(ScalerRank?, Bool)])
+    func `a lower rank yields to a higher ID, unless a scaler has no rank`(
+        other: ScalerRank?, acts: Bool
+    ) throws {
+        var fixture = ScalerFixture(try testPolicy(), number: 2)
+        fixture.cluster.scalers = [scaler(1), scaler(2)]
+        fixture.cluster.ranks[scaler(1).id] = other
+        fixture.cluster.ranks[scaler(2).id] = .able
+        fixture.run(10)
+        #expect(fixture.machine.isActing == acts)
+        #expect(fixture.cluster.precedesOwn(scaler(1).id) != acts)
+    }
+
     @Test func `a scaler that takes over repeats nothing and continues open actions`() throws {
         var first = ScalerFixture(try testPolicy())
         first.players = 150

@@ -216,7 +216,9 @@ import Testing
 
     private func exportedKeys() throws -> [String] {
         var keys: [String] = []
-        try ForeignFile.exportAll(in: disk.folder) { keys += $0.map(\.key) }
+        try ForeignFile.exportAll(in: disk.folder) { page in
+            for case .entry(let key, _) in page { keys.append(key) }
+        }
         return keys
     }
 

@@ -104,7 +104,9 @@ import Testing
         let causes = ClusterCauses(
             snapshot: snapshot, load: ClusterLoad(of: [], on: ReportStore()),
             scaler: ScalerPresence(snapshot: snapshot, acting: nil), founders: 0)
-        #expect(causes.all.first?.alarm.todo == "Bring back 1 of s3, s4, s5.")
+        #expect(
+            causes.all.first?.alarm.todo
+                == "Bring back 1 of s3, s4, s5. If they are gone for good, run `hokmd recover`.")
     }
 
     @Test func `a voter that is back with another disk is missing`() {
@@ -122,7 +124,8 @@ import Testing
         #expect(
             causes(snapshot(members, quorum: false))["no_quorum"]
                 == "Too few voters are reachable (2 of 3 are missing: s2, s3), so no server is added or "
-                + "replaced.")
+                + "replaced. Bring back 1 of s2, s3. If they are gone for good, run `hokmd recover`."
+        )
     }
 
     /// Only what its nodes are shows that a cluster is to have a scaler.

@@ -110,11 +110,14 @@ class Matches:
                     if answer["state"] == "ended":
                         return
 
-    def expect_one_result_each(self) -> None:
+    def expect_one_result_each(self, beside_guests: bool = False) -> None:
+        """The IDs of guests' matches begin with a tilde."""
         for play in self.plays:
             play.result()
         self.site.wait_for(self.seen)
-        assert self.site.events.keys() == self.seen.keys(), self.site.events.keys() - self.seen.keys()
+        events = self.site.events.copy()
+        ordered = {match for match in events if not (beside_guests and match.startswith("~"))}
+        assert ordered == self.seen.keys(), ordered - self.seen.keys()
         for match, seen in self.seen.items():
             assert len(self.site.events[match]) == 1, f"{match} has several results: {self.site.events[match]}"
             [(_, body)] = self.site.events[match]
@@ -122,4 +125,4 @@ class Matches:
             score = seen.score or result["score"]
             expected = {"room": seen.room, "reason": "completed", "score": score, "winner": score.index(max(score))}
             assert result | expected == result and all(seed.encode() in body for seed in seen.seeds), (seen, result)
-        assert len({key for [(key, _)] in self.site.events.values()}) == len(self.seen), "matches share a webhook-id"
+        assert len({key for [(key, _)] in events.values()}) == len(events), "matches share a webhook-id"

@@ -56,6 +56,8 @@ public struct Metadata: Equatable, Sendable {
     public var machine = ""
     /// Whether an operator wants to go back to release 0.3.0, so that the cluster must not use the store.
     public var holdsKeepers = false
+    /// Nil unless the node has a scaler of release 0.4.0 or later.
+    public var scalerRank: ScalerRank?
 
     /// The released format has these two flags in the byte of the modes.
     private static let deliversResultsBit: UInt8 = 0x80
@@ -120,7 +122,7 @@ public struct Metadata: Equatable, Sendable {
             body.fixed(lineage)
             // The fields that release 0.3.0 lacks are left out if they add nothing.
             let hasMore =
-                isLedgerFull || holdsKeepers || !machine.isEmpty
+                isLedgerFull || holdsKeepers || !machine.isEmpty || scalerRank != nil
                 || capabilities != Capabilities(impliedBy: version)
             guard !brokenLinks.isEmpty || hasMore else { return }
             body.count(brokenLinks.count)
@@ -129,7 +131,8 @@ public struct Metadata: Equatable, Sendable {
             body.byte(isLedgerFull ? 1 : 0)
             body.varint(capabilities.rawValue)
             body.text(machine)
-            if holdsKeepers { body.byte(1) }
+            if holdsKeepers || scalerRank != nil { body.byte(holdsKeepers ? 1 : 0) }
+            if let scalerRank { body.byte(scalerRank.rawValue) }
         }
     }
 
@@ -162,5 +165,6 @@ public struct Metadata: Equatable, Sendable {
         if body.remaining > 0 { capabilities = Capabilities(rawValue: try body.varint()) }
         if body.remaining > 0 { machine = try body.text(maxBytes: GossipLimits.machineBytesMax) }
         if body.remaining > 0 { holdsKeepers = try body.byte() == 1 }
+        if body.remaining > 0 { scalerRank = ScalerRank(rawValue: try body.byte()) }
     }
 }

@@ -29,13 +29,13 @@ package struct StateOwner: Equatable, Sendable {
     }
 
     /// Whether both are the same member. That includes a node whose development key has become
-    /// the key of its key file.
+    /// a key of its key file.
     package func continues(_ former: StateOwner, in directory: String, keyring: Keyring) -> Bool {
         guard former != self else { return true }
         guard former == StateOwner(name: name, cluster: cluster, hasKeyFile: false),
             var bytes = try? File.read(
                 Keyring.developmentFile(in: directory), bytesMax: Self.bytesMax)
         else { return false }
-        return (try? Keyring(wiping: &bytes))?.primary == keyring.primary
+        return (try? Keyring(wiping: &bytes)).map { keyring.keys.contains($0.primary) } ?? false
     }
 }

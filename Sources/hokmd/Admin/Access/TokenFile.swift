@@ -14,7 +14,8 @@ package struct TokenFile: Sendable {
             switch self {
             case .unreadable(let file, let errno):
                 "\(file): \(SystemError(number: errno))"
-            case .exposed(let file): "\(file): others may read this secret; chmod 600 \(file)"
+            case .exposed(let file):
+                "\(file): others may read this secret; \(PrivateFile.remedy(for: file))"
             case .malformed(let file, let line, let reason): "\(file):\(line): \(reason)"
             }
         }

@@ -1,4 +1,6 @@
 extension AlarmKind {
+    package static let recoveryAdvice = "If they are gone for good, run `hokmd recover`."
+
     /// What the operator should do, unless the cause has more specific advice.
     package var todo: String {
         switch self {
@@ -6,13 +8,20 @@ extension AlarmKind {
         case .nameTaken: "Stop one of the two nodes."
         case .refused: "Correct the option or release that the reason names."
         case .noCluster: "Check join, bootstrap-expect, and the cluster's name and key."
-        case .noQuorum: "Bring the missing voters back."
+        case .noQuorum: "Bring the missing voters back. " + Self.recoveryAdvice
         case .noServers: "Start a server."
+        case .noBalancers: "Start a node of mode balancer or all."
+        case .settingsDiffer:
+            "Give all nodes the same values and files, and restart the changed ones."
+        case .certificateExpired, .certificateExpires:
+            "Renew it. After `hokmd https`, run `sudo certbot renew` and read its error."
+        case .restartNeeded: "Restart the node, or undo the change and reload."
         case .noScaler: "Start a node with --mode scaler."
         case .nodeFailed: "Restart the node, or remove it with `hokmd forget`."
         case .serverReplaced: "Look for the reason in the log of each failed server."
         case .votingDisabled: "Repair the disk and start the node again."
-        case .foundedApart: "To move it to this one, start it with an empty state-dir and join."
+        case .foundedApart:
+            "Move the nodes of the newer cluster with `hokmd invite` and `hokmd join --force`."
         case .incompatibleVersion: "Run at most two consecutive releases in a cluster."
         case .roomsUnreplicated: "Start another server."
         case .roomsPaused: "Bring that server back. The rooms then continue by themselves."

@@ -9,6 +9,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case noCluster = "no_cluster"
     case noQuorum = "no_quorum"
     case noServers = "no_servers"
+    case noBalancers = "no_balancers"
     case noScaler = "no_scaler"
     case nodeFailed = "node_failed"
     case votingDisabled = "mute_voter"
@@ -24,6 +25,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case serversNotSpread = "servers_not_spread"
     case singleLocation = "single_location"
     case migrationSlow = "migration_slow"
+    case settingsDiffer = "settings_differ"
     // Alarms of one node, which reports them to the others.
     case auditNotWritable = "audit_not_writable"
     case keyFileNotWritten = "key_file_not_written"
@@ -42,6 +44,9 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case resultsTooLarge = "results_too_large"
     case authKeysRefused = "auth_keys_refused"
     case brandRefused = "brand_refused"
+    case certificateExpired = "certificate_expired"
+    case certificateExpires = "certificate_expires"
+    case restartNeeded = "restart_needed"
     // Alarms of the active scaler.
     case policyRefused = "policy_refused"
     case scalerNotSaved = "scaler_not_saved"
@@ -68,14 +73,16 @@ package enum AlarmKind: String, CaseIterable, Sendable {
             .roomsPaused, .auditNotWritable, .storeNotWritable, .roomsNotRestored, .leaseOver,
             .keyFileNotWritten, .scalerLaunchesFail, .scalerProvisionerSilent, .scalerAuditFails,
             .scalerPlayersCollapsed, .noScaler, .scalerAtMaximum, .playersLockedOut, .serverErrors,
-            .webhookFailing, .webhookWithoutSender, .resultsWaiting, .invariantBroken:
+            .webhookFailing, .webhookWithoutSender, .resultsWaiting, .invariantBroken, .noBalancers,
+            .certificateExpired:
             .critical
         case .answersSlow, .nodeFailed, .votingDisabled, .foundedApart, .roomsUnreplicated,
             .policyRefused, .incompatibleVersion, .diskSlow, .storeDiscarded, .roomsNotStored,
             .scalerNotSaved, .scalerTerminationsFail, .scalerDrainSlow, .scalerBadRelease,
             .scalerForeignInstances, .scalerBudgetSpent, .scalerBudgetBelowMinimum,
             .scalerFlapping, .scalerMetricsMissing, .webhookSecretRefused, .resultsTooLarge,
-            .authKeysRefused, .brandRefused, .serversNotSpread, .migrationSlow:
+            .authKeysRefused, .brandRefused, .serversNotSpread, .migrationSlow, .settingsDiffer,
+            .certificateExpires, .restartNeeded:
             .warning
         case .serverReplaced, .policyOverridden, .singleLocation: .info
         }
@@ -91,7 +98,8 @@ package enum AlarmKind: String, CaseIterable, Sendable {
         // A server has links to all others within a second of its start.
         case .unlinked: .seconds(5)
         // A restart causes these for a few seconds.
-        case .roomsNotStored, .roomsNotRestored, .resultsWaiting, .webhookWithoutSender:
+        case .roomsNotStored, .roomsNotRestored, .resultsWaiting, .webhookWithoutSender,
+            .settingsDiffer:
             .seconds(10)
         // The site may restart too. By then several attempts have failed.
         case .webhookFailing: .seconds(30)

@@ -24,7 +24,7 @@ package final class AuditKey: @unchecked Sendable {
             case .unreadable(let file, let errno), .unwritable(let file, let errno):
                 "\(file): \(SystemError(number: errno))"
             case .exposed(let file):
-                "\(file): others may read this secret; chmod 600 \(file)"
+                "\(file): others may read this secret; \(PrivateFile.remedy(for: file))"
             case .malformed(let file): "\(file): expected 64 hexadecimal digits"
             }
         }

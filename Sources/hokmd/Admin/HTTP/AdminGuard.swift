@@ -57,6 +57,7 @@ struct AdminGuard: Sendable {
             "it may use \(AdminPath.matches.rawValue), /v1/users and \(AdminPath.resendWebhook.rawValue) only"
         // Results name users and what they played for.
         case .look where request.isAboutMatches: "matches need the role site or operate"
+        case .look where request.path == AdminPath.backup.rawValue: "backups need the role operate"
         case .look: request.method.changesState ? "actions need the role operate" : nil
         }
     }

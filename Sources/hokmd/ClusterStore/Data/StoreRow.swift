@@ -122,4 +122,15 @@ public struct StoredEntry: Equatable, Sendable {
 extension LedgerEntry {
     /// Whether this stands for a result that was deleted for space.
     public var isPruned: Bool { isResult && data.isEmpty }
+
+    /// What a restored store has in place of an order that was open in the backup. The match may have ended
+    /// since, so its ID stays used, and the site gets no second result.
+    public var withUnknownResult: LedgerEntry {
+        var entry = self
+        (entry.event, entry.isDelivered) = (.matchEnded, true)
+        (entry.data, entry.ref, entry.fingerprint) = ([], [], 0)
+        return entry
+    }
+
+    var hasUnknownResult: Bool { isPruned && fingerprint == 0 }
 }

@@ -185,13 +185,19 @@ extension LedgerEntry {
     ///
     /// - Parameter seconds: since 1970.
     package func isExpiredOrder(at seconds: UInt64) -> Bool {
-        isOrder && time + UInt64(Transaction.keptTime / 1_000) - 86_400 < seconds
+        isOrder && mayBeForgotten(at: seconds)
+    }
+
+    package func mayBeForgotten(at seconds: UInt64) -> Bool {
+        time + UInt64(Transaction.keptTime / 1_000) - 86_400 < seconds
     }
 
     /// While the ledgers are in use, their rule decides between two entries. Afterwards an entry from
     /// elsewhere can only add to the store.
     fileprivate func isImported(over stored: LedgerEntry?, in view: View) -> Bool {
         guard let stored else { return true }
+        if hasUnknownResult { return false }
+        if stored.hasUnknownResult { return isResult && webhookID == stored.webhookID }
         return replaces(stored)
             && (!view.usesStore || webhookID == stored.webhookID && !contradicts(stored))
     }

@@ -11,7 +11,8 @@ struct CheckCommand: AsyncParsableCommand {
         usage: "hokmd check [--json] [--config FILE] [flags]",
         discussion: """
             Exits with 0 if a node would start, possibly with warnings, and with 1 if it would \
-            not. Run it as the user that the node runs as.
+            not. Run it as the user that the node runs as. Under sudo and without flags, it \
+            checks the package's service, as that service's user.
             """)
 
     @OptionGroup var arguments: SettingsArguments
@@ -20,6 +21,13 @@ struct CheckCommand: AsyncParsableCommand {
         let printsJSON = arguments.flags.contains("--json")
         var given = arguments
         given.flags.removeAll { $0 == "--json" }
+        let hasVariables = EnvironmentVariables.names.contains { $0.hasPrefix("HOKMD_") }
+        if given.flags.isEmpty, !hasVariables, PackageService.isOperator {
+            given.flags = ["--config", PackageService.configuration]
+        }
+        let isService =
+            PackageService.isInstalled && given.flags.contains(PackageService.configuration)
+        if isService { try PackageService.assumeUser() }
         let settings: Settings
         do {
             settings = try given.settings()
@@ -40,6 +48,7 @@ struct CheckCommand: AsyncParsableCommand {
                 CheckFinding("variable \($0)", .warning, "not used: the file takes precedence")
             } + FilesCheck(settings: settings).findings
             + MachineCheck(settings: settings).findings + Self.proxyFindings(settings)
+        if isService { findings += ServiceSandbox().findings(for: settings) }
         findings += await ProvisionerCheck(settings: settings).findings()
         let errors = findings.filter { $0.outcome == .error }
         if printsJSON {

@@ -19,7 +19,8 @@ enum KeyFile {
             throw failure(path, error.description)
         }
         guard var bytes = text.take() else {
-            throw failure(path, "others may read it; restrict it with chmod 600")
+            throw failure(
+                path, "others may read it; restrict it with \(PrivateFile.remedy(for: path))")
         }
         do throws(Keyring.FileError) {
             return try Keyring(wiping: &bytes)

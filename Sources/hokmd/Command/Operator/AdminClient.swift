@@ -1,4 +1,5 @@
 import Admin
+import Glibc
 import HTTPClient
 import JSON
 import Link
@@ -20,10 +21,18 @@ struct AdminClient {
 
     /// The status of the node at this configuration's admin port; nil if none answers.
     static func status(of settings: Settings) -> StatusReport? {
-        guard settings.admin.port != 0 else { return nil }
+        settings.admin.port == 0 ? nil : try? owner(of: settings).get(.status).decoded()
+    }
+
+    /// A client for the user who may read the node's token file, with a token for operators if there is one.
+    static func owner(of settings: Settings) -> AdminClient {
         let tokens = settings.adminTokenFile.flatMap { try? TokenFile(path: $0.text) }
-        let client = AdminClient(address: settings.admin, token: tokens?.lineForReading.bearer)
-        return try? client.get(.status).decoded()
+        let caller = getenv("SUDO_USER").map { String(cString: $0) }
+        let line = tokens.map { tokens in
+            let lines = tokens.lines.filter { $0.owner.role == .operate }
+            return lines.first { $0.owner.name == caller } ?? lines.first ?? tokens.lineForReading
+        }
+        return AdminClient(address: settings.admin, token: line?.bearer)
     }
 
     /// Sends a GET request and returns the JSON response. Throws a `Failure` for any status but
@@ -92,8 +101,12 @@ struct AdminClient {
                 throw notAnAdminPort
             }
             let isOld = answer.status == 404 && reason == "no such path"
+            let needsSudo = answer.status == 401 && token == nil && PackageService.isInstalled
             throw Failure(
-                .failed, isOld ? "the node at \(address.text) is too old for this command" : reason)
+                .failed,
+                isOld
+                    ? "the node at \(address.text) is too old for this command"
+                    : reason + (needsSudo ? "; use sudo, or --admin-token-file" : ""))
         }
         var text = answer.text
         while text.hasSuffix("\n") { text.removeLast() }

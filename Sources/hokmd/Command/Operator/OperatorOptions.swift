@@ -81,8 +81,8 @@ struct OperatorOptions: ParsableArguments {
         return address
     }
 
-    /// The settings in the file that `HOKMD_CONFIG` names, so that a command in a node's container
-    /// finds that node. They are the defaults if another node is selected or the file is unusable.
+    /// The settings of `configured`, so that a command finds the node of its container or of the
+    /// package. They are the defaults if another node is selected or the file is unusable.
     private func nodeSettings() -> Settings {
         guard admin == nil, let settings = Self.configured(),
             [nil, settings.admin.text].contains(Self.variable("HOKMD_ADMIN"))
@@ -106,9 +106,19 @@ struct OperatorOptions: ParsableArguments {
         return tokens.lineForReading.bearer
     }
 
-    /// The settings that the variables and `HOKMD_CONFIG` give; nil if they are unusable.
+    /// The settings that the variables and `HOKMD_CONFIG` give, or else the package's file; nil if they
+    /// are unusable.
     static func configured() -> Settings? {
-        try? Settings(flags: [], variable: variable, read: TextFile.read)
+        let isService =
+            (variable("HOKMD_CONFIG") ?? variable("HOKMD_ADMIN")) == nil
+            && PackageService.isInstalled
+        let flags = isService ? ["--config", PackageService.configuration] : []
+        var settings = try? Settings(flags: flags, variable: variable, read: TextFile.read)
+        // A user who may not read the service's tokens can still ask for its readiness.
+        if isService, let file = settings?.adminTokenFile, access(file.text, R_OK) != 0 {
+            settings?.adminTokenFile = nil
+        }
+        return settings
     }
 
     private static func variable(_ name: String) -> String? {

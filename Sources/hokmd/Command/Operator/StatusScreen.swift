@@ -20,6 +20,7 @@ struct StatusScreen {
             "players": plain(players), "seats": seats.map(plain),
             "queue": plain("\(status.queue) waiting for a table"),
             "answers": availability.map(plain), "scaler": plain(scaler),
+            "policy": policyFile.map(plain),
             "listens": plain(addresses),
         ]
         return table.compactMap { key, value in
@@ -31,9 +32,15 @@ struct StatusScreen {
     private func plain(_ text: String) -> String { style.text(text, .plain) }
 
     private var readiness: String {
-        status.ready
-            ? style.text("yes", .good)
-            : style.text("no: \(status.unreadyReason ?? "unknown")", .bad)
+        guard status.ready else {
+            return style.text("no: \(status.unreadyReason ?? "unknown")", .bad)
+        }
+        return has(.noBalancers)
+            ? style.text("yes, but no balancer takes players", .bad) : style.text("yes", .good)
+    }
+
+    private func has(_ kind: AlarmKind) -> Bool {
+        status.alarms.contains { $0.name == kind.rawValue }
     }
 
     private var quorum: String {
@@ -58,7 +65,8 @@ struct StatusScreen {
         let rooms = status.rooms
         return [
             plain("\(rooms.total), \(rooms.replicated) with a copy"),
-            style.text("\(rooms.unreplicated) without", rooms.unreplicated > 0 ? .warning : .plain),
+            style.text(
+                "\(rooms.unreplicated) without", has(.roomsUnreplicated) ? .warning : .plain),
             style.text("\(rooms.paused) paused", rooms.paused > 0 ? .bad : .plain),
         ].joined(separator: ", ")
     }
@@ -86,14 +94,23 @@ struct StatusScreen {
         return "\(seats) a server: \(reason)"
     }
 
-    /// Nil until a player has sent a request.
+    /// Nil until a player has sent a request, or the cluster has been down.
     private var availability: String? {
         guard let today = status.availabilityToday else { return nil }
         let (good, missed) = (Double(today.requestsInTime), Double(today.requestsMissed))
-        guard good + missed > 0 else { return nil }
+        let down = today.downSeconds.flatMap {
+            $0 > 0 ? "down for \(Quantities.time(seconds: $0))" : nil
+        }
+        guard good + missed > 0 else { return down.map { "\($0) today" } }
         // Rounded down, so that 100 % means all.
         let share = (good * 10_000 / (good + missed)).rounded(.down) / 100
         return "\(share) % within a second today, \(today.requestsMissed) missed"
+            + (down.map { "; \($0)" } ?? "")
+    }
+
+    private var policyFile: String? {
+        guard let policy = status.scaler?.policy, let node = policy.node else { return nil }
+        return "\(policy.file) of \(node) decides"
     }
 
     /// What keeps the selected policy from deciding, or its decisions from being carried out.

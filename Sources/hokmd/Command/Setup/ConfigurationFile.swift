@@ -25,17 +25,20 @@ struct ConfigurationFile {
         }
     }
 
-    /// The file with these options. Commas separate the items of a list. Nothing is written yet.
+    /// The file with these options. Commas separate the items of a list, and an empty text unsets an
+    /// option. Nothing is written yet.
     func setting(_ options: [String: String]) throws(Failure) -> ConfigurationFile {
         var (edited, expected) = (ConfigurationText(text), settings)
         for setting in Settings.table {
-            guard let values = options[setting.name].map(setting.values) else { continue }
+            guard let text = options[setting.name] else { continue }
+            let values = text.isEmpty ? [] : setting.values(in: text)
             do throws(InvalidValue) {
                 try setting.apply(&expected, values)
             } catch { throw Failure(.badUsage, "\(setting.flag): \(error.reason)") }
             guard setting.texts(expected) != setting.texts(settings) else { continue }
             let items = values.map(ConfigurationText.scalar).joined(separator: ", ")
-            edited.set(setting.name, to: setting.arity == .list ? "[\(items)]" : items)
+            let value = setting.arity == .list ? "[\(items)]" : items
+            edited.set(setting.name, to: values.isEmpty ? nil : value)
         }
         do throws(SettingsError) {
             let file = try ConfigurationFile(path, text: edited.text)
@@ -52,12 +55,12 @@ struct ConfigurationFile {
 
     /// Keeps the file's owner and mode, and a symbolic link to it.
     func write() throws(Failure) {
-        let target = Self.absolute(path)
+        let target = OwnedFile.absolute(path)
         var status = stat()
         if stat(target, &status) != 0 {
             (status.st_uid, status.st_gid, status.st_mode) = (geteuid(), getegid(), 0o644)
         }
-        try Self.replace(target, by: text, like: status)
+        try OwnedFile(path: target, status).write(Array(text.utf8))
     }
 
     /// Where the commands store the cluster's keys. The node must be able to write there.
@@ -66,48 +69,46 @@ struct ConfigurationFile {
         let folder =
             path == PackageService.configuration
             ? PackageService.stateFolder : stateFolder ?? Folder.containing(path)
-        return Self.absolute(folder) + "/cluster.key"
+        return OwnedFile.absolute(folder) + "/cluster.key"
     }
 
     /// Throws if the file or the keys could not be written.
     func requireWritable() throws(Failure) {
         try? Folder.make(Folder.containing(keyPath))
-        for file in [Self.absolute(path), keyPath] where !AtomicFile.mayWrite(file) {
+        for file in [OwnedFile.absolute(path), keyPath] where !AtomicFile.mayWrite(file) {
             throw Failure(.failed, "\(file): \(SystemError.last)")
+        }
+    }
+
+    /// Throws if this machine is in a cluster, or if the package's service has rooms or results.
+    func requireNothingToLose(orResults: Bool = false) throws(Failure) {
+        guard settings.keyFile == nil else {
+            throw Failure(
+                .failed,
+                "\(path) has a key-file, so this machine is in a cluster; run the line on the "
+                    + "new machine, or add --force to leave that cluster")
+        }
+        guard path == PackageService.configuration else { return }
+        if let rooms = AdminClient.status(of: settings)?.rooms.total, rooms > 0 {
+            throw Failure(
+                .failed, "this machine has \(Quantities.counted(rooms, "room")); --force ends them")
+        }
+        guard orResults else { return }
+        guard let page = try? AdminClient.owner(of: settings).get(.backup) else {
+            throw Failure(
+                .failed,
+                "the service does not answer, and may have results; start it, or add --force")
+        }
+        guard page.value["count"]?.int == 0 else {
+            throw Failure(.failed, "this machine has results of its own; --force puts them aside")
         }
     }
 
     /// Stores the keys for the owner of their folder. A former file stays beside the new one.
     func store(_ keyring: Keyring) throws(Failure) {
-        var status = stat()
-        stat(Folder.containing(keyPath), &status)
-        status.st_mode = 0o600
         do { try FormerFile.putAside(keyPath, as: "\(SystemClock.seconds)") } catch {
             throw Failure(.failed, "\(keyPath): \(error)")
         }
-        try Self.replace(keyPath, by: keyring.fileText, like: status)
-    }
-
-    private static func absolute(_ path: String) -> String {
-        guard let resolved = realpath(path, nil) else { return path }
-        defer { free(resolved) }
-        return String(cString: resolved)
-    }
-
-    /// Root writes into a folder of the service's user here, so no step follows a symbolic link.
-    private static func replace(_ path: String, by text: String, like status: stat) throws(Failure)
-    {
-        let draft = "\(path).new.\(UInt64.random(in: 0 ... .max))"
-        defer { unlink(draft) }
-        do throws(SystemError) {
-            let file = try File(draft, .writeOnly, [.create, .exclusiveCreate])
-            defer { file.close() }
-            guard geteuid() != 0 || fchown(file.descriptor, status.st_uid, status.st_gid) == 0,
-                fchmod(file.descriptor, status.st_mode & 0o777) == 0
-            else { throw .last }
-            try file.write(Array(text.utf8))
-            try file.sync()
-            guard rename(draft, path) == 0 else { throw .last }
-        } catch { throw Failure(.failed, "\(path): \(error)") }
+        try OwnedFile(private: keyPath).write(Array(keyring.fileText.utf8))
     }
 }

@@ -12,18 +12,19 @@ struct ConfigurationText {
 
     var text: String { lines.map { $0 + lineEnd }.joined() }
 
-    /// Replaces the option's value, or the comment that stands for it, or else adds a line.
-    mutating func set(_ name: String, to value: String) {
-        let line = "\(name): \(value)"
+    /// Replaces the option's value, or the comment that stands for it, or else adds a line. Nil removes
+    /// the option.
+    mutating func set(_ name: String, to value: String?) {
+        let line = value.map { ["\(name): \($0)"] } ?? []
         if let first = lines.firstIndex(where: { $0.hasPrefix("\(name):") }) {
             // The value may continue on indented lines, or as the items of a list.
             let below = lines[(first + 1)...].prefix { $0.first.map(" -#]".contains) ?? true }
             let comments = below.filter { [nil, "#"].contains($0.first { $0 != " " }) }
-            lines.replaceSubrange(first..<below.endIndex, with: [line] + comments)
+            lines.replaceSubrange(first..<below.endIndex, with: line + comments)
         } else if let comment = lines.firstIndex(where: { Self.isPlaceholder($0, of: name) }) {
-            lines[comment] = line
+            lines.replaceSubrange(comment...comment, with: line)
         } else {
-            lines.append(line)
+            lines += line
         }
     }
 

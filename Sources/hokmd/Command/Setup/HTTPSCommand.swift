@@ -28,6 +28,7 @@ struct HTTPSCommand: ParsableCommand {
     /// certbot runs this after each renewal. It writes `certificate`.
     private static let hook = "/usr/libexec/hokmd/install-certificate"
     private static let certificate = "/etc/hokmd/https.pem"
+    private static let renewal = "/etc/letsencrypt/renewal/hokmd.conf"
 
     func validate() throws {
         for name in domains.split(separator: ",", omittingEmptySubsequences: false) {
@@ -75,6 +76,12 @@ struct HTTPSCommand: ParsableCommand {
             try PackageService.restart(with: answering, or: old)
         }
         try obtainCertificate(webroot: folder)
+        guard !isRehearsal else {
+            return print(
+                "the test has succeeded; run this again without its option to get the certificate")
+        }
+        // certbot runs no hook if it keeps a certificate.
+        try Program.run([Self.hook])
         if serving.text != answering.text || PortOwner(of: secure) == nil {
             try PackageService.restart(with: serving, or: answering)
         }
@@ -89,11 +96,23 @@ struct HTTPSCommand: ParsableCommand {
             .unavailable, "port \(port.port) is taken by \(owner); stop it, or let it be the proxy")
     }
 
+    /// Browsers do not trust a certificate of the staging authority, so a test run stores none.
+    private var isRehearsal: Bool {
+        certbot.contains(where: ["--staging", "--test-cert", "--dry-run"].contains)
+    }
+
     private func obtainCertificate(webroot: String) throws(Failure) {
+        // An earlier release may have stored such a certificate.
+        let hasTestCertificate = TextFile.content(Self.renewal).split(separator: "\n").contains {
+            $0.hasPrefix("server") && $0.firstRange(of: "staging") != nil
+        }
+        let policy =
+            isRehearsal
+            ? "--dry-run" : hasTestCertificate ? "--force-renewal" : "--keep-until-expiring"
         do throws(Failure) {
             try Program.run(
                 [
-                    "certbot", "certonly", "--cert-name", "hokmd", "--keep-until-expiring",
+                    "certbot", "certonly", "--cert-name", "hokmd", policy,
                     "--webroot", "--webroot-path", webroot, "--deploy-hook", Self.hook,
                     "--domains", domains,
                 ] + certbot)
@@ -104,7 +123,5 @@ struct HTTPSCommand: ParsableCommand {
                 "certbot got no certificate. Check the DNS entry, and that port 80 is open. If the "
                     + "name has several balancers, run this on the others too, and then here again")
         }
-        // certbot runs no hook if it keeps a certificate.
-        try Program.run([Self.hook])
     }
 }

@@ -1,7 +1,7 @@
 import Admin
 import ArgumentParser
-import Glibc
 import Gossip
+import JSON
 
 /// `hokmd invite`: prints the command that joins another machine to this node's cluster.
 struct InviteCommand: ParsableCommand {
@@ -23,27 +23,36 @@ struct InviteCommand: ParsableCommand {
         do throws(AdminRefusal) {
             _ = try InvitationDesk.lifetime(expires)
         } catch { throw Failure(.badUsage, "--expires: \(error.reason)") }
-        if !options.selectsNode, PackageService.isActive {
-            setenv("HOKMD_CONFIG", PackageService.configuration, 1)
-            if try ConfigurationFile(PackageService.configuration).settings.keyFile == nil {
-                try giveKeyToService()
-            }
+        if !options.selectsNode, PackageService.isActive,
+            try ConfigurationFile(PackageService.configuration).settings.keyFile == nil
+        {
+            try giveKeyToService()
         }
         try options.perform(.invite, [("expires", expires)])
     }
 
-    /// The node's own key becomes the cluster's, so its stored rooms and seat tokens stay valid.
+    /// The cluster gets a new key, since clones of one machine image have the same development key. That
+    /// key opens the stored rooms once more, and afterwards only seat tokens.
     private func giveKeyToService() throws(Failure) {
         let old = try PackageService.open(alternative: "name the node with --admin")
         let new = try old.setting(["key-file": old.keyPath])
-        let kept = old.settings.stateDirectory.flatMap {
-            try? KeyFile.read(Keyring.developmentFile(in: $0.text))
-        }
-        let keyring = if let kept { kept } else { Keyring(primary: try KeyFile.newKey()) }
-        try old.store(keyring)
+        let kept =
+            old.settings.stateDirectory.flatMap {
+                try? KeyFile.read(Keyring.developmentFile(in: $0.text))
+            }?.keys ?? []
+        try old.store(Keyring(primary: try KeyFile.newKey(), accepted: kept))
         Failure.printError("the service restarts with a key, \(old.keyPath)")
         try PackageService.whileStopped { () throws(Failure) in
             try PackageService.restart(with: new, or: old)
+        }
+        for id in kept.map({ Key.text(of: $0.id) }) {
+            do {
+                _ = try AdminClient.owner(of: new.settings).post(
+                    AdminPath.removeKey.rawValue, ["id": .string(id)])
+            } catch {
+                throw Failure(
+                    error.code, "\(error.reason); run hokmd keys remove \(id), and invite again")
+            }
         }
     }
 }

@@ -1,10 +1,8 @@
 import Admin
 import ArgumentParser
+import Gateway
 import Gossip
 import NIOCore
-import NIOPosix
-import Store
-import StoreFile
 
 /// `hokmd join`: makes this machine a node of the cluster that issued an invitation.
 struct JoinCommand: ParsableCommand {
@@ -12,8 +10,8 @@ struct JoinCommand: ParsableCommand {
         commandName: "join",
         abstract: "Joins this machine to a cluster, with the line that hokmd invite printed.",
         discussion: """
-            Fetches the cluster's key, writes it and the configuration, and restarts the package's \
-            service. Returns when the node is ready.
+            Fetches the cluster's key and the options that must agree, with their files. Writes \
+            them, and restarts the package's service. Returns when the node is ready.
             """)
 
     @Argument(help: "The gossip address of the inviting node.")
@@ -44,10 +42,6 @@ struct JoinCommand: ParsableCommand {
     @Flag(help: "Give up this machine's present cluster, with its games and results.")
     var force = false
 
-    /// A node with open ports is ready within two seconds.
-    private static let readyTimeMax = Duration.seconds(20)
-    private static let pollInterval = TimeAmount.milliseconds(100)
-
     func run() throws {
         guard let seed = try? PeerAddress(text: address), let secret = Key(base64: invitation)
         else { throw Failure(.badUsage, "this is no invitation; copy the whole line") }
@@ -62,41 +56,39 @@ struct JoinCommand: ParsableCommand {
             "key-file": old.keyPath, "bootstrap-expect": "0",
         ]
         var new = try old.setting(given.compactMapValues { $0 })
-        if !force { try requireNothingToLose(old) }
+        if !force { try old.requireNothingToLose() }
 
         let grant = try redeem(secret, at: seed.address, as: new.settings.nodeName)
-        var options = grant.options.filter { new.settings.clusterOptions[$0.key] != nil }
+        let shared = SharedFiles(grant, beside: new.path)
+        var options = shared.options
         options["join"] = ([seed.text] + grant.members).joined(separator: ",")
         new = try new.setting(options)
-        let missing = new.settings.optionsToCopy(among: grant.configured)
-        if !missing.isEmpty {
-            let names = missing.joined(separator: ", ")
+        if !shared.missing.isEmpty {
+            let names = shared.missing.joined(separator: ", ")
             Failure.printError("copy these options and their files from the other node: \(names)")
         }
+        if let site = new.settings.site.webhookURL, Loopback.includes(site.origin.host) {
+            Failure.printError(
+                "webhook-url is on loopback; give all nodes one that each of them reaches")
+        }
+        func install(servers: [String]) throws(Failure) {
+            try FormerMembership(settings: new.settings, servers: servers).end(takesResults: true)
+            try shared.write()
+            try new.store(grant.keyring)
+            try new.write()
+        }
         guard config == nil else {
-            try install(new, grant.keyring, servers: [])
+            try install(servers: [])
             return print("wrote \(new.keyPath); start the node with: hokmd --config \(new.path)")
         }
         try PackageService.whileStopped { () throws(Failure) in
-            try install(new, grant.keyring, servers: PackageService.serverNames)
+            try install(servers: PackageService.serverNames)
         }
         try Program.run(["systemctl", "--quiet", "enable", PackageService.unit])
-        try waitUntilReady(new.settings)
+        try PackageService.waitUntilReady(
+            new.settings, "the node is set up and needs no new invitation",
+            advice: "see journalctl -u hokmd")
         print("\(new.settings.nodeName) has joined \(new.settings.cluster.text) in mode \(mode)")
-    }
-
-    private func requireNothingToLose(_ file: ConfigurationFile) throws(Failure) {
-        guard file.settings.keyFile == nil else {
-            throw Failure(
-                .failed,
-                "\(file.path) has a key-file, so this machine is in a cluster; run the line on the "
-                    + "new machine, or add --force to leave that cluster")
-        }
-        guard config == nil, let rooms = AdminClient.status(of: file.settings)?.rooms.total,
-            rooms > 0
-        else { return }
-        throw Failure(
-            .failed, "this machine has \(Quantities.counted(rooms, "room")); --force ends them")
     }
 
     private func redeem(_ secret: Key, at seed: HostPort, as name: String) throws(Failure)
@@ -123,37 +115,6 @@ struct JoinCommand: ParsableCommand {
                 .failed,
                 "\(seed.text) has no such invitation, for example after a restart; run hokmd invite again"
             )
-        }
-    }
-
-    private func install(_ file: ConfigurationFile, _ keyring: Keyring, servers: [String])
-        throws(Failure)
-    {
-        let folders = servers.map { "\(PackageService.stateFolder)/servers/\($0)" }
-        for folder in [file.settings.stateDirectory?.text].compactMap(\.self) + folders {
-            do {
-                try FormerCluster.leave(stateDirectory: folder)
-                try SealedStore.putAside(in: folder)
-                try ForeignFile.create(in: folder)
-            } catch { throw Failure(.failed, "\(error)") }
-        }
-        try file.store(keyring)
-        try file.write()
-    }
-
-    private func waitUntilReady(_ settings: Settings) throws(Failure) {
-        let client = AdminClient(address: settings.admin, token: nil)
-        let end = ContinuousClock.now + Self.readyTimeMax
-        while true {
-            guard let reason = client.notReadyReason() else { return }
-            guard ContinuousClock.now < end else {
-                throw Failure(
-                    .unavailable,
-                    "the node is set up and needs no new invitation, but is not ready: \(reason); "
-                        + "see journalctl -u hokmd")
-            }
-            let loop = NIOSingletons.posixEventLoopGroup.next()
-            try? loop.scheduleTask(in: Self.pollInterval) {}.futureResult.wait()
         }
     }
 }

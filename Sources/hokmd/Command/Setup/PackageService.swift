@@ -12,11 +12,20 @@ enum PackageService {
     /// The drop-in that lets the service open ports below 1024.
     static let lowPortsFile = "/etc/systemd/system/hokmd.service.d/low-ports.conf"
 
+    /// A node with open ports is ready within two seconds.
+    private static let readyTimeMax = Duration.seconds(20)
+    private static let pollInterval = Duration.milliseconds(100)
+
     static var isSystemdRunning: Bool { access("/run/systemd/system", F_OK) == 0 }
     static var isInstalled: Bool { isSystemdRunning && access(configuration, F_OK) == 0 }
 
     static var isActive: Bool {
         isInstalled && (try? Program.run(["systemctl", "--quiet", "is-active", unit])) != nil
+    }
+
+    /// Whether the service's latest run has ended with an error.
+    static var hasFailed: Bool {
+        (try? Program.run(["systemctl", "--quiet", "is-failed", unit])) != nil
     }
 
     /// The service's configuration, if this process may change the service.
@@ -27,7 +36,7 @@ enum PackageService {
             throw Failure(.failed, "this machine has no \(unit); \(alternative)")
         }
         guard geteuid() == 0 else {
-            throw Failure(.failed, "this command changes \(configuration); run it with sudo")
+            throw Failure(.failed, "this command needs the service's files; run it with sudo")
         }
         // Relative paths in the file then mean the same as for the service.
         chdir(stateFolder)
@@ -48,47 +57,59 @@ enum PackageService {
         }
     }
 
-    /// Stops the service and the further servers of this machine, which store their rooms. Afterwards
-    /// it starts the service, and the servers that the scaler did not launch.
-    static func whileStopped(_ body: () throws(Failure) -> Void) throws(Failure) {
-        let servers = serverNames.filter { !LaunchedServer.isName($0) }
-            .map { "hokmd-server@\($0).service" }
+    /// Stops the service and the further servers of this machine, which store their rooms.
+    ///
+    /// - Returns: the units of the running servers that the scaler did not launch.
+    @discardableResult
+    static func stop() throws(Failure) -> [String] {
+        let servers = serverNames.filter { !LaunchedServer.isName($0) }.map(unit(ofServer:))
             .filter { (try? Program.run(["systemctl", "--quiet", "is-active", $0])) != nil }
         // The second call stops the replacements that the scaler launched during the first.
         for _ in 1...2 { try Program.run(["systemctl", "stop", unit, "hokmd-server@*.service"]) }
-        defer { try? Program.run(["systemctl", "start", unit] + servers) }
+        return servers
+    }
+
+    static func start(with servers: [String]) throws(Failure) {
+        do { try Program.run(["systemctl", "start", unit] + servers) } catch {
+            throw Failure(
+                .failed, "the service does not start; see sudo hokmd check, and journalctl -u hokmd"
+            )
+        }
+    }
+
+    static func whileStopped(_ body: () throws(Failure) -> Void) throws(Failure) {
+        let servers = try stop()
+        defer { try? start(with: servers) }
         try body()
     }
 
+    /// - Parameter done: what has succeeded even if the node does not become ready.
+    static func waitUntilReady(_ settings: Settings, _ done: String, advice: String) throws(Failure)
+    {
+        let client = AdminClient(address: settings.admin, token: nil)
+        let end = ContinuousClock.now + readyTimeMax
+        while let reason = client.notReadyReason() {
+            guard .now < end else {
+                throw Failure(.unavailable, "\(done), but is not ready: \(reason); \(advice)")
+            }
+            Program.pause(pollInterval)
+        }
+    }
+
+    /// Whether this process can read the service's files.
+    static var isOperator: Bool { isInstalled && access(stateFolder, R_OK) == 0 }
+
+    /// Continues as the service does: in its folder and, under sudo, as its user.
+    static func assumeUser() throws(Failure) {
+        chdir(stateFolder)
+        guard geteuid() == 0, let entry = getpwnam(user)?.pointee else { return }
+        guard initgroups(user, entry.pw_gid) == 0, setgid(entry.pw_gid) == 0,
+            setuid(entry.pw_uid) == 0
+        else { throw Failure(.failed, "cannot become the user \(user): \(SystemError.last)") }
+    }
+
+    static func unit(ofServer name: String) -> String { "hokmd-server@\(name).service" }
+
     /// The servers that have run as `hokmd-server@NAME` on this machine.
     static var serverNames: [String] { (try? Folder.names(in: "\(stateFolder)/servers")) ?? [] }
-}
-
-/// Runs another program for a command.
-enum Program {
-    /// The program shares this terminal, so it can ask questions and gets Ctrl-C.
-    static func run(_ words: [String]) throws(Failure) {
-        let arguments = words.map { strdup($0) } + [nil]
-        let variables = EnvironmentVariables.assignments.map { strdup($0) } + [nil]
-        defer { for text in arguments + variables { free(text) } }
-        var attributes = posix_spawnattr_t()
-        posix_spawnattr_init(&attributes)
-        defer { posix_spawnattr_destroy(&attributes) }
-        // Swift's threads block signals. The attributes' mask is empty.
-        posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
-        var (pid, status): (pid_t, CInt) = (0, 0)
-        let error = posix_spawnp(&pid, words[0], nil, &attributes, arguments, variables)
-        guard error == 0 else {
-            throw Failure(.failed, "\(words[0]): \(SystemError(number: error))")
-        }
-        while waitpid(pid, &status, 0) < 0, errno == EINTR {}
-        guard status == 0 else {
-            throw Failure(.failed, "\(words.prefix(2).joined(separator: " ")) failed")
-        }
-    }
-
-    static func exists(_ name: String) -> Bool {
-        let folders = getenv("PATH").map { String(cString: $0) } ?? "/usr/bin"
-        return folders.split(separator: ":").contains { access("\($0)/\(name)", X_OK) == 0 }
-    }
 }

@@ -3,7 +3,9 @@ internal import Core
 import Gossip
 import Logging
 import NIOCore
+import NIOPosix
 import Rooms
+import Scaler
 import YAML
 
 /// Issues invitations, and gives the cluster's keys to a new node that presents one.
@@ -81,7 +83,13 @@ struct InvitationDesk: Sendable {
         if let refusal { return .refused(refusal) }
 
         var grant = InvitationGrant(keyring: keyring)
-        grant.options = settings.clusterOptions
+        var present = settings
+        // A reload changes this option.
+        present.dryRun = node.scaler?.status?.isDryRun ?? settings.dryRun
+        let shared = SharedSettings(settings: present)
+        guard let values = try? await NIOThreadPool.singleton.runIfActive({ shared.forInvitation })
+        else { return .refused("the node is stopping") }
+        (grant.options, grant.files) = values
         grant.configured = settings.configuredNames
         grant.members = members.filter { $0.name != node.name && !$0.isLaunched }
             .prefix(Self.membersMax).map { "\($0.address)" }

@@ -14,9 +14,10 @@ extension ScalerService {
         case .switchPolicy: await switchPolicy(query.parameters)
         case .rollout: await rollout([:])
         case .changeRollout: await rollout(query.parameters)
+        case .policyEdition: await policyEdition()
         case .history, .events, .costs, .policies, .nodeHistory, .audit, .matches, .webhooks,
             .testWebhook, .resendWebhook, .giveUpWebhook, .runningMatches, .revoke, .revocations,
-            .revoked, .erase, .revenue, .challenge:
+            .revoked, .erase, .revenue, .challenge, .backup:
             await answerFromRecords(query)
         }
     }

@@ -104,9 +104,11 @@ extension ScalingReport {
 
 extension PolicyStatus {
     var digest: PolicyDigest {
-        PolicyDigest(
-            name: policy.active, file: source, milliseconds: loadedAt.milliseconds,
-            refusal: refusal)
+        var digest = PolicyDigest(
+            name: policy.active, file: origin?.file ?? source,
+            milliseconds: loadedAt.milliseconds, refusal: refusal)
+        digest.node = origin?.node
+        return digest
     }
 }
 
@@ -115,7 +117,7 @@ extension PolicySummary {
         self.init(
             name: policy.name, file: policy.file,
             loadedAt: RFC3339.text(Moment(milliseconds: policy.milliseconds)),
-            refusal: policy.refusal)
+            refusal: policy.refusal, node: policy.node)
     }
 }
 

@@ -46,6 +46,7 @@ final class AlarmWatch: Sendable {
     private let storesRooms: Bool
     private let hasWebhookURL: Bool
     private let trackers = Mutex(Trackers())
+    private let hadBalancer = Atomic(false)
     private let replaced = Mutex<Set<NodeID>>([])
 
     /// Every node starts without a cluster. An alarm that ends this early is not kept as the last.
@@ -71,12 +72,18 @@ final class AlarmWatch: Sendable {
         let snapshot = gossip.snapshot
         let members = snapshot.participants
         let (reading, now) = (ClusterReading(snapshot, node.reports), SystemClock.nanoseconds)
+        if snapshot.members.contains(where: { $0.modes.contains(.balancer) }) {
+            hadBalancer.store(true, ordering: .relaxed)
+        }
         var cluster = ClusterCauses(
             snapshot: snapshot, load: reading.load,
             scaler: ScalerPresence(snapshot: snapshot, acting: acting(among: members)),
             founders: founders, replaced: replacedServers(snapshot, reading),
-            hasStore: reading.figures.contains { $0.store != nil }
+            hasStore: reading.figures.contains { $0.store != nil },
+            hadBalancer: hadBalancer.load(ordering: .relaxed)
         ).all
+        let digests = reading.statuses.map { ($0.member.name, $0.status.figures?.settings ?? []) }
+        if let cause = SharedSettings.disagreement(among: digests) { cluster.append(cause) }
         let spread = ServerSpread(snapshot: snapshot) { id in
             reading.statuses.first { $0.member.id == id }?.status.figures?.machine
         }

@@ -14,6 +14,8 @@ struct ClusterCauses {
     var replaced: Set<NodeID> = []
     /// Whether a node stores the rooms on its disk.
     var hasStore = false
+    /// Whether this node has seen a balancer, which gossip may have forgotten since.
+    var hadBalancer = false
 
     var all: [AlarmTracker.Cause] {
         membership + FailedNodes(snapshot: snapshot, replaced: replaced).causes + disks + rooms
@@ -47,6 +49,11 @@ struct ClusterCauses {
             let todo = snapshot.seesMajority ? nil : "Bring back those that are gone."
             causes.append(.advising(.noServers, "No server takes players.", todo: todo))
         }
+        if hadBalancer, snapshot.view != nil, snapshot.refusal == nil,
+            !snapshot.participants.contains(where: { $0.modes.contains(.balancer) })
+        {
+            causes.append(.advising(.noBalancers, "No balancer takes players' connections."))
+        }
         if let lack = scaler.lack { causes.append(lack) }
         return causes
     }
@@ -58,21 +65,19 @@ struct ClusterCauses {
             guard let member = snapshot[voter.node], member.status.isPresent else { return true }
             return member.metadata.disk != voter.disk
         }
-        var cause = AlarmTracker.Cause(
-            .noQuorum,
+        let summary =
             "Too few voters are reachable"
-                + (missing.isEmpty
-                    ? "" : " (\(missing.count) of \(voters.count) are missing: \(names(missing)))")
-                + ", so no server is added or replaced.")
-        guard !missing.isEmpty else { return cause }
+            + (missing.isEmpty
+                ? "" : " (\(missing.count) of \(voters.count) are missing: \(names(missing)))")
+            + ", so no server is added or replaced."
+        guard !missing.isEmpty else { return .advising(.noQuorum, summary) }
         // This many are enough whichever voter counts twice.
         let needed = max(1, voters.count / 2 + 1 - (voters.count - missing.count))
         // A restart does not bring back a voter without a state directory.
         let durable = missing.filter { !$0.isVolatile }
         let wanted = durable.count >= needed ? durable : missing
-        cause.alarm.todo =
-            "Bring back \(needed < wanted.count ? "\(needed) of " : "")\(names(wanted))."
-        return cause
+        let todo = "Bring back \(needed < wanted.count ? "\(needed) of " : "")\(names(wanted))."
+        return .advising(.noQuorum, summary, todo: "\(todo) \(AlarmKind.recoveryAdvice)")
     }
 
     private func names(_ voters: [VoterID]) -> String {
@@ -93,10 +98,18 @@ struct ClusterCauses {
         }
         let apart = snapshot.present.filter(snapshot.isOfOtherCluster).map(\.name)
         if !apart.isEmpty {
+            // A node that has founded a cluster by mistake must not tell the others to give up theirs.
+            let own = snapshot.participants.filter { !$0.isLaunched }.map(\.name)
+            let others = apart.filter { !LaunchedServer.isName($0) }
+            let smaller = own.count < others.count ? own : others
+            let todo =
+                "Move \(smaller.joined(separator: ", ")) to the larger cluster, with `hokmd invite` "
+                + "there and `hokmd join --force`."
             causes.append(
                 .advising(
                     .foundedApart,
                     "\(apart.joined(separator: ", ")) belongs to a cluster that was founded separately.",
+                    todo: own.count == others.count || smaller.isEmpty ? nil : todo,
                     about: apart))
         }
         return causes
@@ -104,7 +117,9 @@ struct ClusterCauses {
 
     private var rooms: [AlarmTracker.Cause] {
         var causes: [AlarmTracker.Cause] = []
-        if load.unreplicatedRooms > 0 {
+        // A single node is the operator's choice, and its disk has every move.
+        let isSingle = hasStore && snapshot.members.count { $0.status != .left } == 1
+        if load.unreplicatedRooms > 0, !isSingle {
             causes.append(
                 .advising(
                     .roomsUnreplicated,

@@ -1,8 +1,11 @@
 import Admin
+import Core
 import Gossip
+import Platform
 import Policy
 import Rooms
 import Scaler
+import Sockets
 import Synchronization
 
 extension LocalNode {
@@ -26,6 +29,10 @@ extension LocalNode {
         for (kind, reason) in fileProblems.withLock({ $0 }).sorted(by: { $0.1 < $1.1 }) {
             causes.append(.advising(kind, "The last valid content stays in use: \(reason)."))
         }
+        if let cause = certificateValidity?.cause(at: SystemClock.seconds) { causes.append(cause) }
+        if case let options = waitingOptions.withLock({ $0 }), !options.isEmpty {
+            causes.append(.advising(.restartNeeded, Reloader.summary(ofWaiting: options) + "."))
+        }
         if let disk = slowDisk {
             causes.append(
                 .advising(
@@ -35,6 +42,20 @@ extension LocalNode {
                         + "failover waits for four.", about: [name]))
         }
         return causes
+    }
+}
+
+extension CertificateValidity {
+    /// A short-lived certificate is renewed when a third of its life is left, so its warning comes later.
+    func cause(at now: Int64) -> AlarmTracker.Cause? {
+        guard until - now < min(FilesCheck.daysLeftMin * 86_400, (until - from) / 5) else {
+            return nil
+        }
+        let time = RFC3339.text(milliseconds: until * 1_000, omitsZeroFraction: true)
+        return now < until
+            ? .advising(.certificateExpires, "The certificate expires at \(time).")
+            : .advising(
+                .certificateExpired, "Browsers refuse the certificate: it expired at \(time).")
     }
 }
 

@@ -11,6 +11,7 @@ extension ActivityCounts {
         (.visitors, .visitors), (.returnedWithinDay, .visitorsBackIn1Day),
         (.returnedWithinWeek, .visitorsBackIn7Days), (.answeredInTime, .answeredInTime),
         (.answersMissed, .answersMissed), (.serverErrors, .serverErrors), (.seatsLeft, .seatsLeft),
+        (.namesReported, .namesReported),
     ]
 
     /// The totals of this node.

@@ -1,7 +1,8 @@
+import Core
 import JSON
 import Link
 
-/// The last hour of the whole cluster as this node saw it, in memory.
+/// The last hour of the whole cluster as this node saw it.
 struct LiveHistory: Sendable {
     /// The cluster at one moment.
     struct Sample: Sendable {
@@ -29,6 +30,8 @@ struct LiveHistory: Sendable {
 
     private var ring = SeriesRing(Self.series, stepSeconds: 5, stepsMax: 720)
     private var minutes: [Minute] = []
+    /// The time from the beginning of the history to this node's start.
+    private var offsetSeconds = 0
 
     private static let series: [SeriesRing<Sample>.Series] = [
         .init("players", .mean) { Double($0.players) },
@@ -45,8 +48,14 @@ struct LiveHistory: Sendable {
     ]
 
     mutating func add(_ sample: Sample, uptime: Duration) {
-        ring.add(sample, uptime: uptime)
-        let number = Int(uptime.components.seconds) / 60
+        let time = uptime + .seconds(offsetSeconds)
+        ring.add(sample, uptime: time)
+        count(sample, uptime: uptime)
+    }
+
+    /// Adds a sample to the totals, and leaves a gap in the series.
+    mutating func count(_ sample: Sample, uptime: Duration) {
+        let number = (Int(uptime.components.seconds) + offsetSeconds) / 60
         var minute = minutes.last?.number == number ? minutes.removeLast() : Minute(number: number)
         minute.activity += sample.activity
         minute.longestPauseSeconds = max(minute.longestPauseSeconds, sample.longestPauseSeconds)
@@ -61,11 +70,12 @@ struct LiveHistory: Sendable {
         writer.beginObject()
         writer.member("range", encoding: "live")
         writer.member("source", encoding: source)
-        ring.write(to: &writer, startedAt: startedAt)
+        ring.write(to: &writer, startedAt: startedAt - offsetSeconds)
         writer.key("totals")
         writer.beginObject()
         let activity = minutes.reduce(ActivityCounts()) { $0 + $1.activity }
         for (name, value) in activity.totals { writer.member(name, encoding: value) }
+        writer.member("names_reported", encoding: activity[.namesReported])
         writer.member("turned_away_reason", encoding: activity.turnedAwayReason)
         writer.member("pause_max_seconds", encoding: minutes.map(\.longestPauseSeconds).max())
         let short = minutes.reduce(0) { $0 + $1.shortSeconds }
@@ -73,5 +83,34 @@ struct LiveHistory: Sendable {
         writer.endObject()
         writer.endObject()
         return writer.bytes
+    }
+}
+
+extension LiveHistory {
+    func encode(to writer: inout WireWriter, uptime: Duration) {
+        writer.count(Int(uptime.components.seconds) + offsetSeconds)
+        ring.encode(to: &writer)
+        writer.count(minutes.count)
+        for minute in minutes {
+            writer.count(minute.number)
+            minute.activity.encode(to: &writer)
+            writer.fixed(minute.longestPauseSeconds.bitPattern)
+            writer.fixed(minute.shortSeconds.bitPattern)
+        }
+    }
+
+    /// Continues the history that an earlier run has encoded so many seconds ago.
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader, ageSeconds: Int) throws(WireError) {
+        offsetSeconds = try reader.count(max: 1 << 40) + ageSeconds
+        try ring.restore(from: &reader)
+        for _ in 0..<(try reader.count(max: 60)) {
+            minutes.append(
+                Minute(
+                    number: try reader.count(max: 1 << 40),
+                    activity: try ActivityCounts(from: &reader),
+                    longestPauseSeconds: Double(bitPattern: try reader.fixed()),
+                    shortSeconds: Double(bitPattern: try reader.fixed())))
+        }
     }
 }

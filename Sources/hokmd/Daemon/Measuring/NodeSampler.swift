@@ -20,6 +20,8 @@ final class NodeSampler {
     private let groups = ControlGroups()
     private let connectionsMax: Int
     private var window = FiguresWindow()
+    /// The outage before this node's start, until its scaler runs.
+    private var earlyOutage: Outage?
     private var latency: LatencyWindow
     private var writeTimes: LatencyWindow
     private var trailing = (requests: TrailingTotal(), errors: TrailingTotal())
@@ -98,7 +100,11 @@ final class NodeSampler {
                     figures: figures)))
         node.reports.removeAll(olderThan: .seconds(60), except: Set(snapshot.members.map(\.id)))
         let (node, now) = (node, Int(SystemClock.nanoseconds / 1_000_000_000))
-        node.history.withLock { $0.record(snapshot, node.reports, uptime: node.uptime, at: now) }
+        let outage = node.history.withLock {
+            $0.record(snapshot, node.reports, uptime: node.uptime, at: now)
+        }
+        guard let scaler = node.scaler else { return earlyOutage = earlyOutage ?? outage }
+        for case let each? in [earlyOutage.take(), outage] { scaler.record(each) }
     }
 
     /// - Parameter commitP99: in seconds; 0 if there was no commit.
@@ -111,6 +117,9 @@ final class NodeSampler {
             totals: ActivityCounts(rooms: rooms?.counters ?? RoomCounters(), gateway: listener))
         figures.commitP99Seconds = commitP99 == 0 ? nil : commitP99
         figures.machine = MachineMetrics.bootID
+        figures.downSeconds = node.history.withLock { $0.formerRun?.downSeconds }
+        figures.policy = node.scaler?.status?.edition
+        figures.settings = node.settingDigests.withLock { $0 }
         figures.spectators = rooms?.spectators ?? 0
         figures.pausedPlayers = rooms?.pausedPlayers ?? 0
         figures.connectionsMax = listener == nil ? 0 : connectionsMax

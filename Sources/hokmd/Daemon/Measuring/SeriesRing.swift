@@ -73,6 +73,26 @@ struct SeriesRing<Sample>: Sendable {
         step % stepsMax * series.count + column
     }
 
+    func encode(to writer: inout WireWriter) {
+        for number in [series.count, steps.lowerBound, steps.count] { writer.count(number) }
+        for step in steps {
+            for column in series.indices { writer.fixed(values[index(step, column)].bitPattern) }
+        }
+    }
+
+    /// Reads what `encode` wrote for the same series.
+    @_lifetime(reader: copy reader)
+    mutating func restore(from reader: inout WireReader) throws(WireError) {
+        guard try reader.count(max: series.count) == series.count else { throw .badValue }
+        let first = try reader.count(max: 1 << 40)
+        steps = first..<first + (try reader.count(max: stepsMax))
+        for step in steps {
+            for column in series.indices {
+                values[index(step, column)] = Float(bitPattern: try reader.fixed())
+            }
+        }
+    }
+
     /// Writes the members `start`, `step_seconds`, and an array for each series.
     ///
     /// - Parameter startedAt: the node's start in seconds since 1970.

@@ -19,7 +19,7 @@ extension LocalNode {
         case .history, .events, .costs, .policies, .scaling, .switchPolicy, .rollout,
             .changeRollout, .audit, .matches, .webhooks, .testWebhook, .resendWebhook,
             .giveUpWebhook, .runningMatches, .revoke, .revocations, .revoked, .erase, .revenue,
-            .challenge:
+            .challenge, .policyEdition, .backup:
             return .refused(.unavailable, "only a scaler has this information")
         }
     }

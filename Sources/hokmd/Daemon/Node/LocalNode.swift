@@ -5,6 +5,7 @@ import Ledger
 import Link
 import Rooms
 import Scaler
+import Sockets
 import Synchronization
 
 /// The running parts of this node, shared by its services. Each service registers what it starts,
@@ -55,6 +56,10 @@ final class LocalNode: Sendable {
     let keeperTotals = Mutex(KeeperTotals())
     /// Why the latest content of a reloaded file was refused, by the alarm that reports it.
     let fileProblems = Mutex<[AlarmKind: String]>([:])
+    /// The options that a reload has found changed, and that need a restart.
+    let waitingOptions = Mutex<[String]>([])
+    /// See `NodeFigures.settings`.
+    let settingDigests = Mutex<[UInt32]>([])
 
     init(name: String, storeLoss: String? = nil) {
         (self.name, self.storeLoss) = (name, storeLoss)
@@ -105,6 +110,9 @@ final class LocalNode: Sendable {
     func register(_ tls: PlayerTLS) {
         certificates.withLock { $0.append(tls) }
     }
+
+    /// That of the certificate in use; nil without TLS.
+    var certificateValidity: CertificateValidity? { certificates.withLock { $0.last }?.validity }
 
     func reloadCertificates() {
         for tls in certificates.withLock({ $0 }) { tls.reload() }

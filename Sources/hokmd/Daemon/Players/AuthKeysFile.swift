@@ -28,7 +28,9 @@ struct AuthKeysFile: Equatable {
         guard isPrivate || !keys.hasSecret else {
             throw .unreadable(
                 file: path,
-                reason: "it has a secret that others may read; restrict it with chmod 600")
+                reason:
+                    "it has a secret that others may read; restrict it with \(PrivateFile.remedy(for: path))"
+            )
         }
         return keys
     }

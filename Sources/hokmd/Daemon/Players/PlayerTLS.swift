@@ -48,8 +48,10 @@ final class PlayerTLS: Sendable {
         exportExpiry()
     }
 
+    var validity: CertificateValidity? { certificates.validity }
+
     private func exportExpiry() {
-        if let validity = certificates.validity {
+        if let validity {
             counted.certificateExpires(at: validity.until)
         }
     }

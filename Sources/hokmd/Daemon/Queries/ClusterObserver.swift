@@ -7,6 +7,8 @@ import Link
 /// All nodes give an event the same key, so the scalers store it once.
 struct ClusterObserver {
     var outbox = EventOutbox()
+    /// How this node's previous run has ended; nil before its first.
+    var formerRun: FormerRun?
     /// The latest record of each member.
     private var members: [NodeID: ClusterMember] = [:]
     /// Failures that this node saw while it reached neither a majority nor a scaler. The node may
@@ -19,7 +21,7 @@ struct ClusterObserver {
     mutating func observe(_ events: [ClusterEvent], in snapshot: ClusterSnapshot, at time: Int64) {
         if members.isEmpty {
             for member in snapshot.members { members[member.id] = member }
-            outbox.add(Self.start(of: snapshot.own, at: time))
+            outbox.add(start(of: snapshot.own, at: time))
         }
         for event in events {
             switch event {
@@ -70,9 +72,12 @@ struct ClusterObserver {
                 node: snapshot.own.name))
     }
 
-    private static func start(of member: ClusterMember, at time: Int64) -> NodeEvent {
-        NodeEvent(
+    private func start(of member: ClusterMember, at time: Int64) -> NodeEvent {
+        var fields = ["version": member.version]
+        fields["down"] = formerRun.map { Quantities.time(seconds: $0.downSeconds) }
+        fields["crashed"] = formerRun?.hasCrashed == true ? "true" : nil
+        return NodeEvent(
             key: "started:\(member.name):\(member.instance)", milliseconds: time, kind: .started,
-            node: member.name, fields: ["version": member.version])
+            node: member.name, fields: fields)
     }
 }

@@ -17,6 +17,8 @@ final class EventCourier: Sendable {
 
     init(_ queries: NodeQueries) {
         self.queries = queries
+        let formerRun = queries.node.history.withLock { $0.formerRun }
+        observer.withLock { $0.formerRun = formerRun }
     }
 
     /// Collects and delivers events until the task is cancelled.

@@ -55,6 +55,10 @@ struct LedgerAnswers {
                 _ = try current()
                 return try await actions.giveUp(query.parameters)
             }
+            if query.topic == .backup {
+                let page = try await BackupPage(of: store(), after: query.parameters["cursor"])
+                return .json(page.encodedJSON)
+            }
             if query.needsStore, query.topic != .matches {
                 return try await UserActions(store: try store()).answer(query)
             }

@@ -21,8 +21,12 @@ struct NodeQueries: Sendable {
         let all = snapshot.present.filter {
             $0.modes.contains(.scaler) && !snapshot.isOfOtherCluster($0)
         }
-        // The scaler with the lowest ID acts.
-        return all.sorted { $0.id < $1.id }
+        let sorted = ScalerRank.sorted(all) { ($0.id, $0.metadata.scalerRank) }
+        // Beside release 0.3.0, this node may lack a rank that the scalers have.
+        guard all.contains(where: { $0.metadata.scalerRank == nil }),
+            let acting = sorted.first(where: { node.reports.status(of: $0.id)?.scaler != nil })
+        else { return sorted }
+        return [acting] + sorted.filter { $0.id != acting.id }
     }
 
     /// - Parameter name: the node to ask; nil for a query about the whole cluster.

@@ -53,6 +53,8 @@ struct PolicySummary: Codable {
     var loadedAt: String
     /// Why a newer version of the file was refused; nil if none was.
     var refusal: String?
+    /// The scaler whose file decides.
+    var node: String?
 }
 
 /// A decision of the scaler, including decisions to change nothing.

@@ -28,6 +28,10 @@ extension StatusReport {
                 "rooms_lost_today", "Rooms that were lost with their servers since midnight UTC.",
                 roomsLostToday
             ),
+            (
+                "down_today_seconds", "Time without a balancer or a server since midnight UTC.",
+                availabilityToday?.downSeconds ?? 0
+            ),
         ]
         let others = [
             MetricFamily(

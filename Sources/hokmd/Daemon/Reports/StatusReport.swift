@@ -67,6 +67,8 @@ struct StatusReport: Codable {
         var share: Double?
         var requestsInTime: Int
         var requestsMissed: Int
+        /// The time without a balancer or a server, in which no request could be counted.
+        var downSeconds: Int?
     }
 
     struct Cost: Codable {
@@ -142,7 +144,7 @@ struct StatusReport: Codable {
             ended: today.matchesEnded)
         availabilityToday = Availability(
             share: today.availability, requestsInTime: today[.answeredInTime],
-            requestsMissed: today[.answersMissed])
+            requestsMissed: today[.answersMissed], downSeconds: today[.secondsDown])
         scalerMode = scaling?.steering?.mode
         policyFallback = scaling?.steering?.fallback?.policy
         policyFallbackReason = scaling?.steering?.fallback?.reason

@@ -23,7 +23,7 @@ struct RoomsRuntime {
         _ settings: Settings, on loop: SocketLoop, tokens: SeatTokens, keyring: Keyring,
         gossip: GossipService, node: LocalNode, log: Logger
     ) async throws -> RoomsRuntime {
-        let listen = settings.listening(settings.link)
+        let listen = ServerPorts(settings: settings).link(beside: gossip.boundAddress.port)
         guard let address = try? listen.seed.ownAddress() else {
             throw ListenError.unknownHost(listen.host)
         }

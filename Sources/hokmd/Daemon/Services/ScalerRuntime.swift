@@ -47,8 +47,12 @@ final class ScalerRuntime: Service {
         let policy: ScalingPolicy
         /// The file's signature from before it was read, so that every later change is detected.
         let signature: PolicyWatcher.Signature?
+        /// Whether the node has been in its cluster before this start.
+        let wasMember: Bool
 
         init(_ settings: Settings) throws(Failure) {
+            wasMember =
+                settings.stateDirectory.map { access($0.text + "/promises", F_OK) == 0 } ?? false
             signature = settings.policy.flatMap { PolicyWatcher.Signature($0.text) }
             policy = try settings.scalingPolicy()
         }
@@ -83,6 +87,7 @@ final class ScalerRuntime: Service {
             settings: scaling, stateFolder: settings.stateDirectory?.text,
             identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
             hasRooms: settings.mode.hasRooms, ports: ports)
+        options.wasMember = self.policy.wasMember
         options.inherited = settings.inheritedText
         options.inheritedOnThisMachine = settings.inheritedTextWithMachine
         if policy.provisioner.type == .systemd { writeInheritedOptions() }
@@ -182,7 +187,7 @@ final class ScalerRuntime: Service {
                 }
             },
             provisioner: { self.makeProvisioner($0) },
-            read: { PolicyFile.reload($0) },
+            read: { PolicyFile.reload($0) }, parse: { PolicyFile.adopt($0, beside: $1) },
             checkServer: SyntheticMatch(settings: settings, gossip: gossip).checkServer)
     }
 

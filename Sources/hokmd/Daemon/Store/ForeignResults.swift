@@ -12,7 +12,7 @@ import Store
 import StoreFile
 import Synchronization
 
-/// Takes the orders and results of a cluster that this node has left to the primary of its present
+/// Takes the orders, results and revocations of a cluster that this node has left to the primary of its present
 /// one. The site may still lack them, and their IDs must stay used.
 ///
 /// It blocks on a queue of its own. After a crash it begins again, which changes no stored entry.
@@ -43,17 +43,26 @@ final class ForeignResults: Sendable {
     /// Stores the entries of a `NodeRequest.adopt`.
     static func storeHere(_ page: [UInt8], _ queries: NodeQueries) async -> NodeAnswer {
         // A migration to the keepers could miss them.
-        guard let entries = decode(page), let view = queries.gossip.snapshot.view, !view.hasKeepers,
+        guard let commands = decode(page), let view = queries.gossip.snapshot.view,
+            !view.hasKeepers,
             let store = queries.node.store,
-            (try? await store.submit(entries.map { .adopt($0) }, in: view.number))
+            (try? await store.submit(commands, in: view.number))
                 != nil
         else { return .refused(.unavailable, "\(queries.node.name) can't store the entries") }
         return .json(Array("{}".utf8))
     }
 
-    private static func decode(_ page: [UInt8]) -> [LedgerEntry]? {
+    private static func decode(_ page: [UInt8]) -> [StoreCommand]? {
         var reader = WireReader(page.span.bytes)
-        return try? [LedgerEntry](from: &reader)
+        let now = UInt64(clamping: NodeClock.now.earliest)
+        return try? [StoreRow](from: &reader).compactMap { row in
+            switch row {
+            case .entry(_, let stored?):
+                stored.entry.isExpiredOrder(at: now) ? nil : .adopt(stored.entry)
+            case .revocation(let revocation): .revoke(revocation)
+            case .header, .room, .entry(_, nil): nil
+            }
+        }
     }
 
     /// Returns false if it has to be repeated.
@@ -65,9 +74,8 @@ final class ForeignResults: Sendable {
         var count = 0
         do {
             try ForeignFile.exportAll(in: disk.meter.results.folder) { page in
-                let now = UInt64(clamping: NodeClock.now.earliest)
                 var writer = WireWriter()
-                page.filter { !$0.isExpiredOrder(at: now) }.write(to: &writer)
+                page.write(to: &writer)
                 while !send(.adopt(writer.bytes)) { sleep(Self.retrySeconds) }
                 count += page.count
             }

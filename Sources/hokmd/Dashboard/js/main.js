@@ -16,6 +16,7 @@ import { doneNotice, emptyNotice, oldNotice, scalerNotice } from "./panels/notic
 import { overviewNumbers, scalingNumbers } from "./panels/numbers.js";
 import { policiesPanel, policyHeadline } from "./panels/policies.js";
 import { rolloutPanel } from "./panels/rollout.js";
+import { deliveriesPanel, reportsPanel } from "./panels/site.js";
 import { totalsPanels } from "./panels/totals.js";
 import { trendsPanel } from "./panels/trends.js";
 import { changes, readPlace, state, update } from "./store.js";
@@ -36,7 +37,8 @@ const overviewTab = () => [
   drawPanels(headline, alarmList, overviewNumbers, emptyNotice, scalerNotice, rolloutPanel),
   h("div.columns",
     h("div", drawPanels(chartPanel, trendsPanel, nodesPanel)),
-    h("div", drawPanels(eventsPanel), h("div", { id: "totals" }, drawPanels(availabilityPanel, totalsPanels, weeklyCostPanel, suggestionBox)))),
+    h("div", drawPanels(eventsPanel), h("div", { id: "totals" },
+      drawPanels(availabilityPanel, deliveriesPanel, totalsPanels, reportsPanel, weeklyCostPanel, suggestionBox)))),
 ];
 
 const scalingTab = () => [

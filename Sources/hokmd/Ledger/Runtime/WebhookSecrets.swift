@@ -56,7 +56,9 @@ package final class WebhookSecrets: @unchecked Sendable {
         }
         guard let text = bytes.take() else {
             throw FileError(
-                description: "\(path): other users have access to the file; run chmod 600 on it")
+                description:
+                    "\(path): other users have access to the file; run \(PrivateFile.remedy(for: path))"
+            )
         }
         return text
     }

@@ -4,7 +4,7 @@ package struct NodeEvent: Equatable, Sendable {
     package enum Kind: UInt8, CaseIterable, Sendable {
         /// Gossip declared `node` failed.
         case failed = 1
-        /// `node` started. Fields: `version`.
+        /// `node` started. Fields: `version`, and after a restart `down`, a time as text, and `crashed`.
         case started = 2
         /// An operator's action on the admin port of `node` was carried out. Fields: `action`, and
         /// optionally `subject`, `by` and `claimed`.

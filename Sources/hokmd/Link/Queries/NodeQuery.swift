@@ -43,6 +43,10 @@ package struct NodeQuery: Hashable, Sendable {
         case revoked = 21
         /// Erases a user from the stored results and events.
         case erase = 22
+        /// The edition of the scaling policy that a scaler offers.
+        case policyEdition = 23
+        /// A page of the store's rows for a backup, from its primary.
+        case backup = 24
     }
 
     package var topic: Topic
@@ -63,7 +67,7 @@ package struct NodeQuery: Hashable, Sendable {
 
     /// Whether only the store can answer, and no ledger of release 0.3.0.
     package var needsStore: Bool {
-        [.revoke, .revocations, .erase].contains(topic)
+        [.revoke, .revocations, .erase, .backup].contains(topic)
             || topic == .matches && parameters["user"] != nil
     }
 }

@@ -9,7 +9,7 @@ package enum NodeRequest: Equatable, Sendable {
     case match([UInt8])
     /// An encoded event for the receiver's ledger to store and to send to the site.
     case post([UInt8])
-    /// Encoded orders and results of another cluster, for the store's primary to import.
+    /// Encoded rows of another cluster's store, for the store's primary to import.
     case adopt([UInt8])
 
     /// The first bytes of the requests. A query begins with the number of its topic.

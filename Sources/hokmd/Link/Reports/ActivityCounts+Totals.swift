@@ -9,6 +9,7 @@ extension ActivityCounts {
             ("refused", self[.refused]),
             ("requests_in_time", self[.answeredInTime]),
             ("requests_missed", self[.answersMissed]),
+            ("down_seconds", self[.secondsDown]),
             ("server_errors", self[.serverErrors]),
             ("turned_away", turnedAway),
             ("rooms_moved", self[.roomsMoved]),

@@ -25,6 +25,10 @@ public struct ActivityCounts: Equatable, Sendable {
         case seatsLeft
         /// Rooms that continued from a disk, and those among them whose hand was dealt anew.
         case roomsRestored, roomsDealtAnew
+        /// The length of `Outage`s. Each node counts it itself, so no report has it.
+        case secondsDown
+        /// Names that players have reported. Scalers do not store this count.
+        case namesReported
     }
 
     /// The upper bounds of the buckets of `stays`, in seconds. They are part of the format.

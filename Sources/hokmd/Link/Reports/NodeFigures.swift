@@ -33,6 +33,8 @@ public struct NodeFigures: Equatable, Sendable {
     /// The others are reported when these have been dealt with.
     private static let awaitedServersMax = 64
 
+    private static let settingsMax = 256
+
     /// The instance number of the node's process.
     public var instance: UInt64
     public var uptimeSeconds: Int
@@ -55,6 +57,12 @@ public struct NodeFigures: Equatable, Sendable {
     public var awaitedServers: [NodeID] = []
     /// Equal for nodes on one kernel, also in different containers; nil if it is unknown.
     public var machine: UInt64?
+    /// For how many seconds the node was down before its start; nil if that is unknown.
+    public var downSeconds: Int?
+    /// The edition of the scaling policy that the node's scaler offers.
+    public var policy: PolicyStamp?
+    /// A digest of each option that must agree in the cluster, or 0 if the node does not use it.
+    public var settings: [UInt32] = []
 
     public init(instance: UInt64, uptimeSeconds: Int, totals: ActivityCounts = ActivityCounts()) {
         self.instance = instance
@@ -77,7 +85,8 @@ public struct NodeFigures: Equatable, Sendable {
             writer.figure(traffic.read)
             writer.figure(traffic.written)
         }
-        guard store != nil || !awaitedServers.isEmpty || machine != nil else { return }
+        let hasMore = downSeconds != nil || policy != nil || !settings.isEmpty
+        guard store != nil || !awaitedServers.isEmpty || machine != nil || hasMore else { return }
         let awaited = awaitedServers.prefix(Self.awaitedServersMax)
         writer.count(awaited.count)
         for server in awaited { writer.fixed(server.rawValue) }
@@ -86,7 +95,16 @@ public struct NodeFigures: Equatable, Sendable {
             for figure in [store.rooms, store.orphans, store.bytes] { writer.figure(figure) }
             writer.amount(store.writeP99Seconds)
         }
-        if let machine { writer.fixed(machine) }
+        if machine != nil || hasMore { writer.fixed(machine ?? 0) }
+        guard hasMore else { return }
+        writer.figure(downSeconds.map { $0 + 1 } ?? 0)
+        writer.byte(policy == nil ? 0 : 1)
+        if let policy {
+            writer.time(policy.time)
+            writer.fixed(policy.digest)
+        }
+        writer.count(settings.count)
+        for digest in settings { writer.count(Int(digest)) }
     }
 
     @_lifetime(reader: copy reader)
@@ -116,6 +134,17 @@ public struct NodeFigures: Equatable, Sendable {
                 bytes: try reader.figure(),
                 writeP99Seconds: try reader.amount())
         }
-        if reader.remaining > 0 { machine = try reader.fixed(UInt64.self) }
+        guard reader.remaining > 0 else { return }
+        let kernel = try reader.fixed(UInt64.self)
+        machine = kernel == 0 ? nil : kernel
+        guard reader.remaining > 0 else { return }
+        let down = try reader.figure()
+        downSeconds = down == 0 ? nil : down - 1
+        if try reader.count(max: 1) == 1 {
+            policy = PolicyStamp(time: try reader.time(), digest: try reader.fixed())
+        }
+        for _ in 0..<(try reader.count(max: Self.settingsMax)) {
+            settings.append(UInt32(try reader.count(max: Int(UInt32.max))))
+        }
     }
 }

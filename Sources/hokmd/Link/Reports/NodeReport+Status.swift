@@ -82,6 +82,7 @@ extension NodeReport.Status {
             // Each has its own length, so that it can get more fields. An absent one is empty.
             writer.run { figures?.encode(to: &$0) }
             writer.run { cluster?.encode(to: &$0) }
+            if let node = scaler?.policy?.node { writer.digestText(node) }
         }
     }
 
@@ -105,6 +106,9 @@ extension NodeReport.Status {
         let ofCluster = try fields.bytes(max: Self.supplementBytesMax)
         var clusterFields = WireReader(ofCluster.span.bytes)
         if !ofCluster.isEmpty { cluster = try ClusterFigures(from: &clusterFields) }
+        guard fields.remaining > 0 else { return }
+        let node = try fields.digestText()
+        scaler?.policy?.node = node
     }
 }
 

@@ -138,6 +138,10 @@ struct RoomSaver {
         if running.saves.unstored == nil { forget(running.code) }
         guard let since = running.saves.pendingSince else { return }
         running.saves.pendingSince = running.saves.unstored == nil ? nil : turn.now
+        // The disk takes the place of the successor, whose acknowledgement is measured otherwise.
+        if !running.replication.hasSuccessor, !running.isPauseAnnounced {
+            turn.effects.append(.committed(after: turn.now - since, endsPause: false))
+        }
         running.endWaitForDisks(after: turn.now - since, in: &turn)
     }
 

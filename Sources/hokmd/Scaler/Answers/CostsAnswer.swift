@@ -17,6 +17,7 @@ package struct CostsReport: Codable, Sendable {
         package var matchesLost: Int?
         package var requestsInTime: Int?
         package var requestsMissed: Int?
+        package var downSeconds: Int?
     }
 
     package var source: String
@@ -112,7 +113,8 @@ struct CostsAnswer {
             matchesAbandoned: counts[.matchesAbandoned], visitors: counts[.visitors],
             returned1d: counts[.returnedWithinDay], returned7d: counts[.returnedWithinWeek],
             matchesLost: counts[.matchesLost], requestsInTime: counts[.answeredInTime],
-            requestsMissed: counts[.answersMissed])
+            requestsMissed: counts[.answersMissed],
+            downSeconds: counts[.secondsDown])
     }
 
     /// Nil unless 95 % of that week were recorded, since a part can't be compared with a whole week.

@@ -29,6 +29,7 @@ extension ClusterState {
                 joinAddresses.append(member.address)
             }
             guard !isOfOtherCluster(member) else { continue }
+            if let rank = metadata.scalerRank { ranks[id] = rank }
             if isPresent, metadata.modes.contains(.scaler), metadata.state != .draining {
                 scalers.append(Scaler(id: id, name: member.name))
             }
@@ -82,5 +83,16 @@ extension ClusterState.Server {
         if let role {
             isRoleInEffect = inView.map { role.isInEffect(for: $0, metadata: metadata) } ?? false
         }
+    }
+}
+
+extension ClusterState {
+    init(_ snapshot: ClusterSnapshot, reports: ReportStore) {
+        self.init(
+            own: snapshot.own, members: snapshot.members, view: snapshot.view,
+            seesMajority: snapshot.seesMajority, isIsolated: snapshot.isIsolated,
+            isLeaving: snapshot.isLeaving, isOfOtherCluster: snapshot.isOfOtherCluster,
+            latestLoad: { reports.load(of: $0) }, recentLoad: { reports.load(of: $0, within: $1) })
+        missing.formUnion(reports.awaitedServers(in: snapshot))
     }
 }

@@ -1,5 +1,5 @@
 package import Core
-internal import Gossip
+package import Gossip
 package import Link
 
 /// The state of the cluster that the scaler decides on, as its own node sees it.
@@ -83,6 +83,8 @@ package struct ClusterState: Equatable, Sendable {
     package var missing: Set<NodeID>
     /// Addresses for a new server to join: this node, and two others in case it is gone.
     var joinAddresses: [Address] = []
+    /// The ranks that scalers have announced, also those that have failed.
+    package var ranks: [NodeID: ScalerRank] = [:]
 
     package init(
         own: Scaler, seesMajority: Bool, scalers: [Scaler], servers: [Server],
@@ -96,7 +98,13 @@ package struct ClusterState: Equatable, Sendable {
     }
 
     /// The scaler that should be active. Nil if this node does not see a majority of the voters.
-    package var lowestScaler: Scaler? {
-        seesMajority ? scalers.min { $0.id < $1.id } : nil
+    package var firstScaler: Scaler? {
+        seesMajority ? ScalerRank.sorted(scalers) { ($0.id, ranks[$0.id]) }.first : nil
+    }
+
+    /// Whether that scaler should rather act than this one, even if gossip lists it as failed.
+    func precedesOwn(_ other: NodeID) -> Bool {
+        let all = ScalerRank.sorted(scalers.map(\.id) + [other, own.id]) { ($0, ranks[$0]) }
+        return all.first { $0 == other || $0 == own.id } == other
     }
 }

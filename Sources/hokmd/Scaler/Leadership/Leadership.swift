@@ -3,9 +3,9 @@ import Policy
 
 /// Whether this scaler is the active one, which launches and ends servers.
 ///
-/// The active scaler is the one with the lowest id among those that are present, as seen by a node
+/// The active scaler is the first by `ScalerRank` among those that are present, as seen by a node
 /// that sees a majority of the voters. Two scalers may see the cluster differently for a moment.
-/// Then the one with the higher id receives the shared states of the other and stops. Until then
+/// Then the later one in that order receives the shared states of the other and stops. Until then
 /// both request actions with the same names, so nothing is done twice.
 struct Leadership: Sendable {
     enum Role: Equatable, Sendable {
@@ -19,8 +19,8 @@ struct Leadership: Sendable {
     var role = Role.watching
     /// See `ScalerSettings.yieldFor`.
     private let yieldFor: Duration
-    /// When a scaler with a lower id last shared its state, and whether any other scaler ever did.
-    private var lowerSharedAt: Moment?
+    /// When a scaler that precedes this one last shared its state, and whether any other scaler ever did.
+    private var precedingSharedAt: Moment?
     private var hasSeenOthers = false
     /// Until when this scaler still shares its state after it stopped acting.
     private var sharesUntil: Moment?
@@ -51,19 +51,19 @@ struct Leadership: Sendable {
 
     /// The name of the node with the active scaler, as this one sees it.
     func activeName(in cluster: ClusterState?) -> String? {
-        guard let cluster, let lowest = cluster.lowestScaler else { return nil }
-        return lowest.id == cluster.own.id && !isActing ? nil : lowest.name
+        guard let cluster, let first = cluster.firstScaler else { return nil }
+        return first.id == cluster.own.id && !isActing ? nil : first.name
     }
 
-    mutating func receivedState(isFromLowerID: Bool, at now: Moment) {
+    mutating func receivedState(isFromPreceding: Bool, at now: Moment) {
         hasSeenOthers = true
-        if isFromLowerID { lowerSharedAt = now }
+        if isFromPreceding { precedingSharedAt = now }
     }
 
     /// - Returns: the new role; nil if it stays.
     mutating func update(in cluster: ClusterState?, hasList: Bool, at now: Moment) -> Role? {
-        guard let cluster, cluster.lowestScaler?.id == cluster.own.id,
-            lowerSharedAt.map({ now - $0 >= yieldFor }) ?? true
+        guard let cluster, cluster.firstScaler?.id == cluster.own.id,
+            precedingSharedAt.map({ now - $0 >= yieldFor }) ?? true
         else {
             guard role != .watching else { return nil }
             if isActing { sharesUntil = now + yieldFor }
@@ -87,7 +87,7 @@ struct Leadership: Sendable {
         case .preparing(let since): role = .preparing(since: map(since))
         case .acting(let since): role = .acting(since: map(since))
         }
-        lowerSharedAt = lowerSharedAt.map(map)
+        precedingSharedAt = precedingSharedAt.map(map)
         sharesUntil = sharesUntil.map { min(map($0), context.now + yieldFor) }
         nextShareAt = min(map(nextShareAt), context.now + context.settings.decideEvery)
     }

@@ -272,8 +272,8 @@ package struct ScalerMachine: Sendable {
 
     /// Handles a state that another scaler shared.
     package mutating func handleSharedState(_ other: ScalerState, from scaler: NodeID) {
-        guard let own = cluster?.own.id, own != scaler else { return }
-        leadership.receivedState(isFromLowerID: scaler < own, at: now)
+        guard let cluster, cluster.own.id != scaler else { return }
+        leadership.receivedState(isFromPreceding: cluster.precedesOwn(scaler), at: now)
         guard other.revision > shared.revision else { return context.counters.statesIgnored += 1 }
         // Another scaler was active while this one was suspended, or believed the other one gone.
         if isActing { stopActing() }

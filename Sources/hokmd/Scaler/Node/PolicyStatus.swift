@@ -2,10 +2,16 @@ package import Policy
 
 /// The current policy, and the result of the last attempt to reload its file.
 package struct PolicyStatus: Equatable, Sendable {
+    package struct Origin: Equatable, Sendable {
+        package var node, file: String
+    }
+
     package var policy: ScalingPolicy
     /// The path of the file, or the name of the built-in policy.
     package var source: String
     package var loadedAt: Moment
+    /// The scaler and the path of the file that decides; nil unless a shell has set them.
+    package var origin: Origin?
     /// Why the present content of the file is not used; nil if it is.
     package var refusal: String?
     /// How many versions of the file were accepted and refused since the start.

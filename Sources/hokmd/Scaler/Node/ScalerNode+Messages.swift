@@ -62,6 +62,8 @@ extension ScalerNode {
         case ownReport(NodeReport)
         case sharedState(ScalerMessage)
         case policyFile(PolicyChange)
+        /// The file of another scaler decides, or no longer does.
+        case policyAdopted(ScalingPolicy)
 
         // Answers to effects.
         case saved(failure: String?)

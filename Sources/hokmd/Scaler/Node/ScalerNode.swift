@@ -93,6 +93,9 @@ package struct ScalerNode {
             }
             advance(to: now, in: cluster()) { $0.handleSharedState(state, from: message.scaler) }
         case .policyFile(let change): apply(change, now: now, in: cluster())
+        case .policyAdopted(let new):
+            (policy.policy, policy.loadedAt) = (new, now)
+            advance(to: now, in: cluster()) { $0.reload(new) }
         case .saved(let failure):
             if let failure, saver.failure == nil { effects.append(.log(.saveFailed(failure))) }
             saver.finish(failure: failure)
@@ -167,13 +170,17 @@ package struct ScalerNode {
 
     private mutating func apply(_ change: PolicyChange, now: Moment, in cluster: ClusterState) {
         var change = change
-        if case .loaded(let new) = change, let refusal = switchProvisioner(to: new.provisioner) {
+        if case .loaded(let new) = change, let refusal = refusal(of: new.provisioner) {
             change = .refused(refusal)
         }
         policy.apply(change, at: now)
         guard case .loaded(let new) = change else {
             effects.append(.log(.policyRefused(file: policy.source, reason: policy.refusal ?? "")))
             return advance(to: now, in: cluster)
+        }
+        if let other = try? ProvisionerPlan(new.provisioner), other != plan {
+            plan = other
+            effects.append(.replaceProvisioner(other))
         }
         effects.append(.log(.policyLoaded(file: policy.source, name: new.active)))
         advance(to: now, in: cluster) { [plan] machine in
@@ -183,19 +190,17 @@ package struct ScalerNode {
         }
     }
 
-    /// - Returns: why the provisioner can't be used; nil on success.
-    private mutating func switchProvisioner(to choice: ProvisionerChoice) -> String? {
+    /// Why this running scaler can't use the provisioner; nil if it can.
+    func refusal(of choice: ProvisionerChoice) -> String? {
         let new: ProvisionerPlan
         do { new = try ProvisionerPlan(choice) } catch { return error.description }
-        guard new != plan else { return nil }
         // A provisioner of another kind would not list the servers that are running.
-        guard choice.type == policy.policy.provisioner.type, plan.isReloadable else {
-            return "\(policy.source): the provisioner is \(provisionerName) as it was set up "
+        let isAllowed =
+            new == plan || choice.type == policy.policy.provisioner.type && plan.isReloadable
+        return isAllowed
+            ? nil
+            : "\(policy.source): the provisioner is \(provisionerName) as it was set up "
                 + "when the scaler started; restart it to change that"
-        }
-        plan = new
-        effects.append(.replaceProvisioner(new))
-        return nil
     }
 
     // MARK: Effects of the machine
@@ -285,6 +290,8 @@ package struct ScalerStatus: Sendable {
     package var override: PolicyOverride?
     /// Nil unless this scaler is the active one.
     package var figures: ClusterFigures?
+    /// The edition of the policy that this scaler offers to the others.
+    package var edition: PolicyStamp?
 }
 
 /// Decides which of the scaler's states are written to disk, and tracks the running write.

@@ -50,7 +50,7 @@ struct ClusterRecords: Sendable {
     private mutating func recordLostRooms(_ machine: ScalerMachine) {
         // Every scaler finds the loss. The others receive the event from this one.
         let lost = meter.roomsFoundLost
-        guard lost > 0, let cluster = machine.cluster, cluster.lowestScaler == cluster.own else {
+        guard lost > 0, let cluster = machine.cluster, cluster.firstScaler == cluster.own else {
             return
         }
         let text =
@@ -64,8 +64,33 @@ struct ClusterRecords: Sendable {
         // The sender's clock may be ahead.
         let time = min(Moment(milliseconds: event.milliseconds), now)
         guard time >= now - Timeline.keptFor else { return }
-        if let event = TimelineEvent(event, rooms: rooms, at: time) { return timeline.add(event) }
+        if let event = TimelineEvent(event, rooms: rooms, at: time) { timeline.add(event) }
+        guard event.kind == .started else { return }
         DeployWatch.started(event.node, version: event.fields["version"], at: time, in: &timeline)
+    }
+
+    /// Counts an outage on each of its days.
+    mutating func add(_ outage: Outage, at now: Moment) -> [Write] {
+        var writes = open == nil ? beginMinute(at: now) : []
+        let start = Moment(seconds: Int64(outage.start))
+        let end = Moment(seconds: Int64(outage.start + outage.seconds))
+        for day in start.day...end.day {
+            let first = max(start, Moment(minute: day * DemandHistory.minutesPerDay))
+            let midnight = Moment(minute: (day + 1) * DemandHistory.minutesPerDay)
+            var figures = PeriodFigures()
+            figures.counts[.secondsDown] = Int((min(end, midnight) - first).inSeconds)
+            if day < now.day {
+                history.add(figures, of: midnight.minute - 1, now: now.minute)
+                writes += [
+                    .minute(midnight.minute - 1, figures),
+                    .daily(days: history.lines(of: [day]), timeline),
+                ]
+            } else {
+                figures[.pauseMax] = outage.pauseSeconds
+                open?.figures.fold(figures)
+            }
+        }
+        return writes
     }
 
     /// Ends the present minute early, for a query on a copy or because the scaler stops.

@@ -17,7 +17,7 @@ struct FigureHistory: Sendable {
         ("matches_abandoned", .matchesAbandoned), ("visitors", .visitors),
         ("returned_1d", .returnedWithinDay), ("returned_7d", .returnedWithinWeek),
         ("matches_lost", .matchesLost), ("requests_in_time", .answeredInTime),
-        ("requests_missed", .answersMissed),
+        ("requests_missed", .answersMissed), ("down_seconds", .secondsDown),
     ]
 
     func rollup(of range: String) -> Rollup? { ["24h": day, "7d": week, "35d": fiveWeeks][range] }

@@ -7,7 +7,7 @@ internal import Link
 ///     minute since 1970, 4 | each `Figure` as a float, NaN if unknown, 4
 ///     24 counts by `ActivityCounts.Kind`, 4 | 9 counts of stays, 4 | CRC-32 of the record, 4
 enum FigureSegment {
-    /// More than there are kinds, so that a new kind needs no new format.
+    /// The kinds after these are not stored.
     private static let countSlots = 24
     private static let staySlots = 9
     private static let recordBytes = 4 * (2 + Figure.allCases.count + countSlots + staySlots)

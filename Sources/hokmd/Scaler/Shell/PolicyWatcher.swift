@@ -22,6 +22,9 @@ package final class PolicyWatcher {
         var seconds: Int
         var nanoseconds: Int
 
+        /// The time of the last change, since 1970.
+        var milliseconds: Int64 { Int64(max(0, seconds)) &* 1_000 + Int64(nanoseconds / 1_000_000) }
+
         package init?(_ path: String) {
             var status = stat()
             guard stat(path, &status) == 0 else { return nil }

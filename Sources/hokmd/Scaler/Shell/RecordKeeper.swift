@@ -37,7 +37,8 @@ final class RecordKeeper {
             records.meter.receive(report, capacity: reports.load(of: report.id)?.capacity, at: now)
         case .sharedState(let message):
             for event in ScalerState.events(in: message.bytes) { records.timeline.add(event) }
-        case .tick, .linkUp, .linkDown, .serverLoad, .policyFile, .saved, .audited, .answered,
+        case .tick, .linkUp, .linkDown, .serverLoad, .policyFile, .policyAdopted, .saved, .audited,
+            .answered,
             .listed, .listFailed, .checked:
             break
         }
@@ -65,10 +66,11 @@ final class RecordKeeper {
             metadata: ["policies": "\(result.rows.count)", "seconds": "\(result.took.inSeconds)"])
     }
 
-    func policyChanged(in machine: ScalerMachine) {
+    /// - Parameter node: the scaler whose file decides.
+    func policyChanged(in machine: ScalerMachine, by node: String) {
         comparisons.policyChanged()
         guard machine.isActing else { return }
-        let text = "The policy file changed: it selects \(machine.policy.active)"
+        let text = "The policy file changed on \(node): it selects \(machine.policy.active)"
         records.timeline.add(TimelineEvent(.operator, text, at: machine.now))
     }
 
@@ -105,6 +107,8 @@ final class RecordKeeper {
             records.receive(event, rooms: rooms, at: now)
         }
     }
+
+    func record(_ outage: Outage, at now: Moment) { save(records.add(outage, at: now)) }
 
     /// Saves the minute that a jump of the clock has ended.
     func endMinute(at time: Moment) { save(records.finish(at: time)) }

@@ -36,11 +36,15 @@ final class ScalerLoop {
     private(set) var minutes: MinuteTable
 
     let keeper: RecordKeeper
+    let policies: PolicyFollower
+    /// Whether the provisioner lists servers on this machine; nil until it has answered.
+    private var hasLocalServers: Bool?
 
     private var loop: SocketLoop { hub.eventLoop }
 
     init(
-        _ options: ScalerOptions, node: ScalerNode, minutes: MinuteTable, records: ClusterRecords,
+        _ options: ScalerOptions, node: ScalerNode, policy: PolicyFollower.Start,
+        minutes: MinuteTable, records: ClusterRecords,
         gossip: GossipService,
         reports: ReportStore, loop: SocketLoop, disk: NIOThreadPool, store: ScalerStore?,
         log: Logger, publish: @escaping @Sendable (ScalerStatus) -> Void
@@ -62,7 +66,10 @@ final class ScalerLoop {
         keeper = RecordKeeper(
             records, store: options.stateFolder.map(RecordStore.init), reports: reports, loop: loop,
             disk: disk, log: log)
+        policies = PolicyFollower(
+            policy, options, reports: reports, store: store, loop: loop, disk: disk, log: log)
         provisioner = options.ports.provisioner(node.plan)
+        policies.onChange = { [unowned self] in handlePolicy(.policyAdopted($0)) }
         hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handleLinkEvent($0) }
         hub.onFrame = { [unowned self] in receive($0, $1, on: $2, from: $3) }
@@ -85,6 +92,12 @@ final class ScalerLoop {
                 read: options.ports.read
             ) { bound.value.handlePolicyFile($0) }
             watcher?.start()
+        }
+        if provisioner.launchesOnThisMachine {
+            loop.makeFutureWithTask { [provisioner] in try await provisioner.list() }
+                .assumeIsolated().whenComplete { self.noteServers((try? $0.get()) ?? []) }
+        } else {
+            hasLocalServers = false
         }
         handle(.tick)
     }
@@ -133,9 +146,33 @@ final class ScalerLoop {
     // MARK: Events
 
     private func handlePolicyFile(_ change: PolicyChange) {
+        // A file that this scaler refuses must not reach the others.
+        guard case .loaded(let own) = change, node.refusal(of: own.provisioner) == nil else {
+            return handle(.policyFile(change))
+        }
+        handlePolicy(.policyFile(.loaded(policies.fileChanged(to: own))))
+    }
+
+    private func handlePolicy(_ event: ScalerNode.Event) {
         let former = node.machine.selection.file
-        handle(.policyFile(change))
-        if node.machine.selection.file != former { keeper.policyChanged(in: node.machine) }
+        handle(event)
+        guard node.machine.selection.file != former else { return }
+        keeper.policyChanged(in: node.machine, by: policies.origin.node)
+    }
+
+    private func noteServers(_ listed: [ListedInstance]) {
+        hasLocalServers = provisioner.launchesOnThisMachine && !listed.isEmpty
+    }
+
+    /// Keeps the policy current, and tells the other scalers how well this one is suited to act.
+    private func coordinate() {
+        let snapshot = gossip.snapshot
+        policies.poll(snapshot, isActing: node.machine.isActing)
+        let isReserve =
+            node.machine.context.settings.isDryRun || !policies.hasCaughtUp
+            || policies.refusal != nil || hasLocalServers == nil
+        let rank: ScalerRank = isReserve ? .reserve : hasLocalServers == true ? .hasServers : .able
+        if rank != snapshot.own.metadata.scalerRank { gossip.update { $0.scalerRank = rank } }
     }
 
     private func handleClusterUpdate(_ update: ClusterUpdate) {
@@ -180,6 +217,8 @@ final class ScalerLoop {
             ClusterState(gossip.snapshot, reports: reports)
         }
         for effect in effects { perform(effect) }
+        if case .listed(let instances, _, _) = event { noteServers(instances) }
+        if case .tick = event { coordinate() }
     }
 
     private func handleJump(_ jump: Duration, to now: Moment) {
@@ -283,6 +322,8 @@ final class ScalerLoop {
         node.sharedEvents = keeper.records.timeline.shared
         var status = node.status
         if status.report.isActing { status.figures = keeper.records.summary(of: node.machine) }
+        (status.policy.origin, status.edition) = (policies.origin, policies.sharing.held?.stamp)
+        status.policy.refusal = status.policy.refusal ?? policies.refusal?.reason
         publish(status)
     }
 
@@ -337,36 +378,5 @@ final class ScalerLoop {
         disk.runIfActive(eventLoop: loop) { try write(store) }.whenFailure { [log] error in
             log.error("\(kind) not saved", metadata: ["reason": "\(error)"])
         }
-    }
-}
-
-extension ClusterState {
-    init(_ snapshot: ClusterSnapshot, reports: ReportStore) {
-        self.init(
-            own: snapshot.own, members: snapshot.members, view: snapshot.view,
-            seesMajority: snapshot.seesMajority, isIsolated: snapshot.isIsolated,
-            isLeaving: snapshot.isLeaving, isOfOtherCluster: snapshot.isOfOtherCluster,
-            latestLoad: { reports.load(of: $0) }, recentLoad: { reports.load(of: $0, within: $1) })
-        missing.formUnion(reports.awaitedServers(in: snapshot))
-    }
-}
-
-/// The history that a scaler holds in memory, read anew from its files after the clock has jumped.
-/// What the scaler had loaded or learned by the former time does not fit the new one.
-struct RestoredHistory: Sendable {
-    private(set) var forecasts: PolicyEngine
-    private(set) var minutes = MinuteTable()
-    private(set) var figures = FigureHistory()
-
-    /// Blocks on the disk.
-    init(from store: RecordStore, policy: ScalingPolicy, at now: Moment) {
-        forecasts = PolicyEngine(policy)
-        let loaded = store.load(policy: policy, at: now) { day in
-            for minute in day {
-                forecasts.learn(metrics: minute.metrics, at: minute.moment)
-                minutes.append(minute)
-            }
-        }
-        figures = loaded.records.history
     }
 }

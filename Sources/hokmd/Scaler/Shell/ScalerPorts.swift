@@ -1,3 +1,5 @@
+package import Policy
+
 /// The functions through which the scaler uses the rest of the program: the audit log, the metrics,
 /// the provisioners and the policy file.
 package struct ScalerPorts: Sendable {
@@ -14,6 +16,8 @@ package struct ScalerPorts: Sendable {
     package var provisioner: @Sendable (ProvisionerPlan) -> any Provisioner
     /// Reads and checks a policy file. May block.
     package var read: @Sendable (String) -> PolicyChange
+    /// Checks the text of a policy, with the provisioner of the given one. May block.
+    package var parse: @Sendable ([UInt8], ScalingPolicy) -> PolicyChange
     /// Plays a synthetic match on the named server, within a time limit of its own. Returns why it
     /// failed, or nil.
     package var checkServer: @Sendable (String) async -> String?
@@ -24,6 +28,7 @@ package struct ScalerPorts: Sendable {
         count: @escaping @Sendable (ScalerAction, ScalerAction.Outcome) -> Void,
         provisioner: @escaping @Sendable (ProvisionerPlan) -> any Provisioner,
         read: @escaping @Sendable (String) -> PolicyChange,
+        parse: @escaping @Sendable ([UInt8], ScalingPolicy) -> PolicyChange,
         checkServer: @escaping @Sendable (String) async -> String?
     ) {
         self.auditAction = auditAction
@@ -31,6 +36,7 @@ package struct ScalerPorts: Sendable {
         self.count = count
         self.provisioner = provisioner
         self.read = read
+        self.parse = parse
         self.checkServer = checkServer
     }
 }

@@ -17,6 +17,10 @@ package final class ScalerService: Sendable {
 
     package static let notRunning = NodeAnswer.refused(.unavailable, "the scaler does not run")
 
+    /// The files in a state directory that have the scaler's state, and the cluster's policy.
+    package static let stateFile = "scaler.json"
+    package static let policyFile = "cluster-policy.json"
+
     private final class StatusBox: Sendable {
         let status = Mutex<ScalerStatus?>(nil)
     }
@@ -30,22 +34,23 @@ package final class ScalerService: Sendable {
         _ options: ScalerOptions, gossip: GossipService, reports: ReportStore, loop: SocketLoop,
         disk: NIOThreadPool, log: Logger
     ) async throws -> ScalerService {
-        let (store, machine, minutes, loaded) = try await disk.runIfActive {
+        let (store, start, machine, minutes, loaded) = try await disk.runIfActive {
             let store = try options.stateFolder.map { path throws(SystemError) in
                 try ScalerStore(path)
             }
             if let file = try store?.putNewerStateAside() {
                 log.warning("state of a newer release put aside", metadata: ["file": "\(file)"])
             }
-            var machine = ScalerMachine(options.policy, settings: options.settings, at: .now)
+            let start = PolicyFollower.Start(options, node: options.identity.name, store: store)
+            var machine = ScalerMachine(start.policy, settings: options.settings, at: .now)
             var minutes = MinuteTable()
             let records = options.stateFolder.map(RecordStore.init)
-            let loaded = records?.load(policy: options.policy, at: .now) { day in
+            let loaded = records?.load(policy: start.policy, at: .now) { day in
                 machine.learn(day)
                 for minute in day { minutes.append(minute) }
             }
             if let former = store?.state() { machine.restore(former) }
-            return (store, machine, minutes, loaded)
+            return (store, start, machine, minutes, loaded)
         }
         for fault in loaded?.faults ?? [] {
             log.warning("history damaged", metadata: ["reason": "\(fault)"])
@@ -58,10 +63,11 @@ package final class ScalerService: Sendable {
                     hasRooms: options.hasRooms, savesState: store != nil),
                 machine: machine,
                 policy: PolicyStatus(
-                    options.policy, source: options.policyFile ?? DefaultPolicy.name, loadedAt: .now
+                    start.policy, source: options.policyFile ?? DefaultPolicy.name, loadedAt: .now
                 ))
             let scaler = try ScalerLoop(
-                options, node: node, minutes: minutes, records: loaded?.records ?? ClusterRecords(),
+                options, node: node, policy: start, minutes: minutes,
+                records: loaded?.records ?? ClusterRecords(),
                 gossip: gossip, reports: reports, loop: loop,
                 disk: disk, store: store, log: log
             ) { status in latest.status.withLock { $0 = status } }
@@ -111,6 +117,17 @@ package final class ScalerService: Sendable {
     package func rollout(_ parameters: [String: String]) async -> NodeAnswer {
         let answer = try? await loop.submit { self.state.value.answerRollout(parameters) }.get()
         return answer ?? Self.notRunning
+    }
+
+    /// The edition of the policy that this scaler offers to the others.
+    package func policyEdition() async -> NodeAnswer {
+        let edition = try? await loop.submit { self.state.value.policies.sharing.held }.get()
+        return edition.map { .object($0.json) } ?? Self.notRunning
+    }
+
+    /// Adds a time in which no player could play to the figures.
+    package func record(_ outage: Outage) {
+        loop.execute { self.state.value.keeper.record(outage, at: .now) }
     }
 
     /// Adds events of nodes to the timeline. Repeated events are ignored.

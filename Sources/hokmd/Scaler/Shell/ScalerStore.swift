@@ -9,7 +9,7 @@ package import Policy
 struct ScalerStore: Sendable {
     let folder: String
 
-    private static let (stateFile, decisionsFile) = ("scaler.json", "decisions.jsonl")
+    private static let decisionsFile = "decisions.jsonl"
 
     var history: HistoryStore { HistoryStore(directory: "\(folder)/history") }
 
@@ -23,7 +23,7 @@ struct ScalerStore: Sendable {
 
     /// The last saved state; nil if there is none or it can't be read.
     func state() -> ScalerState? {
-        let path = "\(folder)/\(Self.stateFile)"
+        let path = "\(folder)/\(ScalerService.stateFile)"
         let bytes = try? File.read(path, bytesMax: ScalerLimits.stateBytesMax + 1)
         return bytes.flatMap { ScalerState(decoding: $0) }
     }
@@ -32,14 +32,26 @@ struct ScalerStore: Sendable {
     ///
     /// - Returns: the file's new path; nil if there is no such state.
     func putNewerStateAside() throws(SystemError) -> String? {
-        let path = "\(folder)/\(Self.stateFile)"
+        let path = "\(folder)/\(ScalerService.stateFile)"
         guard let bytes = try? File.read(path, bytesMax: ScalerLimits.stateBytesMax),
             let format = (try? JSONValue.parse(bytes))?["format"]?.int, format > ScalerState.format
         else { return nil }
         return try FormerFile.putAside(path, as: "format-\(format)")
     }
 
-    func save(_ state: [UInt8]) throws(SystemError) { try replace(Self.stateFile, with: state) }
+    func save(_ state: [UInt8]) throws(SystemError) {
+        try replace(ScalerService.stateFile, with: state)
+    }
+
+    /// The last saved `PolicySharing.record`; nil if there is none or it can't be read.
+    func policyRecord() -> JSONValue? {
+        let path = "\(folder)/\(ScalerService.policyFile)"
+        return try? JSONValue.parse(File.read(path, bytesMax: ScalerLimits.stateBytesMax))
+    }
+
+    func save(policyRecord: JSONValue) throws(SystemError) {
+        try replace(ScalerService.policyFile, with: policyRecord.bytes)
+    }
 
     func replace(_ name: String, with bytes: [UInt8]) throws(SystemError) {
         try AtomicFile.write(bytes, to: "\(folder)/\(name)", draft: "\(folder)/\(name).new")

@@ -45,11 +45,16 @@ extension TimelineEvent {
             text: "\(node) failed\(detail)", node: node, group: Self.failedNodes)
     }
 
-    /// Returns nil for a start, which `DeployWatch` handles.
+    /// Returns nil for a node's first start.
     init?(_ event: NodeEvent, rooms: Int?, at time: Moment) {
         self.init(id: event.key, at: time, kind: .failure, text: "", node: event.node)
         switch event.kind {
-        case .started: return nil
+        case .started:
+            guard let down = event.fields["down"] else { return nil }
+            let hasCrashed = event.fields["crashed"] != nil
+            let verb = hasCrashed ? "restarted after a crash" : "restarted"
+            (kind, group) = (hasCrashed ? .failure : .operator, verb)
+            text = "\(event.node) \(verb), and was down for \(down)"
         case .failed:
             self = TimelineEvent(failed: event.node, rooms: rooms, at: time)
             id = event.key

@@ -22,6 +22,7 @@ import Testing
             capacity: .max, zone: text(GossipLimits.zoneBytesMax),
             version: text(GossipLimits.versionBytesMax))
         longest.machine = text(GossipLimits.machineBytesMax)
+        longest.scalerRank = .hasServers
         longest.capabilities = Capabilities(rawValue: .max)
         var writer = WireWriter()
         longest.encode(into: &writer)
@@ -47,12 +48,27 @@ import Testing
         #expect(node.machine.table.entries[1].member.metadata.machine == "")
     }
 
+    @Test func `a shortened record gets a scaler's rank only from the same incarnation`() throws {
+        var network = Network(seed: 1)
+        network.start(0, machine: "m0")
+        var whole = network.nodes[0].machine.own
+        var short = whole
+        (whole.metadata.scalerRank, short.metadata.machine) = (.reserve, "")
+        #expect(short.completed(by: whole) == whole)
+        short.incarnation.counter += 1
+        let newer = try #require(short.completed(by: whole))
+        #expect(newer.metadata.scalerRank == nil && newer.completed(by: whole) == nil)
+        (whole.incarnation, whole.metadata.scalerRank) = (short.incarnation, .able)
+        #expect(newer.completed(by: whole) == whole)
+    }
+
     @Test func `fields that a newer node adds are skipped`() throws {
         var writer = WireWriter()
         metadata.encode(into: &writer)
         var newer = WireWriter()
-        // They follow the number of broken links, `isLedgerFull`, the capabilities and the machine.
-        newer.bytes(writer.bytes.dropFirst() + [0, 0, 1, 0, 2, 3])
+        // They follow the number of broken links, `isLedgerFull`, the capabilities, the machine,
+        // `holdsKeepers` and the scaler's rank.
+        newer.bytes(writer.bytes.dropFirst() + [0, 0, 1, 0, 0, 0, 2, 3])
         var reader = WireReader(newer.bytes.span.bytes)
         #expect(try Metadata(from: &reader) == metadata)
     }

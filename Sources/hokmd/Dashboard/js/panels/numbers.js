@@ -57,13 +57,14 @@ function serversNumber({ servers }) {
 function roomsNumber({ rooms: { unreplicated, ...rooms } }) {
   const [total, paused] = [rooms.total, rooms.paused].map((value) => value + stranded("rooms"));
   if (paused > 0) return { value: count(paused), unit: `of ${count(total)}`, tone: "crit", note: "stand still" };
+  if (unreplicated > 0 && members().length === 1 && !hasAlarm("rooms_unreplicated")) return { value: count(total), note: "every move is on disk" };
   if (unreplicated > 0) return { value: count(total), tone: hasAlarm("rooms_unreplicated") && "warn", note: `${count(unreplicated)} without a copy` };
   return { value: count(total), note: total > 0 && "every one has a copy" };
 }
 
-const answerNumber = ({ commit_p99_seconds: seconds, commit_alarm_seconds: limit }) => known(seconds)
+const answerNumber = ({ commit_p99_seconds: seconds, commit_alarm_seconds: limit, storage, rooms }) => known(seconds)
   ? { value: latency(seconds), unit: "p99", tone: seconds > limit && "warn", note: `alarm above ${latency(limit)}` }
-  : { value: DASH, note: "no move was measured" };
+  : { value: DASH, note: !storage && rooms.unreplicated > 0 ? "moves wait for no copy or disk" : "no move was measured" };
 
 function matchesNumber({ matches_today: matches, scaler, uptime_seconds: uptime }) {
   // Without a scaler, the node has only the matches since its own start.

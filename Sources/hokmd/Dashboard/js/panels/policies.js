@@ -24,7 +24,7 @@ export function policyHeadline() {
     mode === "off" && "the scaler's mode is off",
     override && ["switched", override.by && [" by ", text(override.by)],
       ` until ${override.until ? moment(parseTime(override.until)) : "the file changes"}`],
-    policy && [text(policy.file.split("/").at(-1)), `, loaded ${moment(parseTime(policy.loaded_at))}`],
+    policy && [text(policy.file.split("/").at(-1)), policy.node && [" of ", text(policy.node)], `, loaded ${moment(parseTime(policy.loaded_at))}`],
     acting && ["acts on ", text(acting)],
     standbys.length > 0 && [nameList(standbys), standbys.length > 1 ? " stand by" : " stands by"],
     state.status.seats_reason && [count(state.status.seats_per_server), " seats a server: ", text(state.status.seats_reason)],

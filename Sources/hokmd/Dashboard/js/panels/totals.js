@@ -36,6 +36,7 @@ const moveTotals = (totals) => [
   totals.rooms_restored > 0 && ["Restored from a disk", count(totals.rooms_restored)],
   totals.rooms_dealt_anew > 0 && ["Of these, dealt anew", count(totals.rooms_dealt_anew)],
   ["Longest pause of a room", latency(totals.pause_max_seconds)],
+  totals.down_seconds > 0 && ["Down for all players", h("span.warn", icon("warn"), duration(totals.down_seconds))],
   ["Short of seats", minutes(totals.short_minutes)],
 ];
 

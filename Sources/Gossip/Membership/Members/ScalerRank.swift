@@ -1,0 +1,24 @@
+package import Core
+
+/// How well a scaler is suited to be the acting one.
+public enum ScalerRank: UInt8, Sendable {
+    /// The scaler runs dry, or does not have the cluster's policy yet.
+    case reserve = 1
+    case able = 2
+    /// Its provisioner lists servers on its own machine, which no other scaler could end.
+    case hasServers = 3
+
+    /// Sorts scalers so that the one which should act is first: by rank, and then by ID.
+    ///
+    /// A scaler of release 0.3.0 has no rank and compares only IDs, so beside it all scalers do.
+    package static func sorted<Scaler>(
+        _ scalers: [Scaler], by key: (Scaler) -> (id: NodeID, rank: ScalerRank?)
+    ) -> [Scaler] {
+        let isRanked = scalers.allSatisfy { key($0).rank != nil }
+        return scalers.sorted { one, other in
+            let (one, other) = (key(one), key(other))
+            guard isRanked, one.rank != other.rank else { return one.id < other.id }
+            return one.rank?.rawValue ?? 0 > other.rank?.rawValue ?? 0
+        }
+    }
+}

@@ -1,0 +1,131 @@
+import Admin
+import ArgumentParser
+internal import Core
+import Glibc
+import Gossip
+import JSON
+import Platform
+import PlayerProtocol
+
+/// `hokmd backup`: writes all that a lost machine needs to one file, while its node runs.
+struct BackupCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "backup",
+        abstract: "Saves this machine's node, with the cluster's orders and results, in one file.",
+        discussion: """
+            The file has the configuration, the keys, the certificates, the audit log and the \
+            history, so keep it secret. It has no running games. It replaces an earlier backup of \
+            the same name when it is complete.
+            """)
+
+    @Argument(help: "The file to write.", completion: .file())
+    var file: String
+
+    @Option(
+        help: ArgumentHelp(
+            "The node's configuration; by default HOKMD_CONFIG, or that of the package.",
+            valueName: "FILE"))
+    var config: String?
+
+    /// The store serves again within seconds after the loss of a replica.
+    private static let attemptsMax = 5
+
+    func run() throws {
+        let target =
+            OwnedFile.absolute(Folder.containing(file)) + "/"
+            + (file.split(separator: "/").last ?? "")
+        guard
+            access(target, F_OK) != 0
+                || TextFile.content(target, bytesMax: 32).hasPrefix(BackupFile.title)
+        else { throw Failure(.failed, "\(file) exists, and is no backup; name another file") }
+        let named = config ?? getenv("HOKMD_CONFIG").map { String(cString: $0) }
+        let isService =
+            PackageService.isInstalled && [nil, PackageService.configuration].contains(named)
+        if isService { _ = try PackageService.open(alternative: "") }
+        let path = isService ? PackageService.configuration : named
+        var arguments = SettingsArguments()
+        arguments.flags = path.map { ["--config", $0] } ?? []
+        let settings = try arguments.settings()
+
+        let client = AdminClient.owner(of: settings)
+        let status: StatusReport = try client.get(.status).decoded()
+        let manifest = try manifest(status, client, settings, isService: isService)
+        var backup = try failing(as: .failed, about: file) { try BackupFile.Writer(target) }
+        defer { backup.close() }
+        do {
+            try backup.write(.manifest, manifest.encodedJSON)
+            var files = NodeFiles(settings, isService: isService)
+            try files.write(to: &backup)
+            let hasStore = status.storage != nil || settings.storeFolder != nil
+            let count = hasStore ? try writeRows(from: client, to: &backup) : 0
+            let size = Quantities.bytes(try backup.finish())
+            print(
+                "wrote \(file): \(manifest.node) of \(manifest.cluster), \(count) orders and events, \(size)"
+            )
+        } catch let error as SystemError { throw Failure(.failed, "\(file): \(error)") }
+    }
+
+    private func manifest(
+        _ status: StatusReport, _ client: AdminClient, _ settings: Settings, isService: Bool
+    ) throws(Failure) -> BackupFile.Manifest {
+        guard settings.config != nil || settings.stateDirectory != nil,
+            status.ownName == settings.nodeName
+        else {
+            throw Failure(
+                .badUsage,
+                "name the configuration of \(status.ownName), which runs at \(client.address.text), with --config"
+            )
+        }
+        let others = try client.get(.members).decoded(as: MembersReport.self).members.filter {
+            $0.node != status.ownName && !LaunchedServer.isName($0.node)
+        }
+        return BackupFile.Manifest(
+            release: status.version,
+            time: RFC3339.text(milliseconds: SystemClock.seconds * 1_000, omitsZeroFraction: true),
+            cluster: status.cluster, node: status.ownName, members: others.compactMap(\.gossip),
+            configuration: settings.config?.text, stateFolder: settings.stateDirectory?.text,
+            isService: isService)
+    }
+
+    /// - Returns: the number of rows.
+    private func writeRows(from client: AdminClient, to backup: inout BackupFile.Writer) throws
+        -> Int
+    {
+        var (count, cursor, progress) = (0, "", ProgressLine())
+        while true {
+            let page = try page(after: cursor, from: client)
+            guard let next = page.cursor else { return count }
+            guard let rows = Base64URL.decode(page.rows) else {
+                throw Failure(.failed, "the node's answer is invalid")
+            }
+            try backup.write(.rows, rows)
+            (count, cursor) = (count + page.count, next)
+            progress.show("saved \(count) of \(max(count, page.total)) orders and events")
+        }
+    }
+
+    private func page(after cursor: String, from client: AdminClient) throws(Failure) -> BackupPage
+    {
+        for _ in 1..<Self.attemptsMax {
+            if let page: BackupPage = try? client.get(.backup, "?cursor=\(cursor)").decoded() {
+                return page
+            }
+            Program.pause(.seconds(1))
+        }
+        do { return try client.get(.backup, "?cursor=\(cursor)").decoded() } catch {
+            throw Failure(
+                error.code, "the results can't be read: \(error.reason); see hokmd status")
+        }
+    }
+}
+
+/// Shows the progress of a long command on standard error, a line each second.
+struct ProgressLine {
+    private var dueAt = ContinuousClock.now + .seconds(1)
+
+    mutating func show(_ text: @autoclosure () -> String) {
+        guard dueAt <= .now else { return }
+        dueAt = .now + .seconds(1)
+        Failure.printError(text())
+    }
+}

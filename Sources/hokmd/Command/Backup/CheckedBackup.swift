@@ -1,0 +1,121 @@
+import ClusterStore
+internal import Core
+import Glibc
+import Ledger
+import Platform
+import StoreFile
+
+/// A backup whose every chunk is intact.
+struct CheckedBackup {
+    let manifest: BackupFile.Manifest
+    /// The saved configuration file; nil if the node had none.
+    private(set) var configuration: (item: BackupFile.Item, bytes: [UInt8])?
+    private(set) var rowCount = 0
+    /// The orders that had no result.
+    private(set) var openOrders: [LedgerEntry] = []
+    /// Stands after the manifest.
+    private let reader: BackupFile.Reader
+
+    private enum Content {
+        case item(BackupFile.Item, [UInt8])
+        case rows([StoreRow])
+    }
+
+    /// Reads the whole file.
+    init(_ path: String) throws(Failure) {
+        var reader = try BackupFile.Reader(path)
+        guard let first = try reader.next(),
+            let manifest = try? BackupFile.Manifest(json: first.payload)
+        else { throw reader.damaged }
+        (self.manifest, self.reader) = (manifest, reader)
+        var progress = ProgressLine()
+        while let content = try Self.next(from: &reader) {
+            switch content {
+            case .item(let item, let bytes):
+                if item.path == manifest.configuration, item.kind == .file {
+                    configuration = (item, bytes)
+                }
+            case .rows(let rows):
+                rowCount += rows.count
+                for case .entry(_, let stored?) in rows where stored.entry.isOrder {
+                    openOrders.append(stored.entry)
+                }
+                progress.show("checked \(rowCount) orders and events")
+            }
+        }
+    }
+
+    /// Writes all files but the configuration. A file with another content stays beside the new one.
+    ///
+    /// - Parameter isFounding: whether no other node may have newer data.
+    func restore(isFounding: Bool) throws(Failure) {
+        var (reader, count, progress) = (reader, 0, ProgressLine())
+        var store: RestoredFile?
+        let now = UInt64(clamping: SystemClock.seconds)
+        while let content = try Self.next(from: &reader) {
+            switch content {
+            case .item(let item, let bytes):
+                if item.path != configuration?.item.path { try item.restore(bytes) }
+                // The operator may have mounted an empty disk there.
+                if item.path == manifest.stateFolder {
+                    try item.file(at: OwnedFile.absolute(item.path)).adopt()
+                }
+            case .rows(let rows):
+                guard let folder = manifest.stateFolder else { continue }
+                try failing(as: .failed, about: folder) {
+                    store = try store ?? RestoredFile(in: folder, key: KeyFile.newKey())
+                    for row in rows {
+                        guard case .entry(let key, var stored?) = row else {
+                            try store?.add(row)
+                            continue
+                        }
+                        // A running cluster may have deleted the entry, and an erased user with it.
+                        guard isFounding || !stored.entry.mayBeForgotten(at: now) else { continue }
+                        if stored.entry.isOrder { stored.entry = stored.entry.withUnknownResult }
+                        try store?.add(.entry(key, stored))
+                    }
+                }
+                count += rows.count
+                progress.show("restored \(count) of \(rowCount) orders and events")
+            }
+        }
+        guard let store, let folder = manifest.stateFolder else { return }
+        try OwnedFile(private: failing(as: .failed, about: folder, store.finish)).adopt()
+    }
+
+    private static func next(from reader: inout BackupFile.Reader) throws(Failure) -> Content? {
+        guard let (kind, payload) = try reader.next() else { return nil }
+        if kind == .item, let end = payload.firstIndex(of: 0x0A),
+            let item = try? BackupFile.Item(json: Array(payload[..<end]))
+        {
+            return .item(item, Array(payload[(end + 1)...]))
+        }
+        var rows = WireReader(payload.span.bytes)
+        guard kind == .rows, let decoded = try? [StoreRow](from: &rows) else {
+            throw reader.damaged
+        }
+        return .rows(decoded)
+    }
+}
+
+extension BackupFile.Item {
+    /// An owner whom this machine lacks is replaced by the present user.
+    fileprivate func file(at path: String) -> OwnedFile {
+        OwnedFile(
+            path: path, user: getpwnam(user)?.pointee.pw_uid ?? geteuid(),
+            group: getgrnam(group)?.pointee.gr_gid ?? getegid(), mode: mode, time: time)
+    }
+
+    func restore(_ content: [UInt8]) throws(Failure) {
+        let file = file(at: path)
+        guard kind != .folder else { return try file.makeFolder() }
+        if kind == .link || (try? File.read(path, bytesMax: content.count + 1)) != content {
+            try failing(as: .failed, about: path) { try FormerFile.putAside(path) }
+        }
+        guard kind == .link else { return try file.write(content) }
+        unlink(path)
+        guard symlink(String(decoding: content, as: UTF8.self), path) == 0 else {
+            throw Failure(.failed, "\(path): \(SystemError.last)")
+        }
+    }
+}

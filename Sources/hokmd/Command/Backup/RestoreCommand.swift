@@ -1,0 +1,139 @@
+import Admin
+import ArgumentParser
+import Glibc
+import Ledger
+import Platform
+import Text
+
+/// `hokmd restore`: makes a fresh machine the node of a backup.
+struct RestoreCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "restore",
+        abstract: "Makes this machine the node of a backup, and rejoins its cluster.",
+        discussion: """
+            Writes the files to the paths that they had, and starts the package's service. It founds \
+            a cluster only with --found, or if the backup is that of a single node.
+            """)
+
+    @Argument(help: "A file of hokmd backup.", completion: .file())
+    var file: String
+
+    @Flag(help: "Found the cluster anew, because all its machines are lost.")
+    var found = false
+
+    @Option(
+        help: ArgumentHelp(
+            "The gossip address of a running node, if those in the backup have changed.",
+            valueName: "HOST:PORT"))
+    var join: String?
+
+    @Flag(help: "Give up this machine's present cluster, games and results.")
+    var force = false
+
+    func validate() throws {
+        if found, join != nil { throw ValidationError("--found and --join exclude each other") }
+    }
+
+    func run() throws {
+        let source = OwnedFile.absolute(file)
+        let backup = try CheckedBackup(file)
+        let manifest = backup.manifest
+        let present =
+            manifest.isService
+            ? try PackageService.open(alternative: "install the package first") : nil
+        let saved = try savedConfiguration(of: backup)
+        let seeds = join.map { [$0] } ?? manifest.members
+        let isFounding = found || seeds.isEmpty
+        let options = options(manifest, seeds: isFounding ? [] : seeds, saved: saved?.settings)
+        let new = try saved?.setting(options)
+
+        if let present {
+            if !force { try present.requireNothingToLose(orResults: true) }
+            try PackageService.stop()
+        }
+        try clear(manifest, except: source)
+        try backup.restore(isFounding: isFounding)
+        // Until this step, a start of the node would join and found nothing.
+        if let new { try backup.configuration?.item.restore(Array(new.text.utf8)) }
+        if isFounding { try list(backup.openOrders, of: manifest) }
+
+        guard let new, present != nil else {
+            let flags =
+                new.map { ["--config", $0.path] }
+                ?? options.sorted { $0.key < $1.key }.filter { !$0.value.isEmpty }.flatMap {
+                    ["--\($0)", $1]
+                }
+            return print(
+                "restored \(manifest.node); start it with: hokmd \(flags.joined(separator: " "))")
+        }
+        try Program.run(["systemctl", "daemon-reload"])
+        try Program.run(["systemctl", "--quiet", "enable", PackageService.unit])
+        try PackageService.start(with: [])
+        let advice =
+            isFounding
+            ? "see journalctl -u hokmd"
+            : "if all machines of the cluster are lost, run this again with --found --force"
+        try PackageService.waitUntilReady(new.settings, "the node is restored", advice: advice)
+        print(
+            "\(manifest.node) has \(isFounding ? "founded" : "rejoined") \(manifest.cluster), from the backup of \(manifest.time)"
+        )
+    }
+
+    private func savedConfiguration(of backup: CheckedBackup) throws(Failure) -> ConfigurationFile?
+    {
+        guard let (item, bytes) = backup.configuration else { return nil }
+        do {
+            return try ConfigurationFile(
+                item.path, text: String(decoding: TextDecoder.decode(bytes), as: UTF8.self))
+        } catch {
+            throw Failure(
+                .failed,
+                "this release can't use the configuration in \(file): \(error); install hokmd \(backup.manifest.release)"
+            )
+        }
+    }
+
+    /// The node keeps its name under another host name. With `join`, it can't found a cluster.
+    private func options(_ manifest: BackupFile.Manifest, seeds: [String], saved: Settings?)
+        -> [String: String]
+    {
+        let configured =
+            seeds.isEmpty ? [] : (saved?.join ?? []).map(\.text).filter { !seeds.contains($0) }
+        var options = [
+            "join": (seeds + configured).joined(separator: ","), "bootstrap-expect": "0",
+        ]
+        if saved?.name == nil, manifest.node != SystemName.current.node {
+            options["name"] = manifest.node
+        }
+        return options
+    }
+
+    /// The service has run since the package was installed, so its files go into a folder of their own.
+    private func clear(_ manifest: BackupFile.Manifest, except source: String) throws(Failure) {
+        guard let folder = manifest.stateFolder, access("\(folder)/lock", F_OK) == 0 else { return }
+        guard manifest.isService else {
+            throw Failure(
+                .failed, "a node has run in \(folder); stop it, and move that folder away")
+        }
+        let prefix = "before-restore"
+        let former = "\(folder)/\(prefix).\(SystemClock.milliseconds)"
+        try failing(as: .failed, about: folder) {
+            try Folder.make(former)
+            for name in try Folder.names(in: folder)
+            where !name.hasPrefix(prefix) && OwnedFile.absolute("\(folder)/\(name)") != source {
+                try SystemError.check(rename("\(folder)/\(name)", "\(former)/\(name)"))
+            }
+        }
+    }
+
+    private func list(_ orders: [LedgerEntry], of manifest: BackupFile.Manifest) throws(Failure) {
+        guard !orders.isEmpty, let folder = manifest.stateFolder else { return }
+        let lines = orders.map { "\($0.key)\t\(LedgerEntry.text(seconds: $0.time))\n" }.joined()
+        let path = "\(folder)/open-matches.tsv"
+        try OwnedFile(private: path).write(Array(lines.utf8))
+        print(
+            "These matches were open at \(manifest.time), and may have ended since. The site gets no "
+                + "result for them: settle those that it lacks. The list is also in \(path).")
+        print(lines, terminator: "")
+    }
+}

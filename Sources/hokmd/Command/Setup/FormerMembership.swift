@@ -1,0 +1,32 @@
+import Glibc
+import Gossip
+import Platform
+import Scaler
+import Store
+import StoreFile
+
+/// Puts aside what ties a stopped machine to its cluster. No data is deleted.
+struct FormerMembership {
+    let settings: Settings
+    /// The names of the package's further servers.
+    var servers: [String] = []
+
+    /// - Parameter takesResults: whether the machine's next cluster gets its orders and results.
+    func end(takesResults: Bool) throws(Failure) {
+        let folders = servers.map { "\(PackageService.stateFolder)/servers/\($0)" }
+        for folder in [settings.stateDirectory?.text].compactMap(\.self) + folders {
+            try failing(as: .failed) {
+                try FormerCluster.leave(stateDirectory: folder)
+                try SealedStore.putAside(in: folder)
+                if takesResults {
+                    try ForeignFile.create(in: folder)
+                } else {
+                    try DatabaseFiles(path: "\(folder)/\(ReplicaFile.name)").putAside()
+                }
+                for name in [ScalerService.stateFile, ScalerService.policyFile, RecentFile.name] {
+                    try FormerFile.putAside("\(folder)/\(name)")
+                }
+            }
+        }
+    }
+}

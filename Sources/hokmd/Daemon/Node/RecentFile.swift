@@ -1,0 +1,93 @@
+internal import Core
+import Dispatch
+import Glibc
+import Platform
+import Synchronization
+
+/// The file `recent` in a state directory, which carries the cluster's last hour over a restart.
+///
+/// Its time of change is the node's last sign of life. The node sets that time every two seconds, and
+/// writes the content only twice a minute. A file that is missing or unreadable costs only figures.
+final class RecentFile: Sendable {
+    static let name = "recent"
+
+    private let path: String
+    private let node: LocalNode
+    private let queue = DispatchQueue(label: "recent")
+    private let isClosed = Atomic(false)
+
+    private static let format: UInt8 = 1
+    private static let beatInterval = DispatchTimeInterval.seconds(2)
+    private static let beatsPerWrite = 15
+    /// A disk that hangs must not delay a stop.
+    private static let closingMax = DispatchTimeInterval.milliseconds(300)
+    /// A longer gap is rather the jump of a clock, and no record covers it.
+    private static let downSecondsMax = 35 * 86_400
+
+    /// Continues the node's history, and saves it from now on. It blocks.
+    ///
+    /// - Parameter isHandover: whether the former process still runs.
+    init(folder: String, node: LocalNode, isHandover: Bool) {
+        (path, self.node) = ("\(folder)/\(Self.name)", node)
+        if let history = try? load(isHandover: isHandover) {
+            node.history.withLock { $0 = history }
+        }
+        beat(0)
+    }
+
+    /// Records that the node has stopped in order.
+    func close() {
+        isClosed.store(true, ordering: .relaxed)
+        let done = DispatchSemaphore(value: 0)
+        queue.async { [self] in
+            if !node.isReplaced { write(hasStopped: true) }
+            done.signal()
+        }
+        _ = done.wait(timeout: .now() + Self.closingMax)
+    }
+
+    private func load(isHandover: Bool) throws -> LocalHistory? {
+        let bytes = try File.read(path, bytesMax: 1 << 20)
+        var (status, reader) = (stat(), WireReader(bytes.span.bytes))
+        guard stat(path, &status) == 0, try reader.byte() == Self.format else { return nil }
+        let (hasStopped, hadPlayers) = try (reader.byte() == 1, reader.byte() == 1)
+        let now = Int(SystemClock.seconds)
+        let age = now - (try reader.count(max: 1 << 40))
+        let down = max(0, now - status.st_mtim.tv_sec)
+        guard (0...Self.downSecondsMax).contains(age) else { return nil }
+        let former = FormerRun(downSeconds: down, hasCrashed: !hasStopped, hadPlayers: hadPlayers)
+        return LocalHistory(
+            continuing: try LiveHistory(from: &reader, ageSeconds: age),
+            after: isHandover ? nil : former)
+    }
+
+    /// - Parameter hadPlayers: what the file says.
+    private func beat(_ count: Int, hadPlayers: Bool = false) {
+        queue.asyncAfter(deadline: count == 0 ? .now() : .now() + Self.beatInterval) { [self] in
+            guard !isClosed.load(ordering: .relaxed), !node.isReplaced else { return }
+            let hasPlayers = node.history.withLock { $0.hasPlayers }
+            if count.isMultiple(of: Self.beatsPerWrite) || hasPlayers != hadPlayers {
+                write(hasStopped: false)
+            } else {
+                touch()
+            }
+            beat(count + 1, hadPlayers: hasPlayers)
+        }
+    }
+
+    private func write(hasStopped: Bool) {
+        let (live, hasPlayers) = node.history.withLock { ($0.live, $0.hasPlayers) }
+        var writer = WireWriter()
+        for byte in [Self.format, hasStopped ? 1 : 0, hasPlayers ? 1 : 0] { writer.byte(byte) }
+        writer.count(Int(max(0, SystemClock.seconds)))
+        live.encode(to: &writer, uptime: node.uptime)
+        try? AtomicFile.write(writer.bytes, to: path, draft: path + ".new")
+        touch()
+    }
+
+    /// Uses this process's clock, which may differ from that of a file server.
+    private func touch() {
+        let now = timespec(tv_sec: Int(SystemClock.seconds), tv_nsec: 0)
+        utimensat(AT_FDCWD, path, [now, now], 0)
+    }
+}

@@ -1,0 +1,13 @@
+/// Names one edit of a scaling policy. Of two edits, the one with the greater stamp decides.
+public struct PolicyStamp: Comparable, Sendable {
+    /// When the file was edited, in milliseconds since 1970.
+    public var time: Int64
+    /// Identifies the content, and orders edits with the same time.
+    public var digest: UInt64
+
+    public init(time: Int64, digest: UInt64) { (self.time, self.digest) = (time, digest) }
+
+    public static func < (left: Self, right: Self) -> Bool {
+        (left.time, left.digest) < (right.time, right.digest)
+    }
+}

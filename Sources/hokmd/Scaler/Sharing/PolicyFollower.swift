@@ -1,0 +1,169 @@
+internal import Core
+internal import Gossip
+internal import JSON
+internal import Link
+internal import Logging
+internal import NIOCore
+internal import NIOPosix
+internal import Platform
+internal import Policy
+
+/// Drives a `PolicySharing`: fetches the editions of other scalers, and stores this scaler's. Must be used
+/// on the scaler's event loop only.
+final class PolicyFollower {
+    /// What a scaler starts with.
+    struct Start: Sendable {
+        var sharing: PolicySharing
+        /// The policy in force.
+        var policy: ScalingPolicy
+
+        /// Blocks on the disk.
+        init(_ options: ScalerOptions, node: String, store: ScalerStore?) {
+            let own = options.policy
+            var isShipped = false
+            if case .loaded(let shipped) = options.ports.parse(DefaultPolicy.bytes, own) {
+                isShipped = shipped.sharedText == own.sharedText
+            }
+            let file = PolicySharing.OwnFile(
+                node: node, path: options.policyFile ?? DefaultPolicy.name, text: own.sharedText,
+                since: min(options.policySignature?.milliseconds ?? 0, SystemClock.milliseconds),
+                isShipped: isShipped)
+            sharing = PolicySharing(
+                file, stored: store?.policyRecord(), wasMember: options.wasMember)
+            policy = own
+            guard let foreign = sharing.foreign else { return }
+            if case .loaded(let shared) = options.ports.parse(Array(foreign.text.utf8), own) {
+                policy = shared
+            } else {
+                sharing = PolicySharing(file, stored: nil, wasMember: false)
+            }
+        }
+    }
+
+    /// Receives the policy in force when another scaler's edition changes it.
+    var onChange: (ScalingPolicy) -> Void = { _ in }
+    private(set) var sharing: PolicySharing
+    /// The newest edition that this scaler can't use, and why.
+    private(set) var refusal: (stamp: PolicyStamp, reason: String)?
+    /// Whether this scaler has had the cluster's policy at some time since its start.
+    private(set) var hasCaughtUp = false
+    private var own, inForce: ScalingPolicy
+    private var saved: JSONValue?
+    private var isFetching = false
+    private let began = ContinuousClock.now
+    private let ports: ScalerPorts
+    private let reports: ReportStore
+    private let store: ScalerStore?
+    private let loop: any EventLoop
+    private let disk: NIOThreadPool
+    private let log: Logger
+
+    /// After this time a starting scaler no longer waits for scalers that send no reports.
+    private static let catchingUpMax = Duration.seconds(10)
+
+    init(
+        _ start: Start, _ options: ScalerOptions, reports: ReportStore, store: ScalerStore?,
+        loop: any EventLoop, disk: NIOThreadPool, log: Logger
+    ) {
+        (sharing, inForce, own, ports) = (
+            start.sharing, start.policy, options.policy, options.ports
+        )
+        (self.reports, self.store, self.loop, self.disk, self.log) = (
+            reports, store, loop, disk, log
+        )
+        save()
+    }
+
+    /// The file that decides.
+    var origin: PolicyStatus.Origin {
+        let edition = sharing.edition
+        return .init(
+            node: edition?.node ?? sharing.own.node, file: edition?.file ?? sharing.own.path)
+    }
+
+    /// Handles a new content of this scaler's file, which the scaler accepts.
+    ///
+    /// - Returns: the policy in force.
+    func fileChanged(to policy: ScalingPolicy) -> ScalingPolicy {
+        own = policy
+        sharing.fileChanged(to: policy.sharedText, at: .now)
+        save()
+        if let foreign = sharing.foreign {
+            inForce.provisioner = policy.provisioner
+            log.notice("policy file does not decide", metadata: ["decides": "\(foreign.node)"])
+        } else {
+            inForce = policy
+        }
+        return inForce
+    }
+
+    /// Compares this scaler's edition with those of the others. Call it at least once a second.
+    func poll(_ snapshot: ClusterSnapshot, isActing: Bool) {
+        let others = snapshot.participants
+            .filter { $0.metadata.scalerRank != nil && $0.id != snapshot.own.id }
+            .map { (id: $0.id, status: reports.status(of: $0.id)) }
+        let stamps = others.compactMap { $0.status?.figures?.policy }
+        let hadForeign = sharing.foreign != nil
+        let wanted = sharing.observe(stamps, at: .now)
+        if hadForeign, sharing.foreign == nil { use(own) }
+        if wanted != refusal?.stamp { refusal = nil }
+        let isCurrent =
+            wanted == nil && snapshot.view != nil && others.allSatisfy { $0.status != nil }
+        hasCaughtUp = hasCaughtUp || isCurrent || .now - began > Self.catchingUpMax
+        if isActing, isCurrent, sharing.edition == nil {
+            sharing.offerOwnFile()
+            save()
+        }
+        guard let wanted, refusal == nil, !isFetching,
+            let holder = others.first(where: { $0.status?.figures?.policy == wanted })
+        else { return }
+        fetch(from: holder.id)
+    }
+
+    private func fetch(from holder: NodeID) {
+        isFetching = true
+        loop.makeFutureWithTask { [reports, disk, ports, own] in
+            let answer = try await reports.queries.send(
+                .query(NodeQuery(.policyEdition)), to: holder, within: QueryLimits.answerTimeMax)
+            guard case .json(let bytes) = answer,
+                let edition = PolicyEdition(json: try? JSONValue.parse(bytes))
+            else { throw QueryFailure.noAnswer }
+            return (
+                edition, try await disk.runIfActive { ports.parse(Array(edition.text.utf8), own) }
+            )
+        }.assumeIsolated().whenComplete { [self] result in
+            isFetching = false
+            if let (edition, change) = try? result.get() { receive(edition, change) }
+        }
+    }
+
+    private func receive(_ edition: PolicyEdition, _ change: PolicyChange) {
+        guard case .loaded(var policy) = change else {
+            guard case .refused(let reason) = change else { return }
+            refusal = (
+                edition.stamp, "\(edition.file) of \(edition.node) is invalid here: \(reason)"
+            )
+            return log.error("policy refused", metadata: ["reason": "\(refusal?.reason ?? "")"])
+        }
+        sharing.adopt(edition, at: .now)
+        save()
+        guard sharing.edition == edition, edition.text != inForce.sharedText else { return }
+        policy.provisioner = own.provisioner
+        use(sharing.foreign == nil ? own : policy)
+    }
+
+    private func use(_ policy: ScalingPolicy) {
+        inForce = policy
+        let fields = [("of", origin.node), ("file", origin.file), ("policy", policy.active)]
+        log.notice("policy adopted", metadata: Logger.Metadata(fields.map { ($0, "\($1)") }) { $1 })
+        ports.auditEvent("policy adopted", fields)
+        onChange(policy)
+    }
+
+    private func save() {
+        let record = sharing.record
+        guard let store, exchange(&saved, with: record) != record else { return }
+        disk.runIfActive(eventLoop: loop) { try store.save(policyRecord: record) }
+            .whenFailure { [log] in log.error("policy not saved", metadata: ["reason": "\($0)"]) }
+    }
+}

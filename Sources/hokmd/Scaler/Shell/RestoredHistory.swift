@@ -1,0 +1,21 @@
+internal import Policy
+
+/// The history that a scaler holds in memory, read anew from its files after the clock has jumped.
+/// What the scaler had loaded or learned by the former time does not fit the new one.
+struct RestoredHistory: Sendable {
+    private(set) var forecasts: PolicyEngine
+    private(set) var minutes = MinuteTable()
+    private(set) var figures = FigureHistory()
+
+    /// Blocks on the disk.
+    init(from store: RecordStore, policy: ScalingPolicy, at now: Moment) {
+        forecasts = PolicyEngine(policy)
+        let loaded = store.load(policy: policy, at: now) { day in
+            for minute in day {
+                forecasts.learn(metrics: minute.metrics, at: minute.moment)
+                minutes.append(minute)
+            }
+        }
+        figures = loaded.records.history
+    }
+}

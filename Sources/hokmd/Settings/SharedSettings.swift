@@ -1,0 +1,143 @@
+import Admin
+import Dispatch
+import Glibc
+import Gossip
+import Ledger
+import Platform
+import PlayerProtocol
+
+/// The options that must agree in a cluster. An invitation brings them, and the nodes compare them.
+struct SharedSettings: Sendable {
+    /// The nodes on which an option has an effect.
+    private enum Users {
+        case servers, balancers, disks
+    }
+
+    let settings: Settings
+
+    /// The positions are part of `NodeFigures.settings`. Add new options at the end.
+    private static let compared: [(setting: Setting, users: Users)] = [
+        (row(\.rooms.replicas), .servers), (row(\.rooms.durability), .servers),
+        (row(\.rooms.botStrength), .servers),
+        (row(\.rooms.botThinkMilliseconds.durations), .servers), (row(\.site.auth), .balancers),
+        (row(\.site.authKeysFile), .balancers), (row(\.site.authKeysURL), .balancers),
+        (row(\.site.authUserClaim), .balancers), (row(\.site.authNameClaim), .balancers),
+        (row(\.site.authIssuer), .balancers), (row(\.site.authAudience), .balancers),
+        (row(\.site.webhookURL), .disks), (row(\.site.webhookSecretFile), .disks),
+        (row(\.site.webhookAuthorizationFile), .disks), (row(\.site.webhookEvents), .disks),
+        (row(\.site.resultsSize), .disks), (row(\.site.embedOrigins), .balancers),
+        (row(\.site.basePath), .balancers), (row(\.origins), .balancers),
+        (row(\.wordFilter), .balancers), (row(\.site.brandFolder), .balancers),
+    ]
+
+    /// What an invitation brings. Nodes may differ in the first three.
+    static let brought =
+        [row(\.cluster), row(\.dryRun), row(\.adminTokenFile)] + compared.map(\.setting)
+
+    /// With their encoding, the files fit into one frame of gossip.
+    private static let filesBytesMax = GossipLimits.frameBytesMax * 2 / 3
+    /// Nodes apply an edit of such a file within about this time.
+    private static let rereadInterval = DispatchTimeInterval.seconds(3)
+
+    private static func row(_ path: PartialKeyPath<Settings>) -> Setting {
+        guard let row = Settings.table.first(where: { $0.sets(path) }) else {
+            preconditionFailure("every shared property has a row")
+        }
+        return row
+    }
+
+    /// The options and files of an `InvitationGrant`. An option whose files are unreadable or too large is
+    /// left out. This blocks.
+    var forInvitation: (options: [String: String], files: [String: String]) {
+        var (options, encoded, space) = ([String: String](), [String: String](), Self.filesBytesMax)
+        for setting in Self.brought {
+            let text = settings.text(of: setting)
+            // The new node's own tokens must not be taken away.
+            if text.isEmpty, setting.sets(\.adminTokenFile) { continue }
+            if !text.isEmpty, setting.isFile || setting.isFolder {
+                guard let files = files(of: setting),
+                    case let size = files.reduce(0, { $0 + $1.bytes.count }), size <= space
+                else { continue }
+                space -= size
+                for (name, bytes) in files { encoded[name] = Base64URL.encode(bytes) }
+            }
+            options[setting.name] = text
+        }
+        return (options, encoded)
+    }
+
+    /// Keeps the node's digests current, in the background.
+    func keepDigests(of node: LocalNode, from start: DispatchTime = .now()) {
+        DispatchQueue.global().asyncAfter(deadline: start) {
+            let digests = digests
+            node.settingDigests.withLock { $0 = digests }
+            guard Self.compared.contains(where: { hasFiles($0.setting) }) else { return }
+            keepDigests(of: node, from: .now() + Self.rereadInterval)
+        }
+    }
+
+    /// See `NodeFigures.settings`. Files count by their content, without white space. This blocks.
+    var digests: [UInt32] {
+        var digests = Self.compared.map { setting, users -> UInt32 in
+            guard isAmong(users) else { return 0 }
+            var bytes = Array(setting.texts(settings).sorted().joined(separator: ",").utf8)
+            if hasFiles(setting) {
+                guard let files = files(of: setting) else { return 0 }
+                bytes = files.flatMap { Array($0.name.utf8) + $0.bytes.filter { $0 > 0x20 } }
+            }
+            return UInt32(truncatingIfNeeded: ShortHash.number(of: bytes)) | 1
+        }
+        while digests.last == 0 { digests.removeLast() }
+        return digests
+    }
+
+    /// Names the first option in which nodes differ, with all others that divide them alike.
+    static func disagreement(among nodes: [(name: String, digests: [UInt32])]) -> AlarmTracker
+        .Cause?
+    {
+        let conflicts = compared.enumerated().compactMap { index, option -> (String, [[String]])? in
+            let users = nodes.filter { index < $0.digests.count && $0.digests[index] != 0 }
+            let groups = Dictionary(grouping: users) { $0.digests[index] }.values
+                .map { $0.map(\.name).sorted() }.sorted { ($0.count, $0[0]) < ($1.count, $1[0]) }
+            return groups.count > 1 ? (option.setting.name, groups) : nil
+        }
+        guard let groups = conflicts.first?.1 else { return nil }
+        let options = conflicts.filter { $0.1 == groups }.map(\.0)
+        let names = groups.map {
+            $0.prefix(6).joined(separator: ", ") + ($0.count > 6 ? ", …" : "")
+        }
+        let others = conflicts.count - options.count
+        return .advising(
+            .settingsDiffer,
+            "The nodes differ in \(options.joined(separator: ", ")): \(names.joined(separator: " against "))."
+                + (others > 0
+                    ? " They also differ in \(Quantities.counted(others, "other option"))." : ""),
+            about: groups[0])
+    }
+
+    /// The further servers of a machine have a player port and a disk only for themselves.
+    private func isAmong(_ users: Users) -> Bool {
+        switch users {
+        case .servers: settings.mode.hasRooms
+        case .balancers: settings.playersAddress != nil && !MainNode.isBeside
+        case .disks: settings.stateDirectory != nil && !MainNode.isBeside
+        }
+    }
+
+    private func hasFiles(_ setting: Setting) -> Bool {
+        (setting.isFile || setting.isFolder) && !settings.hasDefault(setting)
+    }
+
+    /// The names are the keys of `InvitationGrant.files`. A pipe is not read, since that would empty it.
+    private func files(of setting: Setting) -> [(name: String, bytes: [UInt8])]? {
+        let path = settings.text(of: setting)
+        func read(_ path: String) -> [UInt8]? {
+            Settings.isReadableFile(path) ? try? File.read(path, bytesMax: 1 << 20) : nil
+        }
+        guard setting.isFolder else { return read(path).map { [(setting.name, $0)] } }
+        return (try? Folder.names(in: path))?.filter { !$0.hasPrefix(".") }.sorted().compactMap {
+            name in
+            read("\(path)/\(name)").map { ("\(setting.name)/\(name)", $0) }
+        }
+    }
+}

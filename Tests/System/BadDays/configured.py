@@ -1,0 +1,78 @@
+"""Nodes that have all their options in a file, as those of the package do."""
+
+import shutil
+import subprocess
+
+from rooms import ask
+from support.keys import write_secret
+from support.nodes import agree
+from support.paths import BINARY
+from support.waiting import wait
+from world import SiteNode
+
+
+class ConfiguredNode(SiteNode):
+    """All its files are in `home`, which stands for its machine. The first node is connected to the site."""
+
+    def __init__(self, world, **options):
+        super().__init__(world, f"a{len(world.nodes) + 1}", {})
+        self.home = world.folder / self.name
+        self.state, self.configuration = self.home / "state", self.home / "hokmd.yaml"
+        self.backup_file = world.folder / f"{self.name}.backup"
+        self.state.mkdir(parents=True, mode=0o700)
+        self.configuration.touch()
+        own = {"name": self.name, "machine": self.name, "dry-run": "true", "state-dir": f"{self.name}/state",
+               "audit-log": f"{self.name}/state/audit.log"}
+        if not world.nodes:
+            for option, file in ("key-file", "cluster.key"), ("auth-keys-file", "keys.json"), (
+                    "webhook-secret-file", "webhook.secret"):
+                self.add_secret(option, (world.folder / file).read_text())
+            own |= {name: self.settings[name] for name in ("bot-think", "auth", "webhook-url")}
+        self.configure(own | {name.replace("_", "-"): value for name, value in options.items()})
+        world.nodes.append(self)
+
+    def configure(self, options):
+        lines = [line for line in self.configuration.read_text().splitlines() if line.split(":")[0] not in options]
+        lines += [f"{name}: {value}" for name, value in options.items() if value is not None]
+        self.configuration.write_text("\n".join([*lines, ""]))
+
+    def add_secret(self, option, text):
+        write_secret(self.home / option, text)
+        self.configure({option: f"{self.name}/{option}"})
+
+    def options(self):
+        return ["--config", f"{self.name}/hokmd.yaml", *(f"--{port}={self.address(port)}" for port in self.ports)]
+
+    def command(self, *words, fails=False):
+        done = subprocess.run([BINARY, *words], cwd=self.folder, env={"HOKMD_ADMIN": self.admin_address},
+                              capture_output=True, text=True, timeout=self.patience, check=False)
+        assert (done.returncode != 0) == fails, (words, done.returncode, done.stdout, done.stderr)
+        return done.stdout + done.stderr
+
+    def backup(self):
+        return self.command("backup", self.backup_file, "--config", f"{self.name}/hokmd.yaml")
+
+    def lose(self):
+        self.kill()
+        shutil.rmtree(self.home)
+
+    def admission(self, token=None):
+        """`joined`, or the error for a player who opens a room."""
+        reply = ask(self, "create", name="Mina", **({"auth": token} if token else {}))
+        return reply.get("code", reply["type"])
+
+
+def join(world, inviter, mode="all", **options):
+    node = ConfiguredNode(world, **options)
+    _, _, _, address, secret, *_ = inviter.command("invite").split()
+    node.joining = node.command("join", address, secret, "--mode", mode, "--config", f"{node.name}/hokmd.yaml")
+    return node.run()
+
+
+def start_cluster(world, count):
+    first = ConfiguredNode(world).run()
+    nodes = [first, *(join(world, first) for _ in range(count - 1))]
+    wait("all nodes are ready", lambda: agree(nodes))
+    wait("all store the results", lambda: len(first.get("/v1/status")["storage"]["keepers"]) == count)
+    wait("three nodes vote", lambda: count < 3 or len(first.get("/v1/status")["view"]["voters"]) == 3)
+    return nodes

@@ -1,0 +1,117 @@
+"""A joined machine behaves like its cluster: it has the same options, and follows the same policy."""
+
+import os
+import signal
+import time
+
+from configured import ConfiguredNode, join
+from support.keys import write_secret
+from support.waiting import wait
+from world import DAY
+
+POLICY = """apiVersion: hokmd/v1
+kind: ScalingPolicy
+policy: {name}
+limits: {{min: 1, max: 3}}
+capacity: {{playersPerInstance: 100, startTime: 1s}}
+policies: {{{name}: {{fixed: 1}}}}
+provisioner: {provisioner}
+"""
+
+
+def write_policy(path, name, provisioner="{type: process}", age=0):
+    path.write_text(POLICY.format(name=name, provisioner=provisioner))
+    os.utime(path, (time.time() - age,) * 2)
+    return path
+
+
+def deciding(node):
+    policy = node.get("/v1/scaling")["policy"]
+    return policy["name"], policy["node"]
+
+
+def expect_policy(nodes, name, author):
+    wait(f"all scalers follow {name} of {author.name}", lambda: {deciding(n) for n in nodes} == {(name, author.name)},
+         details=lambda: [deciding(node) for node in nodes])
+
+
+def acting(node):
+    return node.get("/v1/status")["scaler"]["acting"]
+
+
+def test_a_joined_balancer_admits_no_guest_and_a_difference_raises_an_alarm(world):
+    first = ConfiguredNode(world, auth="required", brand_dir="brand", base_path="/")
+    (world.folder / "brand").mkdir()
+    (world.folder / "brand/brand.json").write_text('{"title": {"en": "Café"}}')
+    first.add_secret("word-filter", "idiot\n")
+    first.run()
+    second = join(world, first, "balancer")
+    assert "copy these" not in second.joining and "on loopback" in second.joining, second.joining
+    assert (second.admission(), second.admission(world.signer.token("u1"))) == ("auth_required", "joined")
+    assert (second.home / "shared/brand-dir/brand.json").read_text() == '{"title": {"en": "Café"}}'
+    assert (second.home / "shared/webhook-secret-file").stat().st_mode & 0o77 == 0
+
+    write_secret(second.home / "shared/word-filter", "fool\n")
+    first.wait_for_alarm("The nodes differ in word-filter: a1 against a2.")
+    write_secret(first.home / "word-filter", "fool\r\n")
+    wait("the alarm ends", lambda: "differ" not in first.alarms())
+
+
+def test_a_reload_fails_if_a_change_needs_a_restart(world):
+    node = ConfiguredNode(world).run()
+    reload = ("upgrade", "--or-reload", "--pid", str(node.process.pid))
+    node.configure({"auth": "required", "log-level": "notice"})
+    assert "auth takes effect only after a restart" in node.command(*reload, fails=True)
+    node.wait_for_alarm("The change of auth takes effect only after a restart")
+    assert node.get("/v1/log-level")["level"] == "notice"
+    node.configure({"auth": "perhaps"})
+    assert "refused the configuration" in node.command(*reload, fails=True)
+    node.configure({"auth": "optional"})
+    node.command(*reload)
+    assert node.alarms() == ""
+
+
+def test_an_edit_on_any_scaler_decides_and_an_older_file_does_not(world):
+    files = [write_policy(world.folder / f"policy-{number}.yaml", name) for number, name in enumerate(["one", "new"])]
+    first = ConfiguredNode(world, policy=files[0]).run()
+    wait("the first scaler acts", lambda: acting(first))
+    nodes = [first, join(world, first, policy=files[1]), join(world, first)]
+    _, second, _ = nodes
+    expect_policy(nodes, "one", first)
+    write_policy(files[1], "two")
+    expect_policy(nodes, "two", second)
+    assert f"\npolicy   {files[1]} of a2 decides\n" in first.command("status")
+    assert "policy adopted of=a2" in first.command("audit", "list", first.state / "audit.log")
+
+    # Neither a comment nor the provisioner is an edit of the cluster's policy.
+    files[0].write_text("# a note\n" + files[0].read_text())
+    first.wait_for_log("policy file does not decide")
+    assert deciding(first) == ("two", "a2")
+    for node, file in (first, files[0]), (second, files[1]):
+        node.stop()
+        write_policy(file, "old", age=DAY)
+        node.run()
+        wait("the scaler runs", lambda node=node: node.get("/v1/scaling")["policy"])
+        expect_policy(nodes, "two", second)
+    second.stop()
+    first.stop()
+    write_policy(files[0], "three", "{type: command, command: [/bin/false]}")
+    first.run()
+    expect_policy([first, nodes[2]], "three", first)
+
+
+def test_the_scaler_with_launched_servers_stays_and_one_in_a_dry_run_never_acts_beside_it(world):
+    # Without ranks, the order of the IDs would make one of the later nodes act.
+    first = ConfiguredNode(world, dry_run="false", policy=write_policy(world.folder / "policy.yaml", "one"))
+    first.environment["HOKMD_INSTANCE_END_WITH_SCALER"] = "1"
+    first.run()
+    wait("a server is launched", lambda: "auto-1" in first.members())
+    others = [join(world, first) for _ in range(2)]
+    expect_policy(others, "one", first)
+    assert {acting(node) for node in others} == {"a1"}
+    assert not any("server released" in node.text() for node in world.nodes)
+    for active, dry in others, reversed(others):
+        for node in first, dry, active:
+            node.configure({"dry-run": str(node is not active).lower()})
+            node.process.send_signal(signal.SIGHUP)
+        wait(f"{active.name} acts", lambda active=active: {acting(node) for node in world.nodes} == {active.name})

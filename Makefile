@@ -39,7 +39,7 @@ export SEED ?= 1
 .PHONY: run site debug simulate simulate-clusters profile fuzz bench mutations release deb image check-package \
 	lint check-api format clean dependencies package-dependencies test-dependencies image-dependencies \
 	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability bench-tokens bench-site budgets \
-	site-dependencies model-dependencies check-model
+	site-dependencies model-dependencies check-model check-year
 
 run: debug
 	@exec Tools/run .build/debug/hokmd $(STATE) $(FLAGS)
@@ -130,6 +130,11 @@ bench-durability: bench-dependencies release
 bench-site: bench release
 	artifacts/hokmd-bench site --binary $(PROGRAM) $(FLAGS)
 
+# A restore and a backup of 300,000 results, and the moves meanwhile.
+.PHONY: bench-backup
+bench-backup: test-dependencies release
+	Tools/bench/cluster/backup $(PROGRAM) $(FLAGS)
+
 # The CPU time of a new wss connection, without a token and with one of each algorithm.
 bench-tokens: bench-dependencies release
 	Tools/bench/cluster/tokens $(PROGRAM) $(FLAGS)
@@ -197,6 +202,10 @@ check-regions: test-dependencies release
 check-package: package-dependencies deb
 	packaging/check-reproducible --packing $(PROGRAM)
 	SUITES='$(SUITES)' packaging/check-package artifacts
+
+# The same on Debian 12, with the long form of a cluster's first year.
+check-year: package-dependencies released-packages deb
+	EARLIER=$$(tail -n 1 .build/released/list) packaging/check/installation bookworm $(ARTIFACT).deb
 
 lint: test-dependencies
 	swift format lint --strict --parallel --recursive $(SOURCES)

@@ -8,26 +8,20 @@ The examples of load tests need idle cores, so they run only with that option.
 import asyncio
 import contextlib
 import http.client
-import json
 import re
-import shutil
 import socket
-import subprocess
 import sys
 import time
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System"))
 from authority import Authority
-from machine import Machine
-from support.admin import ready_members
+from network import BRIDGE, DOCS, DOMAIN, blocks, boot, follow, launched, make_bridge, status, until
 from support.load import Players, summary
 from support.player import Player
 from support.waiting import PATIENCE, wait
 
-DOCS = Path(__file__).resolve().parents[2] / "docs"
-BRIDGE, FIRST, SECOND = "10.77.0.1", "10.77.0.2", "10.77.0.3"
-DOMAIN = "play.example.org"
+FIRST, SECOND = "10.77.0.2", "10.77.0.3"
 READY = "http://127.0.0.1:7801/readyz"
 # Small servers, so that few players are a load.
 CAPACITY, PLAYERS = 40, 56
@@ -35,53 +29,6 @@ CAPACITY, PLAYERS = 40, 56
 
 def say(text):
     print(f"first hour: {text}", flush=True)
-
-
-def blocks(page, name):
-    return re.findall(rf"(?ms)^```sh {name}\n(.*?)^```$", (DOCS / page).read_text())
-
-
-def follow(machine, page, name, fails=False):
-    (commands,) = blocks(page, name)
-    began = time.monotonic()
-    output = machine.run("bash", "-ec", commands, fails=fails)
-    say(f"{commands.splitlines()[-1].split('#')[0].strip()}: {time.monotonic() - began:.1f} s")
-    return output
-
-
-def ip(words):
-    subprocess.run(["ip", *words.split()], check=True)
-
-
-def boot(stack, root, name, address, package):
-    """The network has no default route, like many private ones."""
-    shutil.copy(package, root)
-    Path(root, "etc/hostname").write_text(f"{name}\n")
-    Path(root, "etc/hosts").write_text(f"127.0.0.1 localhost {name}\n")
-    machine = stack.enter_context(Machine(root))
-    assert machine.boot(), machine.console()
-    ip(f"link add {name} up master bridge0 type veth peer name eth0 netns {machine.leader}")
-    for words in (f"address add {address}/24 dev eth0", "link set eth0 up"):
-        subprocess.run(["nsenter", "-t", machine.leader, "-n", "ip", *words.split()], check=True)
-    follow(machine, "installing.md", "install")
-    return machine
-
-
-def status(machine):
-    return json.loads(machine.run("hokmd", "status", "--json"))
-
-
-def members(machine):
-    return set(ready_members(json.loads(machine.run("hokmd", "members", "--json"))))
-
-
-def launched(machine):
-    return {name for name in members(machine) if name.startswith("auto-")}
-
-
-def until(what, machine, condition, seconds=PATIENCE):
-    return wait(what, condition, seconds, pause=0.3, tolerated=(AssertionError,),
-                details=lambda: machine.run("hokmd", "status", fails=True))
 
 
 def examples(machine):
@@ -177,11 +124,12 @@ def lose_permission(machine):
 
 
 def main():
-    for words in ("link set lo up", "link add bridge0 up type bridge", f"address add {BRIDGE}/24 dev bridge0"):
-        ip(words)
+    make_bridge()
     with contextlib.ExitStack() as stack:
         first = boot(stack, sys.argv[1], "first", FIRST, sys.argv[3])
         second = boot(stack, sys.argv[2], "second", SECOND, sys.argv[3])
+        for machine in (first, second):
+            follow(machine, "installing.md", "install")
         assert "<html" in second.run("curl", "-fsS", f"http://{FIRST}:8080/")
         examples(first)
 

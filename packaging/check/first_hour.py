@@ -60,6 +60,7 @@ def scale(machine):
 def join(first, second):
     line = follow(first, "clusters.md", "invite").splitlines()[-1]
     assert line.startswith(f"sudo hokmd join {FIRST}:7946 "), line
+    assert "accepted" not in (text := first.run("hokmd", "keys", "list")), text
     assert "on the new machine" in (text := first.run("sh", "-c", line, fails=True)), text
     began = time.monotonic()
     text = second.run("sh", "-c", line)

@@ -226,6 +226,9 @@ class Year:
         with self.step("a machine removed", seat_at=self.hosts[0]):
             self.remove(self.hosts[-1])
         self.lose_all(self.cleanup.enter_context(Authority(BRIDGE)) if earlier else None)
+        # This is faster than a shutdown.
+        for host in list(self.hosts):
+            self.lose(host)
 
 
 def main() -> None:

@@ -44,7 +44,7 @@ extension Keyring {
     func isRevoked(_ id: UInt32) -> Bool { retired.contains { $0.id == id && $0.isRevoked } }
 
     /// Removes a key, but keeps the part that opens its seat tokens.
-    mutating func retire(_ id: UInt32, wallClock: UInt64) throws(Refusal) {
+    public mutating func retire(_ id: UInt32, wallClock: UInt64) throws(Refusal) {
         let key = key(id)
         try remove(id)
         if let key { remember(key, wallClock: wallClock) }

@@ -115,12 +115,14 @@ struct SharedSettings: Sendable {
             about: groups[0])
     }
 
-    /// The further servers of a machine have a player port and a disk only for themselves.
+    /// Launched servers and the further ones of a machine have a player port and a disk only for themselves.
     private func isAmong(_ users: Users) -> Bool {
-        switch users {
+        let isLaunched = settings.mode == .server && LaunchedServer.isName(settings.nodeName)
+        let isFurther = isLaunched || MainNode.isBeside
+        return switch users {
         case .servers: settings.mode.hasRooms
-        case .balancers: settings.playersAddress != nil && !MainNode.isBeside
-        case .disks: settings.stateDirectory != nil && !MainNode.isBeside
+        case .balancers: settings.playersAddress != nil && !isFurther
+        case .disks: settings.stateDirectory != nil && !isFurther
         }
     }
 

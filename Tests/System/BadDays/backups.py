@@ -94,6 +94,15 @@ def test_a_bad_file_is_refused_before_anything_changes(world):
         assert not node.home.exists()
 
 
+def test_a_backup_among_the_saved_files_is_not_saved(world):
+    node = ConfiguredNode(world).run()
+    node.backup_file = node.state / "history/saved"
+    node.backup_file.parent.mkdir(exist_ok=True)
+    for _ in range(2):
+        node.backup()
+    assert node.backup_file.read_bytes().count(b"hokmd backup 1") == 1
+
+
 def test_only_an_operator_reads_the_pages(world):
     node = ConfiguredNode(world)
     statuses = {"look": 403, "site": 403, "operate": 200}
@@ -115,7 +124,7 @@ def test_a_backup_of_format_1_opens(world):
 def test_the_last_node_restarts_alone_after_the_other_has_stopped(world):
     first = ConfiguredNode(world).run()
     second = join(world, first)
-    wait("both store the results", lambda: len(second.get("/v1/status")["storage"]["keepers"]) == 2)
+    wait("both store the results", lambda: len(second.keepers()) == 2)
     matches = first.finish("early", 2)
     first.stop()
     second.kill()

@@ -34,10 +34,9 @@ struct BackupCommand: ParsableCommand {
         let target =
             OwnedFile.absolute(Folder.containing(file)) + "/"
             + (file.split(separator: "/").last ?? "")
-        guard
-            access(target, F_OK) != 0
-                || TextFile.content(target, bytesMax: 32).hasPrefix(BackupFile.title)
-        else { throw Failure(.failed, "\(file) exists, and is no backup; name another file") }
+        guard access(target, F_OK) != 0 || BackupFile.isBackup(target) else {
+            throw Failure(.failed, "\(file) exists, and is no backup; name another file")
+        }
         let named = config ?? getenv("HOKMD_CONFIG").map { String(cString: $0) }
         let isService =
             PackageService.isInstalled && [nil, PackageService.configuration].contains(named)

@@ -44,8 +44,12 @@ enum BackupFile {
         var time: Int
     }
 
-    static let title = "hokmd backup "
+    private static let title = "hokmd backup "
     static let format = 1
+
+    static func isBackup(_ path: String) -> Bool {
+        TextFile.content(path, bytesMax: title.utf8.count) == title
+    }
 
     /// Writes to a draft beside the file, and replaces the file only with a whole backup.
     struct Writer {

@@ -98,11 +98,12 @@ struct NodeFiles {
         }
     }
 
-    /// Nil if the node has just deleted the file.
+    /// Nil if the node has just deleted the file, or if it is a backup, which would grow with each run.
     private func content(of item: BackupFile.Item) throws(Failure) -> [UInt8]? {
         switch item.kind {
         case .folder: return []
         case .file:
+            guard !BackupFile.isBackup(item.path) else { return nil }
             return try failing(as: .failed, about: item.path) {
                 try File.readIfPresent(item.path, bytesMax: Self.fileBytesMax)
             }

@@ -44,6 +44,12 @@ struct RestoreCommand: ParsableCommand {
         let saved = try savedConfiguration(of: backup)
         let seeds = join.map { [$0] } ?? manifest.members
         let isFounding = found || seeds.isEmpty
+        if isFounding, backup.rowCount > 0, manifest.stateFolder == nil {
+            throw Failure(
+                .failed,
+                "\(manifest.node) has no state-dir, so it can't found a cluster with the results in "
+                    + "\(file); use the backup of a node that has one")
+        }
         let options = options(manifest, seeds: isFounding ? [] : seeds, saved: saved?.settings)
         let new = try saved?.setting(options)
 

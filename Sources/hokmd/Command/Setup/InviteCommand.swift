@@ -1,7 +1,7 @@
 import Admin
 import ArgumentParser
 import Gossip
-import JSON
+import Platform
 
 /// `hokmd invite`: prints the command that joins another machine to this node's cluster.
 struct InviteCommand: ParsableCommand {
@@ -40,19 +40,21 @@ struct InviteCommand: ParsableCommand {
             old.settings.stateDirectory.flatMap {
                 try? KeyFile.read(Keyring.developmentFile(in: $0.text))
             }?.keys ?? []
-        try old.store(Keyring(primary: try KeyFile.newKey(), accepted: kept))
+        var keyring = Keyring(primary: try KeyFile.newKey(), accepted: kept)
+        try old.store(keyring)
         Failure.printError("the service restarts with a key, \(old.keyPath)")
         try PackageService.whileStopped { () throws(Failure) in
             try PackageService.restart(with: new, or: old)
         }
-        for id in kept.map({ Key.text(of: $0.id) }) {
-            do {
-                _ = try AdminClient.owner(of: new.settings).post(
-                    AdminPath.removeKey.rawValue, ["id": .string(id)])
-            } catch {
-                throw Failure(
-                    error.code, "\(error.reason); run hokmd keys remove \(id), and invite again")
-            }
+        // A ready node has opened its rooms. `keys remove` would refuse for a minute, since a node that
+        // looks for its former members tries each key.
+        try PackageService.waitUntilReady(
+            new.settings, "the service has its key",
+            advice: "see hokmd status, and later remove the accepted key of hokmd keys list")
+        for key in kept {
+            try? keyring.retire(key.id, wallClock: UInt64(clamping: SystemClock.seconds))
         }
+        try OwnedFile(private: old.keyPath).write(Array(keyring.fileText.utf8))
+        try PackageService.reload()
     }
 }

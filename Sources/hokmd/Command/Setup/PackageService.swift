@@ -77,6 +77,13 @@ enum PackageService {
         }
     }
 
+    /// Reloads the service and the running further servers.
+    static func reload() throws(Failure) {
+        try Program.run(["systemctl", "reload", unit])
+        // This fails for a server that the scaler is stopping.
+        _ = try? Program.run(["systemctl", "try-reload-or-restart", "hokmd-server@*.service"])
+    }
+
     static func whileStopped(_ body: () throws(Failure) -> Void) throws(Failure) {
         let servers = try stop()
         defer { try? start(with: servers) }

@@ -161,7 +161,10 @@ final class ScalerLoop {
     }
 
     private func noteServers(_ listed: [ListedInstance]) {
-        hasLocalServers = provisioner.launchesOnThisMachine && !listed.isEmpty
+        let prefix = node.machine.context.settings.namePrefix
+        hasLocalServers =
+            provisioner.launchesOnThisMachine
+            && listed.contains { $0.id.serial(prefix: prefix) != nil }
     }
 
     /// Keeps the policy current, and tells the other scalers how well this one is suited to act.

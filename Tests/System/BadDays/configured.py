@@ -16,6 +16,7 @@ class ConfiguredNode(SiteNode):
 
     def __init__(self, world, **options):
         super().__init__(world, f"a{len(world.nodes) + 1}", {})
+        self.environment["HOKMD_INSTANCE_END_WITH_SCALER"] = "1"
         self.home = world.folder / self.name
         self.state, self.configuration = self.home / "state", self.home / "hokmd.yaml"
         self.backup_file = world.folder / f"{self.name}.backup"

@@ -103,7 +103,6 @@ def test_an_edit_on_any_scaler_decides_and_an_older_file_does_not(world):
 def test_the_scaler_with_launched_servers_stays_and_one_in_a_dry_run_never_acts_beside_it(world):
     # Without ranks, the order of the IDs would make one of the later nodes act.
     first = ConfiguredNode(world, dry_run="false", policy=write_policy(world.folder / "policy.yaml", "one"))
-    first.environment["HOKMD_INSTANCE_END_WITH_SCALER"] = "1"
     first.run()
     wait("a server is launched", lambda: "auto-1" in first.members())
     others = [join(world, first) for _ in range(2)]

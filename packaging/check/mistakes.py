@@ -11,7 +11,8 @@ CONFIGURATION = "/etc/hokmd/hokmd.yaml"
 def move_the_state(host: Host) -> None:
     host.run("install", "-d", "-o", "hokmd", "/srv/hokmd")
     host.machine.configure(state_dir="/srv/hokmd")
-    assert "add ReadWritePaths=/srv/hokmd" in (text := host.run("hokmd", "check", fails=True)), text
+    text = host.run("hokmd", "check", fails=True)
+    assert "add ReadWritePaths=/srv/hokmd" in text, text
     host.machine.write("/etc/systemd/system/hokmd.service.d/override.conf", "[Service]\nReadWritePaths=/srv/hokmd\n")
     host.run("systemctl", "daemon-reload")
     host.run("hokmd", "check")
@@ -22,11 +23,13 @@ def move_the_state(host: Host) -> None:
 def expose_the_token(host: Host, path: str) -> None:
     host.run("install", "-m", "644", path, f"{path}.copy")
     host.run("mv", f"{path}.copy", path)
-    advice = re.search(r"others may read this secret; (.*)", text := host.run("hokmd", "check", fails=True))
+    text = host.run("hokmd", "check", fails=True)
+    advice = re.search(r"others may read this secret; (.*)", text)
     assert advice, text
     host.run("sh", "-c", advice[1])
     host.run("hokmd", "check")
-    assert "use sudo" in (text := host.run("runuser", "-u", "nobody", "hokmd", "status", fails=True)), text
+    text = host.run("runuser", "-u", "nobody", "hokmd", "status", fails=True)
+    assert "use sudo" in text, text
 
 
 def reload_too_much(host: Host) -> None:

@@ -123,7 +123,8 @@ class Year:
             host = self.new_host(address, earlier)
             if earlier:
                 self.connect_to_site(host)
-            assert "copy these" not in (text := self.join(host)) or earlier, text
+            text = self.join(host)
+            assert "copy these" not in text or earlier, text
             self.hosts.append(host)
         assert earlier or image_key not in first.run("cat", "/var/lib/hokmd/cluster.key"), "a clone has the key"
 
@@ -183,12 +184,14 @@ class Year:
         lost = list(self.hosts)
         for host in lost:
             self.lose(host)
-        assert "\nopen\t" in (text := self.restore(saved, "found")), text
+        text = self.restore(saved, "found")
+        assert "\nopen\t" in text, text
         (founder,) = self.hosts
         assert founder.request("/v1/matches/open", ORDER, "PUT")[0] == 409
         assert all(founder.get(f"/v1/matches/{match}")["state"] == "ended" for match in self.matches.seen)
         assert "whole" in founder.run("hokmd", "audit", "verify", "/var/lib/hokmd/audit.log")
-        assert "no other machine has" in (text := founder.run("hokmd", "leave", fails=True)), text
+        text = founder.run("hokmd", "leave", fails=True)
+        assert "no other machine has" in text, text
         if authority:
             authority.trust().wrap_socket(socket.create_connection((saved.host, 443)), server_hostname=DOMAIN).close()
             founder.run("certbot", "renew", "--force-renewal", "--no-random-sleep-on-renew")
@@ -215,7 +218,8 @@ class Year:
             with self.step(f"{host.name} lost and restored", seat_at=next(h for h in self.hosts if h is not host)):
                 self.lose(host)
                 self.expect_servers(2)
-                assert f"{host.name} has rejoined" in (text := self.restore(host)), text
+                text = self.restore(host)
+                assert f"{host.name} has rejoined" in text, text
                 self.expect_servers(2)
         if earlier:
             with self.step("a machine renamed", seat_at=self.hosts[0]):

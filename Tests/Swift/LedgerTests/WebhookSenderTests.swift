@@ -193,7 +193,8 @@ import hokmd_bench
         try writeSecrets(String(repeating: line, count: 9))
         #expect(reason() == "the file has more than 8 secrets")
         chmod(office.secretFile, 0o644)
-        #expect(reason()?.hasPrefix("other users have access to the file; run chmod 600 /") == true)
+        #expect(
+            reason() == "other users have access to the file; run chmod 600 \(office.secretFile)")
         unlink(office.secretFile)
         #expect(reason() == "cannot read the file: no such file or directory")
     }

@@ -90,7 +90,8 @@ def test_a_bad_file_is_refused_before_anything_changes(world):
              *((content, "damaged") for content in (*flipped, whole[:-1], whole[:-21], whole[:len(whole) // 2]))]
     for content, reason in cases:
         other.write_bytes(content)
-        assert reason in (text := node.command("restore", other, fails=True)), text
+        text = node.command("restore", other, fails=True)
+        assert reason in text, text
         assert not node.home.exists()
 
 

@@ -106,8 +106,8 @@ struct ConfigurationFile {
 
     /// Stores the keys for the owner of their folder. A former file stays beside the new one.
     func store(_ keyring: Keyring) throws(Failure) {
-        do { try FormerFile.putAside(keyPath, as: "\(SystemClock.seconds)") } catch {
-            throw Failure(.failed, "\(keyPath): \(error)")
+        try failing(as: .failed, about: keyPath) {
+            try FormerFile.putAside(keyPath, as: "\(SystemClock.seconds)")
         }
         try OwnedFile(private: keyPath).write(Array(keyring.fileText.utf8))
     }

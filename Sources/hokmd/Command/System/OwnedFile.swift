@@ -23,14 +23,14 @@ struct OwnedFile {
     func write(_ bytes: [UInt8]) throws(Failure) {
         let draft = "\(path).new.\(UInt64.random(in: 0 ... .max))"
         defer { unlink(draft) }
-        do throws(SystemError) {
+        try failing(as: .failed, about: path) {
             let file = try File(draft, .writeOnly, [.create, .exclusiveCreate])
             defer { file.close() }
             try file.write(bytes)
             try adopt(file)
             try file.sync()
-            guard rename(draft, path) == 0 else { throw .last }
-        } catch { throw Failure(.failed, "\(path): \(error)") }
+            try SystemError.check(rename(draft, path))
+        }
     }
 
     /// An existing folder stays as it is.
@@ -44,11 +44,11 @@ struct OwnedFile {
 
     /// Gives an existing file its owner and mode.
     func adopt() throws(Failure) {
-        do throws(SystemError) {
+        try failing(as: .failed, about: path) {
             let file = try File(path, .readOnly, .noFollow)
             defer { file.close() }
             try adopt(file)
-        } catch { throw Failure(.failed, "\(path): \(error)") }
+        }
     }
 
     private func adopt(_ file: File) throws(SystemError) {

@@ -91,7 +91,12 @@ struct MessageFields {
         case .resume:
             if scanner.key(is: "token") { token = try scanner.string() }
             if scanner.key(is: "version") { version = try scanner.int() }
-        case .join, .quick, .watch, .remove, .report: try readPlace(&scanner)
+        case .join, .quick, .watch, .remove: try readPlace(&scanner)
+        case .report:
+            try readPlace(&scanner)
+            fallthrough
+        case .admit:
+            if scanner.key(is: "ticket") { ticket = try scanner.int(in: Latecomers.ticketRange) }
         case .create, .options:
             try readPlace(&scanner)
             if scanner.key(is: "options") { try readOptions(&scanner) }
@@ -110,8 +115,6 @@ struct MessageFields {
         case .replay:
             guard scanner.key(is: "hand") else { return }
             hand = min(try scanner.int(in: Self.handRange), RoomRequest.handMax)
-        case .admit:
-            if scanner.key(is: "ticket") { ticket = try scanner.int(in: Latecomers.ticketRange) }
         case .concede:
             if scanner.key(is: "agree") { agrees = try scanner.bool() }
         case .strength:
@@ -173,7 +176,7 @@ struct MessageFields {
         case .again: table(.again(isReady: isReady ?? true))
         case .back: table(.back)
         case .replay: table(.replay(hand: try required(hand, "hand")))
-        case .report: table(.report(try required(namedSeat, "seat")))
+        case .report: table(try report())
         case .admit: table(.admit(ticket: try required(ticket, "ticket")))
         case .concede: table(.concede(agrees ?? true))
         case .claim: table(.claim)
@@ -251,6 +254,11 @@ struct MessageFields {
             throw .wrong("bots", "must be one of \(names)")
         }
         return known
+    }
+
+    private func report() throws(ClientMessageError) -> RoomRequest {
+        if seat == nil, let ticket { return .reportSpectator(ticket: ticket) }
+        return .report(try required(namedSeat, "seat"))
     }
 
     private func order() throws(ClientMessageError) -> SeatOrder {

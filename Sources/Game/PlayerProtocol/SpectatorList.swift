@@ -5,11 +5,13 @@ package struct SpectatorList: Equatable, Sendable {
     package struct Entry: Equatable, Sendable {
         /// The same number as in `latecomers`.
         let ticket: Int
+        /// Unlike the ticket, this outlasts a connection. It is the same number as in `people`.
+        let person: UInt64
         let name: String
         let picture: UInt8
 
-        package init(ticket: Int, name: String, picture: UInt8) {
-            (self.ticket, self.name, self.picture) = (ticket, name, picture)
+        package init(ticket: Int, person: UInt64, name: String, picture: UInt8) {
+            (self.ticket, self.person, self.name, self.picture) = (ticket, person, name, picture)
         }
 
         /// The `spectator_said` message.
@@ -26,6 +28,7 @@ package struct SpectatorList: Equatable, Sendable {
             writer.key("name")
             writer.string(name)
             writer.number("picture", Int(picture))
+            writer.number("person", person)
         }
     }
 
@@ -50,6 +53,18 @@ package struct SpectatorList: Equatable, Sendable {
             }
             writer.endArray()
             writer.flag("chat", allowsChat)
+        }
+    }
+}
+
+extension ServerMessage {
+    /// - Parameter numbers: for each seat; `nil` without a player.
+    package static func people(_ numbers: [UInt64?]) -> [UInt8] {
+        message("people", re: nil) { writer in
+            writer.key("seats")
+            writer.beginArray()
+            for number in numbers { if let number { writer.int(number) } else { writer.null() } }
+            writer.endArray()
         }
     }
 }

@@ -28,6 +28,7 @@ import Testing
         (#"{"type":"claim"}"#, .claim, [12, 0]),
         (#"{"type":"draw_partners"}"#, .drawPartners, [13, 0]),
         (#"{"type":"strength","bots":"easy"}"#, .strength(.easy), [14, 5, 4, 101, 97, 115, 121]),
+        (#"{"type":"report","ticket":5}"#, .reportSpectator(ticket: 5), [15, 1, 5]),
     ]
 
     @Test(arguments: requests)

@@ -91,6 +91,7 @@ async def tour(url: str) -> None:
         await guest.expect("ok", "say", text="Salaam")
         await guest.expect("ok", "emote", emote="👏")
         await guest.expect("ok", "report", seat=0)
+        await host.expect("ok", "report", ticket=(await host.until("spectator_said"))["ticket"])
         await host.expect("ok", "options", options={**options, "turn_seconds": 0})
         await host.expect("ok", "arrange", seats=[1, 0])
         host.entered["seat"], guest.entered["seat"] = 1, 0

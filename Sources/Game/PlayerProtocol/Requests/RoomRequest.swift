@@ -21,6 +21,7 @@ public enum RoomRequest: Equatable, Sendable {
     case claim
     case drawPartners
     case strength(BotStrength)
+    case reportSpectator(ticket: Int)
     /// From a gateway of a later release. The room refuses it, and the link stays up.
     case unknown(tag: UInt8, fields: [UInt8])
 
@@ -32,7 +33,7 @@ extension RoomRequest {
     /// The raw values are sent, so a new tag goes at the end.
     enum Tag: UInt8 {
         case sit, arrange, remove, options, start, again, back, replay, report, silent
-        case admit, concede, claim, drawPartners, strength
+        case admit, concede, claim, drawPartners, strength, reportSpectator
     }
 
     public func encode(into writer: inout WireWriter) {
@@ -62,6 +63,7 @@ extension RoomRequest {
         case .claim: write(.claim)
         case .drawPartners: write(.drawPartners)
         case .strength(let strength): write(.strength) { $0.text(strength.rawValue) }
+        case .reportSpectator(let ticket): write(.reportSpectator) { $0.count(ticket) }
         case .unknown(let tag, let fields):
             writer.byte(tag)
             writer.bytes(fields)
@@ -109,6 +111,8 @@ extension RoomRequest {
             let name = try reader.text(maxBytes: reader.remaining)
             guard let strength = BotStrength(rawValue: name) else { throw .badValue }
             return .strength(strength)
+        case .reportSpectator:
+            return .reportSpectator(ticket: try reader.count(max: ticketRange.upperBound))
         }
     }
 }

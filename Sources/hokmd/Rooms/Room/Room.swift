@@ -105,10 +105,8 @@ struct Room {
         func consider(_ time: Milliseconds?) {
             if let time { next = min(next ?? time, time) }
         }
-        if state.site == nil {
-            consider(state.table.deadline)
-        } else {
-            consider(Forfeits.turnDeadline(in: state))
+        consider(TurnTimes.deadline(in: state))
+        if state.site != nil {
             consider(Forfeits.nextForfeit(in: state))
             consider(state.site?.countdown?.end)
         }
@@ -137,7 +135,7 @@ struct Room {
             bots.fill(&state)
         } else if isDue(bots.moveAt) {
             bots.move(in: &state, using: &generator)
-        } else if isDue(Forfeits.turnDeadline(in: state)), let turn = state.table.turn {
+        } else if isDue(TurnTimes.deadline(in: state)), let turn = state.table.turn {
             Absences.missed(turn, in: &state, using: &generator)
         } else if let awaited = state.audience.awaited.first, isDue(awaited.until) {
             Departures.giveUp(awaited.session, in: &state)
@@ -182,7 +180,7 @@ struct Room {
         reportsResults: Bool, using generator: inout some RandomNumberGenerator,
         effects: inout [RoomEffect]
     ) {
-        while let report = state.players.takeReport() {
+        while let report = state.players.reports.popLast() {
             if report.isFirst { effects.append(.reported(state.code, name: report.name)) }
             if reportsResults { Reports.post(report, in: &state) }
         }
@@ -199,6 +197,7 @@ struct Room {
             TableMessage.announce(usual: bots.strength, in: &state)
         }
         if reportsResults || state.site != nil, !hasEnded { finishForSite(reportsResults) }
+        People.announce(in: &state)
         WaitingLine.announce(in: &state)
         Spectating.announce(in: &state)
         if canEnd() { hasEnded = true } else { expiry.update(state) }

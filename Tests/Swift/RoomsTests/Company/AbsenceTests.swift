@@ -37,7 +37,7 @@ import Testing
     @Test(arguments: [1, 2])
     func `a missed turn brings a stand-in at level 2, and a move ends it`(level: Int) {
         let stage = match(turnSeconds: 30, level: level)
-        stage.wait(30_000)
+        stage.wait(30_000 + TurnTimes.lagReserveMax)
         #expect(stage[0].seats[1]["stand_in"] == .bool(level == 2))
         stage.play { stage.room.table.turn?.seat == east }
         stage.playOne()

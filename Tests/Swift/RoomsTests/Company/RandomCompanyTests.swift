@@ -54,7 +54,11 @@ import Testing
     private func step(_ stage: TableStage, seed: UInt64, losesFrames: Bool) {
         var generator = SplitMix64(seed: seed)
         func below(_ bound: Int) -> Int { .random(in: 0..<bound, using: &generator) }
-        defer { stage.wait(0) }
+        defer {
+            stage.wait(0)
+            // A server writes a record only at the end of a change.
+            stage.change {}
+        }
         let present = stage.clients.filter { $0.isIn && $0 !== stage[3] }
         guard !present.isEmpty, present.count > 5 || below(8) > 0 else {
             let allowsLevel1 = stage.room.table.identity.options.houseRules.isStandard

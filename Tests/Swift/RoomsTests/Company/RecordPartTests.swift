@@ -50,6 +50,7 @@ private enum LaterPart: RecordPart {
         _ = stage.room.state.register(SignedUser(id: "u1"))
         stage.room.state.restoration.informed = 5
         stage.room.state.duty = .save
+        stage.room.state.timeUsages[Seat.all[1]] = .init(key: 7, lapses: 2, lag: 300)
         for part in later.all { #expect(part.isNeeded(by: stage.room.state) == true) }
         let parts = RecordParts(format: format, all: later.all.reversed())
         let read = try room(stage.room.record(at: stage.now, parts: parts))

@@ -73,6 +73,37 @@ import Testing
         #expect(stage.send(returned, .say("here")) == "removed" && names(seenBy: stage[0]) == [])
     }
 
+    @Test func `a person keeps one number through other names, seats and owners`() throws {
+        let stage = TableStage(players: 2)
+        let numbers = try #require(stage[0].latest("people")?["seats"]?.array)
+        #expect(numbers.map(\.isNull) == [false, false, true, true] && numbers[0] != numbers[1])
+        let key = stage[1].profile.key
+        stage.send(stage[1], .leave)
+        #expect(stage[0].latest("people")?["seats"]?.array?[1].isNull == true)
+        try stage.takeOver()
+        let (renamed, namesake) = (stage.watch(key: key, name: "Ali"), stage.watch(name: "Ali"))
+        for (spectator, isSame) in [(renamed, true), (namesake, false)] {
+            stage.send(spectator, .say("hello"))
+            #expect((stage[0].latest("spectator_said")?["person"] == numbers[1]) == isSame)
+        }
+        #expect(stage[0].latest("spectators")?["named"]?.array?[0]["person"] == numbers[1])
+        stage.sit(renamed, on: Seat.all[3])
+        #expect(stage[0].latest("people")?["seats"]?.array?[3] == numbers[1])
+    }
+
+    @Test func `a spectator's name is reported once, also after the spectator has gone`() throws {
+        let stage = TableStage(players: 2) { $0.isPublic = true }
+        let pest = stage.watch(name: "Insult")
+        let ticket = try #require(stage[0].latest("spectators")?["named"]?.array?[0]["ticket"]?.int)
+        stage.disconnect(pest)
+        for player in [stage[0], stage[1]] {
+            #expect(stage.ask(player, .reportSpectator(ticket: ticket)) == "ok")
+        }
+        #expect(stage.reports == ["Insult"])
+        #expect(stage.ask(stage[0], .reportSpectator(ticket: ticket ^ 1)) == "bad_message")
+        #expect(stage[0].reply["field"] == "ticket")
+    }
+
     @Test func `a crowd is counted, and its first spectators are named`() throws {
         let stage = TableStage(players: 1)
         for _ in 0..<20 { stage.watch(name: String(repeating: "س", count: 24)) }

@@ -91,6 +91,27 @@ import Testing
         #expect(stage[0].latest("countdown")?["bots_ms"] == 6_000)
     }
 
+    @Test(arguments: [false, true])
+    func `strangers chat as fast as a person types, on any connection`(isPublic: Bool) {
+        let stage = TableStage(players: 2) { $0.isPublic = isPublic }
+        var pest = stage[1]
+        var replies: Set<String> = []
+        for line in 0..<150 {
+            replies.insert(stage.send(pest, line % 2 == 0 ? .say("insult") : .emote("laugh")))
+            stage.wait(73)
+            if line == 50 { pest = stage.resume(pest) }
+            guard line == 100 else { continue }
+            stage.send(pest, .leave)
+            pest = stage.join()
+        }
+        let delivered = stage[0].events("said").count + stage[0].events("emoted").count
+        #expect(delivered == (isPublic ? 8 : 150) && replies.contains("rate_limited") == isPublic)
+        for _ in 0..<20 {
+            #expect(stage.send(stage[0], .say("well played")) == "ok")
+            stage.wait(3_000)
+        }
+    }
+
     @Test func `a countdown ends when the player who caused it leaves`() {
         let stage = table { $0.botsAfterSeconds = nil }
         #expect(stage[0].latest("countdown") == nil)

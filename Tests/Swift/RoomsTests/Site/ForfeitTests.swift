@@ -79,7 +79,11 @@ import Testing
             playUntilTurn(of: 1)
             let left = stage.table?.remaining(at: stage.now) ?? 0
             limits.append((left + 500) / 1_000)
-            if isMissed { stage.wait(left + 1) } else { stage.move() }
+            if isMissed {
+                stage.wait(left + 1 + (limits.count == 1 ? TurnTimes.lagReserveMax : 0))
+            } else {
+                stage.move()
+            }
             stage.input(1, .table(.back))
         }
         #expect(limits == [40, 20, 10, 40])

@@ -63,7 +63,7 @@ import Testing
     @Test func `it names who made each move, and when players left and returned`() throws {
         stage.startOrdered(.ofFour { $0.options.turnSeconds = 5 })
         let hakem = try #require(stage.table?.turn?.seat.index)
-        stage.wait(6_000)
+        stage.wait(6_000 + 2_500)  // With the reserve for lag.
         stage.move()
         stage.disconnect(hakem)
         stage.wallClock += 30

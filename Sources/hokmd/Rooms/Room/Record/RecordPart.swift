@@ -19,7 +19,7 @@ struct RecordParts {
     /// A new part goes at the end, since release 0.3.0 reads nothing after a part that it lacks.
     var all: [any RecordPart.Type] = [
         SiteRecord.self, SpectatorRecord.self, TableNotes.self, Subscribers.self, StoreDuty.self,
-        StakeRecord.self,
+        StakeRecord.self, TimeUsages.self,
     ]
 
     static let current = RecordParts()

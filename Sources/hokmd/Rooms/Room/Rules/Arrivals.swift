@@ -252,6 +252,7 @@ enum Arrivals {
         room.audience.put(
             .attached(arrival.session, attached, message: answer), to: arrival.gateway)
         room.audience.add(connection)
+        room.arePeopleOutdated = true
     }
 
     /// Sends the events that a session missed, with one frame for each version.

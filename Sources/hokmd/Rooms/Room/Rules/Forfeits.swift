@@ -10,7 +10,7 @@ internal import PlayerProtocol
 /// | leaves | a bot takes the seat | forfeits at once |
 /// | is offline for `standInAfter` | a bot stands in | a bot stands in, and the countdown runs |
 /// | lets a turn pass | a bot stands in | a bot makes that move |
-/// | has a turn after that | it has half the time | it has half the time |
+/// | has a turn after that | `TurnTimes` halves it | `TurnTimes` halves it |
 /// | has missed `missedMovesMax` moves | no change | the match waits, and after the turn the countdown runs |
 ///
 /// A countdown takes the terms' `grace`, less the time for which the match has waited for this user
@@ -21,10 +21,6 @@ enum Forfeits {
     static let missedMovesMax = 5
     /// Longer than a balancer or the site's network is down on an ordinary day.
     static let abandonedAfter: Milliseconds = 600_000
-    /// The time for a turn at a table without a limit.
-    static let turnMax = 600_000
-    /// A player who is there can still move in this time.
-    private static let shortTurn = 5_000
 
     // MARK: Turns
 
@@ -34,46 +30,22 @@ enum Forfeits {
             && room.terms?.forfeits == true
     }
 
-    /// When the turn's time is over; nil if nothing follows from that.
-    static func turnDeadline(in room: borrowing RoomState) -> Milliseconds? {
-        guard room.site?.origin != nil, room.position.isRunning, room.matchNumber == 1 else {
-            return room.table.deadline
-        }
-        return room.site?.attendance.isOverdue == true
-            ? nil : room.table.deadline ?? room.site?.attendance.turnEnd
-    }
-
     /// Counts an action that has ended a turn, or has paused or continued the match.
     ///
     /// - Parameter maker: nil unless the action was a move.
-    /// - Returns: the time for the turn that has begun, if it is shorter than the table's.
     static func turnChanged(
         after seat: Seat, _ maker: MatchJournal.Maker?, in room: inout RoomState
-    ) -> Int? {
-        guard let terms = room.terms, var attendance = room.site?.attendance else { return nil }
-        defer { room.site?.attendance = attendance }
+    ) {
+        guard let terms = room.terms, var attendance = room.site?.attendance else { return }
         if let maker, room.players[seat] != nil {
             if attendance.isOverdue, let end = attendance[seat].forfeitAt {
                 attendance[seat].overtime = terms.grace - max(0, end - room.now)
             }
-            if maker == .player { attendance[seat].lapses = 0 }
-            if maker == .timeout { attendance[seat].lapses += 1 }
             if maker == .timeout || maker == .bot { attendance[seat].missedMoves += 1 }
         }
         if maker != nil { attendance.isOverdue = false }
         attendance.turnEnd = nil
-        guard let turn = room.table.turn else { return nil }
-        // The turn begins anew after a pause. A user could otherwise pause the match for ever.
-        if maker == nil, room.position.isPaused, room.players[turn.seat] != nil {
-            attendance[turn.seat].lapses += 1
-        }
-        return attendance[turn.seat].lapses > 0
-            ? time(after: attendance[turn.seat].lapses, in: room) : nil
-    }
-
-    private static func time(after lapses: Int, in room: borrowing RoomState) -> Int {
-        let full = room.table.identity.turnMilliseconds ?? turnMax
-        return max(min(full, shortTurn), full >> lapses)
+        room.site?.attendance = attendance
     }
 
     // MARK: Countdowns
@@ -100,8 +72,8 @@ enum Forfeits {
             attendance[seat].forfeitAt = runs ? end : nil
         }
         attendance.hadCountdown = attendance.hadCountdown || isCounting
-        if room.table.deadline == nil, !room.position.isPaused, let turn = room.table.turn {
-            let time = time(after: attendance[turn.seat].lapses, in: room)
+        if room.table.deadline == nil, !room.position.isPaused {
+            let time = TurnTimes.shortenedTurn(in: room) ?? TurnTimes.turnMax
             attendance.turnEnd = attendance.turnEnd ?? room.now + Milliseconds(time)
         }
         if attendance != room.site?.attendance { room.audience.markChanged() }

@@ -48,9 +48,9 @@ enum Inputs {
         _ input: RoomInput, from sender: Connection, in room: inout RoomState
     ) throws(ErrorCode) {
         switch (input, sender.seat) {
-        // The stand-in may have been faster.
+        // A move shows that the player is there, even if it is refused because a bot was faster.
         case (.trump, let seat?), (.house, let seat?), (.play, let seat?):
-            room.endStandInBeforeForfeit(seat)
+            room.setAbsence(.present, seat)
         default: break
         }
         switch (input, sender.seat) {
@@ -71,20 +71,20 @@ enum Inputs {
             }
             guard room.position.isWaiting else { throw room.position.isOver ? .matchOver : .stale }
             room.seatBots()
-        case (.say(let text), let seat?): try attempt(.say(text), by: seat, in: &room)
-        case (.emote(let name), let seat?): try attempt(.emote(name), by: seat, in: &room)
+        case (.say(let text), let seat?): try chat(.say(text), by: seat, in: &room)
+        case (.emote(let name), let seat?): try chat(.emote(name), by: seat, in: &room)
         case (.trump(let suit), let seat?):
             if case .playing(let hand) = room.position.phase, hand.hakem == seat, hand.trump == suit
             {
                 return
             }
-            try move(.trump(suit), by: seat, in: &room)
+            try attempt(.trump(suit), by: seat, in: &room)
         case (.house(let houseMove, let mark), let seat?):
             if let mark, let wasMade = room.position.hand?.wasMade(houseMove, by: seat, at: mark) {
                 if wasMade { return }
                 throw .stale
             }
-            try move(.house(houseMove), by: seat, in: &room)
+            try attempt(.house(houseMove), by: seat, in: &room)
         case (.play(let card, let mark), let seat?):
             if let mark, let wasPlayed = room.table.wasPlayed(card, by: seat, at: mark) {
                 if wasPlayed { return }
@@ -94,16 +94,15 @@ enum Inputs {
                 case .waiting, .choosingTrump, .over: break
                 }
             }
-            try move(.play(card), by: seat, in: &room)
+            try attempt(.play(card), by: seat, in: &room)
         }
     }
 
-    /// A player's own move ends a stand-in.
-    private static func move(_ action: Action, by seat: Seat, in room: inout RoomState)
+    private static func chat(_ action: Action, by seat: Seat, in room: inout RoomState)
         throws(ErrorCode)
     {
+        if room.hasStrangers, !room.chatLimit.allows(seat, now: room.now) { throw .rateLimited }
         try attempt(action, by: seat, in: &room)
-        room.setAbsence(.present, seat)
     }
 
     private static func attempt(_ action: Action, by seat: Seat, in room: inout RoomState)

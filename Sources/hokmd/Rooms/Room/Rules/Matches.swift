@@ -37,6 +37,7 @@ enum Matches {
         room.players.beginMatch()
         room.spectators.beginMatch()
         room.bans.beginMatch()
+        room.timeUsages = TimeUsages()
         room.seatBots()
         if drawsPartners { drawPartners(in: &room) }
         room.apply(.start)

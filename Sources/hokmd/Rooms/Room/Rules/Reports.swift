@@ -1,16 +1,16 @@
 internal import Game
 internal import PlayerProtocol
 
-/// A player's or spectator's complaint about a player, until the end of the change that has made it.
+/// A player's or spectator's complaint about another, until the end of the change that has made it.
 struct Report {
-    let seat: Seat
+    let key: UInt64
     let name: String
-    /// Whether this player has not been reported before. The operator's log gets only the first report.
+    /// Whether this person has not been reported before. The operator's log gets only the first report.
     let isFirst: Bool
     let reporter: (key: UInt64, name: String?, isPlayer: Bool)
 }
 
-/// Turns reports into events for the site: one for each reporter and reported player.
+/// Turns reports into events for the site: one for each reporter and reported person.
 enum Reports {
     /// Any client can become many spectators, so they can't use up the players' reports.
     private static let ofSpectatorsMax = 16
@@ -18,21 +18,38 @@ enum Reports {
 
     static func add(_ seat: Seat, by sender: Connection, in room: inout RoomState) throws(ErrorCode)
     {
-        guard room.players[seat] != nil, let name = room.position.seats[seat.index]?.name else {
-            throw .badMessage
-        }
+        guard let player = room.players[seat], let name = room.position.seats[seat.index]?.name
+        else { throw .badMessage }
+        room.players[seat]?.isReported = true
+        if !player.isReported { room.audience.markChanged() }
+        add(player.key, name: name, isFirst: !player.isReported, by: sender, in: &room)
+    }
+
+    static func add(spectator ticket: Int, by sender: Connection, in room: inout RoomState)
+        throws(ErrorCode)
+    {
+        guard let spectator = room.spectators.find(ticket: ticket), let name = spectator.shown?.name
+        else { throw .badMessage }
+        let isFirst = room.spectators.report(spectator.key)
+        add(spectator.key, name: name, isFirst: isFirst, by: sender, in: &room)
+    }
+
+    private static func add(
+        _ reported: UInt64, name: String, isFirst: Bool, by sender: Connection,
+        in room: inout RoomState
+    ) {
         let spectator = room.spectators[sender.session]
         let key = sender.seat.flatMap { room.players[$0]?.key } ?? spectator?.key ?? 0
         let own = sender.seat.flatMap { room.position.seats[$0.index]?.name }
         let reporter = (key, own ?? spectator?.appearance?.0, sender.seat != nil)
-        if room.players.report(seat, name: name, by: reporter) { room.audience.markChanged() }
+        room.players.reports.append(
+            Report(key: reported, name: name, isFirst: isFirst, reporter: reporter))
     }
 
     static func post(_ report: Report, in room: inout RoomState) {
-        guard let person = room.person(on: report.seat), let key = room.players[report.seat]?.key
-        else { return }
+        let person = MatchSheet.Person(user: room.site?.user(report.key), name: report.name)
         room.site = room.site ?? SiteState()
-        let (pair, earlier) = (report.reporter.key &* 31 &+ key, room.site?.reports ?? [])
+        let (pair, earlier) = (report.reporter.key &* 31 &+ report.key, room.site?.reports ?? [])
         let limit = report.reporter.isPlayer ? countMax : ofSpectatorsMax
         guard !earlier.contains(pair), earlier.count < limit else { return }
         let details = ReportDetails(

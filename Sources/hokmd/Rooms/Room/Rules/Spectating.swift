@@ -10,8 +10,9 @@ enum Spectating {
     static func announce(in room: inout RoomState) {
         guard room.spectators.wasWatched else { return }
         let list = SpectatorList(
-            count: room.audience.spectatorCount, named: named(in: room).compactMap(\.entry),
-            allowsChat: allowsChat(room))
+            count: room.audience.spectatorCount,
+            named: named(in: room).compactMap { entry(of: $0, in: room) },
+            allowsChat: !room.hasStrangers)
         room.audience.announce(.spectators(list), now: room.now)
     }
 
@@ -19,8 +20,8 @@ enum Spectating {
     static func say(
         _ text: String, isEmote: Bool, by session: SessionID, in room: inout RoomState
     ) throws(ErrorCode) {
-        guard allowsChat(room), let spectator = room.spectators[session],
-            let entry = spectator.entry
+        guard !room.hasStrangers, let spectator = room.spectators[session],
+            let entry = entry(of: spectator, in: room)
         else { throw .notJoined }
         guard !room.bans.removed.contains(spectator.key) else { throw .removed }
         // A new owner must not send the line a second time.
@@ -30,14 +31,17 @@ enum Spectating {
             to: room.audience.connections.filter(\.hasExtras))
     }
 
-    /// Only at a table whose players chose who gets its code.
-    private static func allowsChat(_ room: borrowing RoomState) -> Bool {
-        !room.options.isPublic && room.isOpen
+    private static func entry(of spectator: Spectators.Spectator, in room: borrowing RoomState)
+        -> SpectatorList.Entry?
+    {
+        guard let (name, picture) = spectator.shown else { return nil }
+        let person = People.number(of: spectator.key, in: room)
+        return .init(ticket: spectator.ticket, person: person, name: name, picture: picture)
     }
 
     private static func named(in room: borrowing RoomState) -> ArraySlice<Spectators.Spectator> {
         room.spectators.all.filter {
-            $0.entry != nil && room.audience.has($0.session) && !room.bans.removed.contains($0.key)
+            $0.shown != nil && room.audience.has($0.session) && !room.bans.removed.contains($0.key)
         }.prefix(namedMax)
     }
 }

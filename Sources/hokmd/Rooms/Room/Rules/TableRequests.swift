@@ -14,6 +14,8 @@ enum TableRequests {
         case (.replay, _): break  // It only has a reply.
         case (.silent, let own): if let own { Absences.beginStandIn(for: own, in: &room) }
         case (.report(let seat), _): try Reports.add(seat, by: sender, in: &room)
+        case (.reportSpectator(let ticket), _):
+            try Reports.add(spectator: ticket, by: sender, in: &room)
         case (.sit, _) where !room.isOpen: throw .notAllowed
         case (.again, _) where room.site?.placed != nil: throw .notAllowed
         case (.sit(let wanted, let name, let picture), nil):
@@ -151,6 +153,7 @@ extension RoomRequest {
         case .arrange: WrongField("seats", "must have each seat of this table once")
         case .remove: WrongField("seat", "must name the seat of a bot or of another player")
         case .report: WrongField("seat", "must name the seat of a player")
+        case .reportSpectator: WrongField("ticket", "must name a spectator with a name")
         case .options, .start, .again, .back, .replay, .silent, .admit, .concede, .claim,
             .drawPartners, .strength, .unknown:
             nil

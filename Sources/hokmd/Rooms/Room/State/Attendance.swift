@@ -6,8 +6,6 @@ struct Attendance: Equatable {
     struct User: Equatable {
         /// The moves that a bot has made for the user in this match.
         var missedMoves = 0
-        /// The turns that the user has let pass since the last own move.
-        var lapses = 0
         /// For how long the match has waited for the user beyond the time of a turn.
         var overtime: Milliseconds = 0
         /// When the user forfeits; nil unless the countdown runs.
@@ -43,7 +41,6 @@ struct Attendance: Equatable {
         writer.time(turnEnd.map { $0 - now })
         for user in users {
             writer.count(user.missedMoves)
-            writer.count(user.lapses)
             writer.time(user.overtime)
             writer.time(user.forfeitAt.map { $0 - now })
         }
@@ -58,7 +55,7 @@ struct Attendance: Equatable {
         for index in users.indices {
             users[index] = User(
                 missedMoves: try reader.count(max: Int(Int32.max)),
-                lapses: try reader.count(max: Int(Int32.max)), overtime: try reader.time() ?? 0,
+                overtime: try reader.time() ?? 0,
                 forfeitAt: try reader.time().map { now + $0 }, hasLeft: flags[2 + index])
         }
     }

@@ -7,7 +7,7 @@ internal import PlayerProtocol
 /// They are no events and have no history. A session gets the present content when it attaches and
 /// after each change, so a new owner simply sends them again.
 struct Bulletins {
-    enum Kind { case latecomers, spectators, countdown, forfeits }
+    enum Kind { case latecomers, spectators, countdown, forfeits, people }
 
     enum Content: Equatable {
         case latecomers(Latecomers)
@@ -15,6 +15,8 @@ struct Bulletins {
         case countdown(botsAt: Milliseconds?)
         /// When each seat forfeits, if its countdown runs.
         case forfeits([Milliseconds?])
+        /// The number of each seat's player.
+        case people([UInt64?])
 
         var kind: Kind {
             switch self {
@@ -22,6 +24,7 @@ struct Bulletins {
             case .spectators: .spectators
             case .countdown: .countdown
             case .forfeits: .forfeits
+            case .people: .people
             }
         }
 
@@ -29,6 +32,7 @@ struct Bulletins {
             switch self {
             case .latecomers(let latecomers): latecomers.json()
             case .spectators(let list): list.json()
+            case .people(let numbers): ServerMessage.people(numbers)
             case .countdown(let time): ServerMessage.countdown(botsIn: time.map { $0 - now })
             case .forfeits(let ends):
                 ServerMessage.forfeit(

@@ -73,7 +73,7 @@ struct Players {
     private(set) var latestNumber: PlayerNumber = 0
     private(set) var creatorKey: UInt64 = 0
     /// The reports of the present change.
-    private var reports: [Report] = []
+    var reports: [Report] = []
 
     init() {}
 
@@ -204,16 +204,4 @@ struct Players {
             self[seat]?.absentSince = player.absentSince.map { min($0 + pause, now) }
         }
     }
-
-    // MARK: Reports
-
-    /// - Returns: false if the player was reported before.
-    mutating func report(_ seat: Seat, name: String, by reporter: (UInt64, String?, Bool)) -> Bool {
-        let isFirst = self[seat]?.isReported == false
-        self[seat]?.isReported = true
-        reports.append(Report(seat: seat, name: name, isFirst: isFirst, reporter: reporter))
-        return isFirst
-    }
-
-    mutating func takeReport() -> Report? { reports.popLast() }
 }

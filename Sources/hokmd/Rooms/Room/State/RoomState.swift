@@ -17,6 +17,10 @@ struct RoomState {
     var subscribers = Subscribers()
     var bans = SeatBans()
     var audience = Audience()
+    var timeUsages = TimeUsages()
+    var chatLimit = ChatLimit()
+    /// Set from an arrival or a change of the seats until `People` has used it, at the end of the same change.
+    var arePeopleOutdated = false
     /// When the rematch starts at the latest; nil while no player is ready.
     private(set) var rematchAt: Milliseconds?
     /// Set from a deal until `WaitingLine` has used it, at the end of the same change.
@@ -48,6 +52,8 @@ struct RoomState {
     var wallClock: UInt64 { tokens?.wallClock ?? 0 }
     /// Whether the players may choose their seats, and others may take one.
     var isOpen: Bool { site?.origin == nil }
+    /// Whether the lobby or a site may have chosen the players, who then can't be told to behave.
+    var hasStrangers: Bool { options.isPublic || !isOpen }
 
     /// The newer one of the seat's two valid tokens.
     func token(for seat: Seat?) -> String? {
@@ -71,6 +77,10 @@ struct RoomState {
         players.postpone(by: pause, at: now)
         rematchAt = rematchAt.map { min($0 + pause, now + RoomSettings.rematchAfter) }
         postponeCountdowns(by: pause, at: now)
+    }
+
+    mutating func backdateDeadline(by time: Milliseconds) {
+        table.postponeDeadline(by: -time, at: now)
     }
 
     // MARK: After a restart
@@ -125,16 +135,23 @@ struct RoomState {
         throws(RuleViolation)
     {
         let (hand, hakem) = (position.handNumber, position.hakem)
-        let wasPaused = site != nil && position.isPaused
+        let (wasPaused, deadline) = (position.isPaused, table.deadline)
         var events = try table.apply(action, by: seat, at: now)
         if site != nil {
             let time = wallClock
             site?.sheet?.record(events, hakem: hakem)
             site?.sheet?.journal?.record(action, by: seat, maker, events: events, time: time)
-            if action.isMove || position.isPaused != wasPaused,
-                let limit = Forfeits.turnChanged(
-                    after: seat, action.isMove ? maker : nil, in: &self)
-            {
+        }
+        if action.isMove || position.isPaused != wasPaused {
+            if site != nil {
+                Forfeits.turnChanged(after: seat, action.isMove ? maker : nil, in: &self)
+            }
+            if action.isMove {
+                TurnTimes.moved(seat, maker, deadline: deadline, in: &self)
+            } else if position.isPaused {
+                TurnTimes.paused(in: &self)
+            }
+            if let limit = TurnTimes.shortenedTurn(in: self) {
                 table.shortenTurn(to: limit, in: &events, at: now)
             }
         }
@@ -146,7 +163,7 @@ struct RoomState {
             notes?.endOffers()
             (needsCheckpoint, restoration.isDealtAnew) = (true, false)
         } else if action.isLasting(endsMatch: !position.isRunning) {
-            needsCheckpoint = true
+            (needsCheckpoint, arePeopleOutdated) = (true, true)
             if !position.isRunning { restoration.isDealtAnew = false }
             notes?.isOutdated = true
             for case .match(let winner, _) in events { countMatch(wonBy: winner) }
@@ -199,7 +216,8 @@ struct RoomState {
 
     /// Does nothing if the seat has no player, or the table shows this already.
     mutating func setOnline(_ isOnline: Bool, _ seat: Seat) {
-        defer { if isOnline { endStandInBeforeForfeit(seat) } }
+        // Where a stand-in leads to a forfeit, any sign of the player ends it. Not all clients send `back`.
+        defer { if isOnline, terms?.forfeits == true { setAbsence(.present, seat) } }
         guard players[seat] != nil, position.seats[seat.index]?.isOnline != isOnline else { return }
         apply(.presence(online: isOnline), by: seat)
     }
@@ -208,11 +226,6 @@ struct RoomState {
     mutating func setAbsence(_ absence: Guest.Absence, _ seat: Seat) {
         guard let old = position.seats[seat.index]?.guest?.absence, old != absence else { return }
         apply(.change(.absence(absence)), by: seat)
-    }
-
-    /// Where a stand-in leads to a forfeit, any sign of the player ends it. Not all clients send `back`.
-    mutating func endStandInBeforeForfeit(_ seat: Seat) {
-        if site != nil, terms?.forfeits == true { setAbsence(.present, seat) }
     }
 
     mutating func seatBots(except reserved: [Seat] = []) {

@@ -155,7 +155,8 @@ extension RoomState {
             site?.countdown?.end = end
         }
         site?.attendance.postpone(
-            by: pause, forfeitMax: now + terms.grace, turnMax: now + Milliseconds(Forfeits.turnMax))
+            by: pause, forfeitMax: now + terms.grace, turnMax: now + Milliseconds(TurnTimes.turnMax)
+        )
     }
 
     private func duration(of kind: SiteState.Countdown.Kind) -> Milliseconds {

@@ -18,10 +18,8 @@ struct Spectators {
         var appearance: (name: String, picture: UInt8)?
 
         /// How the table sees the spectator; nil without a name.
-        var entry: SpectatorList.Entry? {
-            (request.map { (name: $0.name, picture: $0.picture) } ?? appearance).map {
-                SpectatorList.Entry(ticket: ticket, name: $0.name, picture: $0.picture)
-            }
+        var shown: (name: String, picture: UInt8)? {
+            request.map { (name: $0.name, picture: $0.picture) } ?? appearance
         }
 
         var session: SessionID { inputs.session }
@@ -41,17 +39,27 @@ struct Spectators {
     }
 
     /// Those in line are in the order of the line.
-    private(set) var all: [Spectator] = []
+    private(set) var all: [Spectator]
     /// The latest latecomer of each seat in this match, oldest first. An entry outlasts its player,
     /// and one for each seat means that no flood of visitors can push it out.
-    private(set) var latecomers: [Latecomers.Seated] = []
+    private(set) var latecomers: [Latecomers.Seated]
     /// Whether the room ever had a line. Until then, clients get no `latecomers` message.
-    private(set) var hadLine = false
+    private(set) var hadLine: Bool
     /// Whether the room ever had a spectator. Until then, clients get no `spectators` message.
     var wasWatched = false
+    /// The latest spectators with a name who have gone, so that players can still report them. No record has
+    /// these, nor the keys in `reported`.
+    private var departed: [Spectator] = []
+    private var reported: [UInt64] = []
 
     /// Enough for two more tables. Each has a name in the room's record.
     static let lineMax = 8
+    /// As many as a page shows of the spectators who come and go.
+    private static let rememberedMax = 16
+
+    init(all: [Spectator] = [], latecomers: [Latecomers.Seated] = [], hadLine: Bool = false) {
+        (self.all, self.latecomers, self.hadLine) = (all, latecomers, hadLine)
+    }
 
     subscript(session: SessionID) -> Spectator? { all.first { $0.session == session } }
 
@@ -71,7 +79,21 @@ struct Spectators {
 
     @discardableResult
     mutating func remove(_ session: SessionID) -> Spectator? {
-        all.firstIndex { $0.session == session }.map { all.remove(at: $0) }
+        guard let place = all.firstIndex(where: { $0.session == session }) else { return nil }
+        if all[place].shown != nil {
+            departed = departed.suffix(Self.rememberedMax - 1) + [all[place]]
+        }
+        return all.remove(at: place)
+    }
+
+    /// The spectator with this ticket, who may have gone.
+    func find(ticket: Int) -> Spectator? { (departed + all).last { $0.ticket == ticket } }
+
+    /// - Returns: false if the spectator was reported before.
+    mutating func report(_ key: UInt64) -> Bool {
+        guard !reported.contains(key) else { return false }
+        reported = reported.suffix(Self.rememberedMax - 1) + [key]
+        return true
     }
 
     mutating func record(_ index: UInt64, isRefused: Bool, of session: SessionID) {

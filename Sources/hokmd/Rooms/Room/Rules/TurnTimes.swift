@@ -1,0 +1,72 @@
+internal import Game
+
+/// How long a room waits for a player's move.
+///
+/// *Lag.* A turn reaches a slow phone late, and so does its move the room. So the room waits beyond the
+/// deadline for as long as the player's reserve lasts. A late move is paid from that reserve, a missed turn
+/// empties it, and each move in time adds `lagRefund`. The room's own clock is the only input, so a client
+/// gains at most the full reserve once, and `lagRefund` a move.
+///
+/// *Stalling.* Among strangers, each turn that a player lets pass halves the next one. Only the player's
+/// own move restores the full time.
+enum TurnTimes {
+    /// Twice the round trip of a bad mobile link. A table with short turns allows half a turn.
+    static let lagReserveMax: Milliseconds = 3_000
+    /// A whole hand restores the reserve.
+    static let lagRefund: Milliseconds = 250
+    /// The time for a turn at a table without a limit, if the match has a stake.
+    static let turnMax = 600_000
+    /// A player who is there can still move in this time.
+    private static let shortTurn = 5_000
+
+    /// When the room stops waiting for the move; nil if it never does, or nothing follows from that.
+    static func deadline(in room: borrowing RoomState) -> Milliseconds? {
+        let hasStake = room.site?.origin != nil && room.position.isRunning && room.matchNumber == 1
+        if hasStake, room.site?.attendance.isOverdue == true { return nil }
+        guard let shown = room.table.deadline, let seat = room.position.hand?.turn else {
+            return room.table.deadline ?? (hasStake ? room.site?.attendance.turnEnd : nil)
+        }
+        guard let usage = room.timeUsage(on: seat) else { return shown }
+        return shown + max(0, fullReserve(in: room) - usage.lag)
+    }
+
+    /// Counts a move.
+    ///
+    /// - Parameter deadline: the one that the players saw for it.
+    static func moved(
+        _ seat: Seat, _ maker: MatchJournal.Maker, deadline: Milliseconds?, in room: inout RoomState
+    ) {
+        guard maker != .bot, let old = room.timeUsage(on: seat) else { return }
+        var usage = old
+        if let deadline, room.now > deadline {
+            usage.lag = min(fullReserve(in: room), usage.lag + room.now - deadline)
+        } else if maker == .player {
+            usage.lag = max(0, usage.lag - lagRefund)
+        }
+        if maker == .player { usage.lapses = 0 }
+        if maker == .timeout, room.hasStrangers { usage.lapses += 1 }
+        if usage != old { room.timeUsages[seat] = usage }
+    }
+
+    /// Counts a pause of the match. The turn begins anew after it, so a player could otherwise pause for ever.
+    static func paused(in room: inout RoomState) {
+        guard room.hasStrangers, let seat = room.table.turn?.seat,
+            var usage = room.timeUsage(on: seat)
+        else { return }
+        usage.lapses += 1
+        room.timeUsages[seat] = usage
+    }
+
+    /// The time for the present turn, if it is shorter than the table's.
+    static func shortenedTurn(in room: borrowing RoomState) -> Int? {
+        guard !room.timeUsages.isEmpty, let seat = room.table.turn?.seat,
+            let lapses = room.timeUsage(on: seat)?.lapses, lapses > 0
+        else { return nil }
+        let full = room.table.identity.turnMilliseconds ?? turnMax
+        return max(min(full, shortTurn), full >> lapses)
+    }
+
+    private static func fullReserve(in room: borrowing RoomState) -> Milliseconds {
+        min(lagReserveMax, Milliseconds(room.table.identity.turnMilliseconds ?? 0) / 2)
+    }
+}

@@ -15,7 +15,7 @@ import { Refusals } from "./refusals.js";
 import { SeatLink } from "./seatlink.js";
 import { base } from "./site.js";
 import { sound } from "./sound.js";
-import { ENDINGS, canPlay, changesBy, earlyCard, isInMatch, panelIn, remembered } from "./state.js";
+import { ENDINGS, canPlay, changesBy, earlyCard, isInMatch, isTurnNear, panelIn, remembered } from "./state.js";
 import * as storage from "./storage.js";
 import { reportVisit } from "./visit.js";
 
@@ -52,7 +52,7 @@ export class App {
       screen: "lobby", state: initial, settings: storage.savedSettings(), status: { kind: "idle" },
       invitation: null, kept: null, busy: false, panel: null, toast: null, result: null, refusal: null, early: null,
       pending: null, unread: 0, shown: 0, quick: false, online: navigator.onLine || isLocal(),
-      name: storage.savedName(), subject: null, wantsSeat: false, user: null,
+      name: storage.savedName(), subject: null, wantsSeat: false, user: null, quality: "good",
     };
     this.#pacer = new Pacer({
       show: (item) => this.#show(item), speed: () => this.model.settings.speed,
@@ -158,13 +158,14 @@ export class App {
       ...way, client: this.#client, auth: () => this.account.token, url: `${location.origin}${base}v1/play`, healthURL: `${base}healthz`,
       onFrame: (frame, asked) => this.#way === way && this.#receive(frame, asked),
       onStatus: (status) => this.#way === way && this.#status(status),
-      onSilence: (isSilent) => this.#way === way && this.set({ isSilent }),
+      onQuality: (quality) => this.#way === way && this.set({ quality }),
+      isUrgent: () => isTurnNear(this.model.state),
     });
   }
 
   #disconnect() {
     this.#way = null;
-    this.model = { ...this.model, isSilent: false };
+    this.model = { ...this.model, quality: "good" };
     this.#connection?.close();
     this.#connection = null;
     this.#pacer.clear();
@@ -190,6 +191,8 @@ export class App {
   }
 
   // MARK: At a table
+
+  get roundTrip() { return this.#connection?.roundTrip ?? 0; }
 
   /// Ends the current pause between two events.
   skip() { this.#pacer.skip(); }

@@ -151,15 +151,16 @@ export class Company {
     if (asks) this.sit(openSeats(state).find((seat) => seat === state.seatRequest?.seat));
   }
 
-  /// Hides or shows a player's messages, on this page only. The name stays valid when seats change.
-  toggleMute(name) {
+  /// Hides or shows a person's messages, and a watcher's name, on this page only.
+  toggleMute(person) {
     const { muted } = this.#state;
-    const names = muted.includes(name) ? muted.filter((other) => other !== name) : [...muted, name];
-    this.#app.set({ state: { ...this.#state, muted: names } });
+    const people = muted.includes(person) ? muted.filter((other) => other !== person) : [...muted, person];
+    this.#app.set({ state: { ...this.#state, muted: people } });
     this.#app.keep();
   }
 
-  async report(seat) {
-    if (await this.#app.ask({ type: "report", seat })) this.#app.toast(t("reported"), "good");
+  /// `target` has a player's `seat` or a watcher's `ticket`.
+  async report(target) {
+    if (await this.#app.ask({ type: "report", ...target })) this.#app.toast(t("reported"), "good");
   }
 }

@@ -2,20 +2,18 @@
 // only the message envelopes of the protocol. It passes the game's frames to `onFrame` and its own
 // state to `onStatus`.
 
-import { OVERLOADED, TOO_MANY, backoff } from "./backoff.js";
-import { SilenceWatch } from "./silence.js";
+import { BLOCKED, BLOCKED_AGAIN, OVERLOADED, TOO_MANY, backoff } from "./backoff.js";
+import { LinkWatch } from "./linkwatch.js";
+import { Reach } from "./reach.js";
 
-// All times are in milliseconds. A connection attempt may take as long as the wait for an answer.
-// Both are so much shorter than the shortest turn that the player can reconnect and still play.
+// In milliseconds. This is so much shorter than the shortest turn that the player can try again and still play.
 const OPEN_WITHIN = 8_000;
-const DOUBT_AFTER = 2_000, ANSWER_WITHIN = 6_000;
-const PING_EVERY = 20_000;
 /// How many unsent messages are kept for the next connection. The server accepts bursts of 40.
 const UNSENT_MOST = 10;
 const RESUMABLE = new Set(["play", "trump", "no_trump", "redeal", "discard", "draw"]);
 const UNANSWERED = { type: "error", code: "unavailable" };
 const INTERRUPTED = { type: "error", code: "interrupted" };
-const RESTART = 1012, TRY_LATER = 1013, PUT_OFF = 3001, TAKEN = 4001;
+const BROKEN = 1006, RESTART = 1012, TRY_LATER = 1013, PUT_OFF = 3001, TAKEN = 4001;
 // The refusals after which a returning client tries again, with the close code that ends the attempt.
 const PASSING = { unavailable: PUT_OFF, overloaded: OVERLOADED, too_many_tries: TOO_MANY };
 // Browsers delay a new socket after many have failed: Chromium by up to 5 s, Firefox by up to 60 s
@@ -32,6 +30,7 @@ export class Connection {
   #isReturning;
   #attempt = 0;
   #overloads = 0;
+  #blocks = 0;
   #failedSockets = 0;
   // Why there is no connection, as the key of a text.
   #cause = "reconnecting";
@@ -40,10 +39,11 @@ export class Connection {
   #waiting = new Map();
   #unsent = [];
   #timer = null;
-  #pinger = null;
-  #doubt = null;
   #deadline = null;
   #watch;
+  #reach;
+  #hasFrame = false;
+  #isAway = false;
   #over = false;
   #joined = false;
   // A watcher who gets a seat receives its cards only with a complete state.
@@ -52,9 +52,20 @@ export class Connection {
   /// `first` is the message that requests a seat: create, join, quick or watch. To resume a seat
   /// instead, pass null with a `token` and the last `version` seen, or 0 for none. The fields of `client`
   /// are added to both. With a `token` or `isReturning`, the request is repeated while its room is out of reach.
-  constructor({ url, healthURL, first = null, token = null, version = 0, isReturning = false, client = {}, auth, onFrame, onStatus, onSilence }) {
-    // The watch outlasts a socket, so that a silence which ends in a close is reported in time too.
-    this.#watch = onSilence && new SilenceWatch(() => this.#joined && this.#ping(), onSilence);
+  constructor({
+    url, healthURL, first = null, token = null, version = 0, isReturning = false, client = {}, auth, isUrgent,
+    onFrame, onStatus, onSilence, onQuality,
+  }) {
+    let wasSilent = false;
+    this.#watch = new LinkWatch({
+      ping: () => this.#write({ type: "ping" }), lose: () => this.#lose(),
+      isUrgent: () => !this.#joined || this.#waiting.size > 0 || Boolean(isUrgent?.()),
+      onChange: (quality) => {
+        onQuality?.(quality);
+        if (wasSilent !== (quality === "silent")) onSilence?.(wasSilent = !wasSilent);
+      },
+    });
+    this.#reach = healthURL && new Reach(healthURL);
     this.#isReturning = isReturning || token !== null;
     this.#first = first;
     this.#client = client;
@@ -64,14 +75,16 @@ export class Connection {
     this.onFrame = onFrame;
     this.onStatus = onStatus;
     this.url = String(url).replace(/^http/, "ws");
-    this.healthURL = healthURL;
     this.onWake = () => this.#wake();
-    globalThis.addEventListener?.("online", this.onWake);
-    globalThis.document?.addEventListener("visibilitychange", this.onWake);
+    this.onAway = ({ type }) => this.#setAway(type === "pagehide");
+    this.#listen("addEventListener");
     this.#open();
   }
 
   get version() { return this.#version; }
+
+  /** The usual time from a message to its reply, in milliseconds. */
+  get roundTrip() { return this.#watch.roundTrip.mean; }
 
   /// Sends a message, or keeps it until the seat is resumed if there is no connection now. The
   /// promise resolves to the reply, which can be an `error`.
@@ -94,10 +107,14 @@ export class Connection {
   close() {
     this.#over = true;
     this.#silence();
-    this.#watch?.reset();
     this.#socket?.close(1000);
-    globalThis.removeEventListener?.("online", this.onWake);
-    globalThis.document?.removeEventListener("visibilitychange", this.onWake);
+    this.#listen("removeEventListener");
+  }
+
+  #listen(method) {
+    globalThis[method]?.("online", this.onWake);
+    globalThis.document?.[method]("visibilitychange", this.onWake);
+    for (const type of ["pagehide", "pageshow"]) globalThis[method]?.(type, this.onAway);
   }
 
   /** Repeats a refused request for a seat. */
@@ -114,6 +131,7 @@ export class Connection {
     this.#silence();
     this.onStatus(this.#attempt === 0 && !this.#isReturning ? { kind: "connecting" } : { kind: "reconnecting", cause: this.#cause });
     this.#failedSockets++;
+    this.#hasFrame = false;
     const last = this.#socket;
     const socket = new WebSocket(this.url, "hokm.v1");
     this.#socket = socket;
@@ -127,21 +145,21 @@ export class Connection {
   }
 
   #opened() {
+    clearTimeout(this.#deadline);
     this.#failedSockets = 0;
     const message = this.#token
       ? { type: "resume", token: this.#token, version: this.#needsState ? 0 : this.#version }
       : { ...this.#first, auth: this.#auth() ?? undefined };
-    this.#greeting = this.#nextId++;
-    this.#write({ ...message, ...this.#client, id: this.#greeting });
-    this.#heard();
-    this.#pinger = setInterval(() => this.#isWatched || this.#ping(), PING_EVERY);
+    this.#greeting = this.#write({ ...message, ...this.#client });
   }
-
-  get #isWatched() { return this.#watch && this.#joined && globalThis.document?.visibilityState !== "hidden"; }
 
   #received(data) {
     let frame;
     try { frame = JSON.parse(data); } catch { return; }
+    this.#hasFrame = true;
+    this.#blocks = 0;
+    this.#reach?.socketWorks();
+    if (!this.#over) this.#watch.received(frame.re);
     if (this.#isReturning && frame.type === "error" && frame.re === this.#greeting && frame.code in PASSING) {
       this.#lose(PASSING[frame.code]);
       return;
@@ -158,8 +176,6 @@ export class Connection {
     }
     const asked = this.#waiting.get(frame.re);
     this.#waiting.delete(frame.re);
-    this.#heard();
-    if (this.#joined && !this.#over) this.#watch?.received();
     asked?.resolve(frame);
     if (frame.type !== "pong") this.onFrame(frame, Boolean(asked));
     if (frame.type === "joined") this.#catchUp(frame.state);
@@ -167,7 +183,6 @@ export class Connection {
 
   #take(frame) {
     this.#joined = true;
-    this.#watch?.reset();
     this.#needsState = false;
     this.#isReturning = true;
     this.#attempt = this.#overloads = 0;
@@ -180,10 +195,7 @@ export class Connection {
   }
 
   #ask(question) {
-    const id = this.#nextId++;
-    this.#waiting.set(id, question);
-    this.#write({ ...question.message, id });
-    this.#expect();
+    this.#waiting.set(this.#write(question.message), question);
   }
 
   #catchUp(state) {
@@ -208,85 +220,76 @@ export class Connection {
     this.#unsent.unshift(...kept);
     if (code === TAKEN) {
       this.#over = true;
-      this.#watch?.reset();
       for (const question of this.#unsent.splice(0)) question.resolve(UNANSWERED);
       this.onStatus({ kind: "taken" });
       return;
     }
     // After 1000 the room has probably ended. The answer to the next attempt tells for certain.
     if (code === RESTART) this.#cause = "restarting";
-    if (this.#cause !== "restarting") this.#cause = code === TRY_LATER || code === PUT_OFF ? "awaiting.room" : "reconnecting";
-    this.#retry(code);
+    if (this.#reach?.isBlocked) this.#cause = "blocked";
+    else if (this.#cause !== "restarting") this.#cause = code === TRY_LATER || code === PUT_OFF ? "awaiting.room" : "reconnecting";
+    if (!this.#isAway) this.#retry(code);
     this.onStatus({ kind: "reconnecting", code, cause: this.#cause });
+    if (code === BROKEN && !this.#hasFrame && !this.#isAway) this.#explainFailure();
+  }
+
+  async #explainFailure() {
+    await this.#reach?.socketFailed();
+    if (this.#over || !this.#reach?.isBlocked || this.#cause === "blocked") return;
+    this.#cause = "blocked";
+    this.onStatus({ kind: "reconnecting", code: BROKEN, cause: this.#cause });
   }
 
   // A request to a machine that is down can hang, so the next one does not wait for it.
   #retry(code) {
     this.#timer = setTimeout(async () => {
-      if (this.#failedSockets < FAILED_SOCKETS_MOST || !this.healthURL) return this.#open();
+      if (this.#failedSockets < FAILED_SOCKETS_MOST || !this.#reach) return this.#open();
       this.#retry(code);
-      if (await isServerUp(this.healthURL) && this.#timer !== null) this.#open();
-    }, backoff(code === OVERLOADED ? this.#overloads++ : this.#attempt++, code));
+      if (await this.#reach.isServerUp() && this.#timer !== null) this.#open();
+    }, this.#delay(code));
   }
 
+  #delay(code) {
+    if (this.#reach?.isBlocked) return backoff(this.#blocks++, this.#token ? BLOCKED_AGAIN : BLOCKED);
+    return backoff(code === OVERLOADED ? this.#overloads++ : this.#attempt++, code);
+  }
+
+  /** Returns the id of the message. */
   #write(message) {
-    if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(JSON.stringify(message));
-  }
-
-  // A network failure does not close a socket. While a reply is pending, a ping is sent after a
-  // short time: the gateway answers it at once, even if the room is paused and replies late.
-  #expect() {
-    this.#doubt ??= setTimeout(() => this.#ping(), DOUBT_AFTER);
-  }
-
-  #ping() {
-    this.#write({ type: "ping", id: this.#nextId++ });
-    this.#deadline ??= setTimeout(() => this.#lose(), ANSWER_WITHIN);
-  }
-
-  #heard() {
-    this.#calm();
-    if (!this.#joined || this.#waiting.size > 0) this.#expect();
-  }
-
-  #calm() {
-    clearTimeout(this.#doubt);
-    clearTimeout(this.#deadline);
-    this.#doubt = null;
-    this.#deadline = null;
+    const id = this.#nextId++;
+    if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(JSON.stringify({ ...message, id }));
+    this.#watch.sent(id);
+    return id;
   }
 
   // The browser reports the end of a silent socket only much later, or never.
-  #lose(code = 1006) {
+  #lose(code = BROKEN) {
     const socket = this.#socket;
     this.#socket = null;
-    socket.close();
+    socket?.close();
     this.#closed(code);
+  }
+
+  // A browser keeps the page that the player has left for the Back button, and may keep its socket open.
+  #setAway(isAway) {
+    if (isAway === this.#isAway || this.#over) return;
+    this.#isAway = isAway;
+    if (isAway) this.#lose();
+    else this.#open();
   }
 
   // A connection that was opened on another network, or before the device slept, may be dead
   // without an error.
   #wake() {
-    if (globalThis.document?.visibilityState === "hidden" || this.#over) return;
+    if (globalThis.document?.visibilityState === "hidden" || this.#over || this.#isAway) return;
     if (this.#timer !== null || this.#socket.readyState === WebSocket.CONNECTING) this.#open();
-    else this.#ping();
-    if (this.#joined) this.#watch?.restart();
+    else this.#watch.probe();
   }
 
   #silence() {
     clearTimeout(this.#timer);
-    clearInterval(this.#pinger);
+    clearTimeout(this.#deadline);
     this.#timer = null;
-    this.#calm();
+    this.#watch.stop();
   }
-}
-
-/**
- * A proxy that forwards only some paths answers with 404, and with 502 or 503 while the server is down.
- * @param {string} url
- * @returns {Promise<boolean>}
- */
-function isServerUp(url) {
-  const request = { method: "HEAD", cache: "no-store", redirect: "manual", signal: AbortSignal.timeout?.(OPEN_WITHIN) };
-  return fetch(url, request).then(({ status }) => status < 500, () => false);
 }

@@ -9,10 +9,13 @@ import { installDeck } from "./faces/deck.js";
 import { installPersianZero } from "./faces/zero.js";
 import { setLanguage } from "./i18n.js";
 import { listen } from "./keys.js";
+import { withPendingMove } from "./moves.js";
 import { TableNews } from "./news.js";
 import { unlockSound } from "./sound.js";
 import { isInMatch } from "./state.js";
 import { Root } from "./views/root.js";
+
+if (document.body.className === "is-outdated") throw new Error("this browser is too old for the page");
 
 const region = h("div", { class: "spoken", role: "log", "aria-live": "polite", "aria-relevant": "additions" });
 const place = document.getElementById("app");
@@ -35,8 +38,9 @@ function render(model) {
   }
   document.documentElement.dataset.theme = settings.theme;
   document.documentElement.dataset.deck = settings.deck;
-  root.update(model);
-  call.update(model);
+  const shown = withPendingMove(model);
+  root.update(shown);
+  call.update(shown);
   tableNews.update(model);
   app.company.update(model);
   app.account.update(model);

@@ -1,9 +1,19 @@
 // Sends the player's moves. A move is `pending` in the model until the table shows or refuses it.
 
-import { isMyTurn } from "./state.js";
+import { applyEvent, isDrawing, isMyTurn } from "./state.js";
+
+/** Returns the model as the views show it: a pending card has left the hand, and the turn is over. */
+export function withPendingMove(model) {
+  const { state, pending } = model;
+  if (pending === "draw") return { ...model, state: { ...state, turn: null } };
+  if (!state.cards.includes(pending)) return model;
+  const after = applyEvent(state, { type: "played", seat: state.seat, card: pending });
+  return { ...model, state: isDrawing(state) ? { ...after, trick: state.trick, burned: pending } : after };
+}
 
 export class Moves {
   #app;
+  #latest = null;
 
   constructor(app) { this.#app = app; }
 
@@ -31,6 +41,8 @@ export class Moves {
     const { hand, ply, endsAt } = state.turn;
     app.set({ pending, early: null });
     const accepted = message.type === "trump" ? app.ask(message, endsAt) : app.ask({ ...message, hand, ply });
-    if (!await accepted) app.set({ pending: null });
+    this.#latest = accepted;
+    // A late refusal must not take back the player's next move.
+    if (!await accepted && this.#latest === accepted) app.set({ pending: null });
   }
 }

@@ -3,10 +3,13 @@
 
 import { emoteText } from "./announce.js";
 import { isolate, t } from "./i18n.js";
+import { isMutedWatcher } from "./state.js";
 
+/** @typedef {{ticket: number, name: string, person: number | string}} Visitor A watcher with a name, who may have gone. */
+/** @typedef {{muted: (number | string)[], visitors: Visitor[], latecomers: {waiting: {ticket: number, name: string}[]}}} Company */
 /**
  * @typedef {object} CompanyModel The part of the page's model that concerns the people around a table.
- * @property {import("../sdk/hokm.js").State & {muted: string[], latecomers: {waiting: {ticket: number, name: string}[]}}} state
+ * @property {import("../sdk/hokm.js").State & Company} state
  * @property {{kind: string}} status
  * @property {string} name
  * @property {?string} panel
@@ -68,10 +71,11 @@ export class TableNews {
   }
 
   /** @param {CompanyModel["state"]} state */
-  #arrivals({ spectators, latecomers, muted, seat }) {
+  #arrivals(state) {
+    const { spectators, latecomers, seat } = state;
     if (this.#arrived.size >= ARRIVALS_MOST) return null;
-    const names = [...spectators.named, ...latecomers.waiting].map(({ name }) => name)
-      .filter((name) => !this.#arrived.has(name) && !muted.includes(name));
+    const names = [...spectators.named, ...latecomers.waiting].filter((one) => !isMutedWatcher(state, one))
+      .map(({ name }) => name).filter((name) => !this.#arrived.has(name));
     for (const name of names) this.#arrived.add(name);
     return seat !== null && names.length > 0 && t("audience.arrived", { name: isolate(names.at(-1)) });
   }

@@ -5,6 +5,8 @@
 import { handSize, legalCards, plyOf } from "./rules.js";
 
 export const CHAT_KEPT = 100;
+// The server takes reports of as many watchers who have gone.
+const VISITORS_KEPT = 16;
 
 /** The codes of the notices that end an ordered match before its last card. */
 export const ENDINGS = ["forfeit", "no_show", "abandoned", "cancelled"];
@@ -29,6 +31,7 @@ export const initial = Object.freeze({
   phase: null, seats: [null, null, null, null], target: 7, ...newMatch(4),
   chat: [], said: [null, null, null, null], muted: [], paused: null, notice: null, queued: null,
   latecomers: { waiting: [], seated: [] }, ordered: null, ending: null,
+  people: [], visitors: [],
   spectators: { count: 0, named: [], chat: false }, botsAt: null, seatRequest: null, forfeits: [],
 });
 
@@ -57,11 +60,17 @@ export function reduce(state, frame, now) {
     case "latecomers": return { ...state, latecomers: { waiting: frame.waiting, seated: frame.seated } };
     case "countdown": return { ...state, botsAt: clock(frame.bots_ms, now).endsAt };
     case "forfeit": return { ...state, forfeits: frame.seats.map(({ seat, in_ms }) => ({ seat, at: now + in_ms })) };
-    case "spectators": return { ...state, spectators: { count: frame.count, named: frame.named, chat: frame.chat } };
+    case "people": return { ...state, people: frame.seats };
+    case "spectators": {
+      const here = frame.named.map((one) => ({ ...one, person: personOf(one) }));
+      const gone = state.visitors.filter(({ person }) => !here.some((one) => one.person === person));
+      const visitors = [...here, ...gone].slice(0, VISITORS_KEPT);
+      return { ...state, visitors, spectators: { count: frame.count, named: frame.named, chat: frame.chat } };
+    }
     case "spectator_said": {
-      const { name, text, emote } = frame;
-      if (state.muted.includes(name)) return state;
-      return { ...state, chat: [...state.chat, { seat: null, name, text, emote, at: now }].slice(-CHAT_KEPT) };
+      const { name, ticket, text, emote } = frame, person = personOf(frame);
+      if (state.muted.includes(person)) return state;
+      return { ...state, chat: [...state.chat, { seat: null, name, ticket, person, text, emote, at: now }].slice(-CHAT_KEPT) };
     }
     case "disconnected": return { ...state, turn: stopped(state.turn, now) };
     case "waiting": return { ...state, paused: String(frame.reason ?? ""), turn: stopped(state.turn, now) };
@@ -100,10 +109,10 @@ function joined(state, frame, now) {
   const table = frame.state;
   const matchNumber = table.match ?? 1;
   // What the page knows of this room and of this match, and the new state does not contain.
-  const { chat, muted, latecomers } = state.room === frame.room ? state : initial;
+  const { chat, muted, latecomers, people, visitors } = state.room === frame.room ? state : initial;
   const known = state.room === frame.room && state.matchNumber === matchNumber ? state : initial;
   const next = {
-    ...initial, ...here, version: frame.version, matchNumber, chat, muted, latecomers,
+    ...initial, ...here, version: frame.version, matchNumber, chat, muted, latecomers, people, visitors,
     phase: table.phase, seats: table.seats, target: table.target, score: table.score,
     hand: table.hand, hakem: table.hakem, trump: table.trump ?? table.no_trump ?? null, cards: table.cards ?? [],
     counts: table.counts, trick: table.trick ?? [], tricks: table.tricks,
@@ -246,6 +255,7 @@ const EVENTS = {
     hands: [...state.hands, {
       hand: state.hand, winner, points, kot, score, hakem: state.hakem, trump: state.trump,
       tricks: state.tricks, commitment: state.commitment, reveal: reveal ?? null, dealt: state.dealt,
+      lineup: { seats: state.seats, seat: state.seat },
     }],
   }),
 
@@ -262,7 +272,7 @@ function speak(state, line) {
   const { name = "", bot = false } = state.seats[line.seat] ?? {};
   return {
     ...state,
-    chat: [...state.chat, { ...line, name, bot, own: line.seat === state.seat }].slice(-CHAT_KEPT),
+    chat: [...state.chat, { ...line, name, bot, person: personAt(state, line.seat), own: line.seat === state.seat }].slice(-CHAT_KEPT),
     said: replaced(state.said, line.seat, line),
   };
 }
@@ -284,6 +294,8 @@ export const teamsOf = (state) => [...new Set(seatsInOrder(state).map((seat) => 
 export const seatsOf = (state, team) => seatsInOrder(state).filter((seat) => teamOf(state, seat) === team);
 export const isMine = (state, seat) => state.seat !== null && teamOf(state, seat) === myTeam(state);
 export const isMyTurn = (state) => state.turn !== null && state.turn.seat === state.seat;
+/** Whether the player is on turn, or may be next. */
+export const isTurnNear = (state) => state.seat !== null && [state.seat, seatAt(state, state.seats.length - 1)].includes(state.turn?.seat);
 export const canClaim = (state) => isMyTurn(state) && state.claimable?.hand === state.turn.hand && state.claimable?.ply === state.turn.ply;
 
 /** Returns the number by which players count a hand. The server's numbers skip a hand that was dealt anew. */
@@ -294,7 +306,12 @@ export const isHosted = (state) => Boolean(state.options.hosted);
 export const isHost = (state) => state.host !== null && state.host === state.seat;
 export const admitsLatecomers = (state) => isHosted(state) && !state.options.public;
 export const isOtherPerson = (state, seat) => seat !== state.seat && state.seats[seat]?.bot === false;
-export const isMuted = (state, seat) => isOtherPerson(state, seat) && state.muted.includes(state.seats[seat].name);
+/** These identify a person at the table. An older server sends no numbers, so a seat or a connection must do. */
+export const personAt = ({ people, seats }, seat) => people[seat] ?? `${seat} ${seats[seat]?.name}`;
+export const personOf = ({ person, ticket }) => person ?? `watcher ${ticket}`;
+export const isMuted = (state, seat) => isOtherPerson(state, seat) && state.muted.includes(personAt(state, seat));
+export const isMutedWatcher = ({ muted, visitors }, { ticket }) =>
+  muted.includes(personOf(visitors.find((one) => one.ticket === ticket) ?? { ticket }));
 export const hasStandIn = (state, seat = state.seat) => state.level >= 2 && Boolean(state.seats[seat]?.stand_in);
 
 /// Returns the seats that this player or watcher may take now.

@@ -103,7 +103,9 @@ export interface State {
   /** The latest own turn in which `claim` was possible. */
   readonly claimable: { hand: number; ply: number } | null;
   /** `count` includes the watchers without a name. With `chat`, those with a name may send `say` and `emote`. */
-  readonly spectators: { count: number; named: readonly { ticket: number; name: string; picture: number }[]; chat: boolean };
+  readonly spectators: { count: number; named: readonly { ticket: number; name: string; picture: number; person?: number }[]; chat: boolean };
+  /** By seat, a number that identifies the player at this table under any name. It is empty if the server sent none. */
+  readonly people: readonly (number | null)[];
   /** When bots take the free seats, on the clock of `Date.now()`, or null. */
   readonly botsAt: number | null;
   /** The seats that forfeit unless their players return, each with that time on the clock of `Date.now()`. */
@@ -177,10 +179,11 @@ export interface ConnectionOptions {
   client?: object;
   onFrame: (frame: Frame, isReply: boolean) => void;
   onStatus: (status: Status) => void;
-  /**
-   * Called with true after 1.8 s without a frame at a table, and with false once frames arrive steadily again.
-   * With this option, a page that is not hidden sends a `ping` after each second of silence.
-   */
+  /** Whether the player needs the connection soon. A `ping` then follows 4 s of silence instead of 20 s. */
+  isUrgent?: () => boolean;
+  /** A link is `slow` if its round trip is long or a reply is overdue, and `silent` when a `ping` is 4 s overdue. */
+  onQuality?: (quality: "good" | "slow" | "silent") => void;
+  /** Called with true when the link becomes `silent`, and with false at the next frame. */
   onSilence?: (isSilent: boolean) => void;
 }
 
@@ -188,6 +191,8 @@ export interface ConnectionOptions {
 export class Connection {
   constructor(options: ConnectionOptions);
   readonly version: number;
+  /** The usual time from a message to its reply, in milliseconds. */
+  readonly roundTrip: number;
   /** `until` is the time after which the message is not repeated on a new connection. */
   send(message: Message, until?: number | null): Promise<Frame>;
   /** Repeats a refused request, with the current token of `auth`. */

@@ -27,6 +27,7 @@ const withSockets = async (body, options = {}) => {
   };
   const stop = (id) => timers.delete(id);
   Object.assign(globalThis, {
+    fetch: () => new Promise(() => {}),
     setTimeout: start, clearTimeout: stop, setInterval: (act, every) => start(act, every, every), clearInterval: stop,
     WebSocket: class {
       static CONNECTING = 0;
@@ -54,7 +55,7 @@ const withSockets = async (body, options = {}) => {
       get said() { return this.sent.slice(1).filter(({ type }) => type !== "ping"); }
     },
   });
-  Date.now = () => time;
+  Date.now = performance.now = () => time;
   const frames = [], statuses = [];
   const connection = new Connection({
     token: "t", version: 7, url: "ws://nowhere", healthURL: "/healthz", ...options,
@@ -66,6 +67,7 @@ const withSockets = async (body, options = {}) => {
     connection.close();
     Object.assign(globalThis, real);
     Date.now = now;
+    delete performance.now;
   }
 };
 
@@ -259,76 +261,129 @@ test("a watcher who got a seat but not yet its cards resumes with the complete s
   equal(next().join().sent[0].version, 0);
 }));
 
-/// A seated connection with `onSilence`. `answer(ms)` lets the server answer pings after that time, or never.
-const withWatch = (body) => {
-  const reports = [];
+/// A seated connection. `answer(ms)` lets the server answer each message after that time, or never.
+const withWatch = (body, options = {}) => {
+  const reports = [], qualities = [], pings = [];
   return withSockets((tools) => {
     const socket = tools.next().join();
-    let roundTrip = null, pings = 0;
-    socket.send = () => {
-      pings++;
-      if (roundTrip !== null) setTimeout(() => socket.hear({ type: "pong" }), roundTrip);
+    let roundTrip = () => null;
+    socket.send = (text) => {
+      const { type, id } = JSON.parse(text), time = roundTrip();
+      if (type === "ping") pings.push(Date.now());
+      if (time !== null) setTimeout(() => socket.hear({ type: type === "ping" ? "pong" : "ok", re: id }), time);
     };
-    return body({ ...tools, socket, reports, pings: () => pings, answer: (time) => { roundTrip = time; } });
-  }, { onSilence: (isSilent) => reports.push(isSilent) });
+    const answer = (time) => { roundTrip = typeof time === "function" ? time : () => time; };
+    return body({ ...tools, socket, reports, qualities, pings, answer });
+  }, { onSilence: (isSilent) => reports.push(isSilent), onQuality: (quality) => qualities.push(quality), ...options });
 };
 
-test("silence is reported after 1.8 s, and the socket is replaced before a bot stands in", () =>
-  withWatch(({ socket, reports, pings, next, pass }) => {
-    pass(1799);
-    equal(reports, []);
+test("an unanswered move shows a sign after 1 s and a warning after 6 s, until the next socket works", () =>
+  withWatch(({ connection, socket, reports, qualities, next, pass }) => {
+    connection.send(CARD);
+    pass(999);
+    equal(qualities, []);
+    pass(5000);
+    equal([qualities, reports], [["slow"], []]);
     pass(1);
-    equal([reports, pings(), socket.readyState], [[true], 1, 1]);
-    pass(5200 + RETRY);
+    equal([reports, socket.readyState], [[true], 1]);
+    pass(2000 + RETRY);
     next().join();
-    equal(reports, [true, false]);
+    equal([qualities, reports], [["slow", "silent", "good"], [true, false]]);
   }));
 
-test("a silence that ends in a close is reported as early", () =>
-  withWatch(({ socket, reports, pass }) => {
-    pass(1500);
-    socket.close();
-    pass(300);
-    equal(reports, [true]);
-  }));
+for (const [isNear, after] of [[true, 11_000], [false, 27_000]]) {
+  test(`a dead socket is replaced after ${after} ms if the turn is ${isNear ? "near" : "far"}`, () =>
+    withWatch(({ socket, pass }) => {
+      pass(after - 1);
+      equal(socket.readyState, 1);
+      pass(1);
+      equal(socket.readyState, 3);
+    }, { isUrgent: () => isNear }));
+}
 
-for (const [roundTrip, expected] of [[0, []], [600, []], [790, []], [900, [true]], [5000, [true]]]) {
-  test(`a round trip of ${roundTrip} ms keeps its socket and does not flicker`, () =>
-    withWatch(({ socket, reports, pings, answer, pass }) => {
+for (const [roundTrip, expected] of [[0, []], [500, []], [900, ["slow"]], [1500, ["slow"]], [4900, ["slow"]]]) {
+  test(`a round trip of ${roundTrip} ms keeps its socket, and gives at most a steady sign`, () =>
+    withWatch(({ connection, socket, qualities, answer, pass }) => {
+      const play = (moves) => Array.from({ length: moves }, () => [connection.send(CARD), pass(6000)]);
       answer(roundTrip);
-      pass(60 * (1000 + roundTrip));
-      equal([reports, pings(), socket.readyState], [expected, 60, 1]);
+      play(5);
+      const settled = qualities.length;
+      play(50);
+      equal([qualities.slice(-1), qualities.length, qualities.includes("silent"), socket.readyState], [expected, settled, false, 1]);
       answer(50);
-      pass(2000);
-      equal(reports.at(-1) ?? false, false);
+      play(12);
+      equal(qualities.at(-1) ?? "good", "good");
     }));
 }
+
+test("jitter and stalls cause no warning, and at most ten pings a minute", () =>
+  withWatch(({ connection, socket, reports, pings, answer, pass }) => {
+    let seed = 1;
+    const random = () => (seed = (seed * 48271) % 2147483647) / 2147483647;
+    // Fast spells make each stall a surprise.
+    for (const jitter of [1200, 0, 1200]) {
+      answer(() => 300 + jitter * random() + (random() < 0.2 ? 3000 : 0));
+      for (let move = 0; move < 500; move++) {
+        connection.send(CARD);
+        pass(500 + 9000 * random());
+      }
+    }
+    equal([reports, socket.readyState], [[], 1]);
+    equal([pings.length > 100, pings.every((time, index) => index < 10 || time - pings[index - 10] > 60_000)], [true, true]);
+  }, { isUrgent: () => true }));
 
 test("a busy table and a closed connection cost no ping", () =>
   withWatch(({ connection, socket, reports, pings, pass }) => {
     for (let version = 8; version < 60; version++) {
-      pass(900);
+      pass(3900);
       socket.hear({ type: "events", version, events: [] });
     }
     connection.close();
     pass(60_000);
-    equal([pings(), reports], [0, []]);
-  }));
+    equal([pings, reports], [[], []]);
+  }, { isUrgent: () => true }));
 
-test("a hidden page pings every 20 s, and finds a dead socket when it is shown", () =>
+test("an idle page pings every 20 s, and tests its socket when it is shown", () =>
   withWatch(({ connection, reports, pings, answer, pass }) => {
     answer(0);
-    Object.defineProperty(document, "visibilityState", { value: "hidden", configurable: true });
     pass(65_000);
-    delete document.visibilityState;
-    equal([pings(), reports], [3, []]);
+    equal([pings.length, reports], [3, []]);
     answer(null);
     connection.onWake();
-    pass(1800);
-    equal(reports, [true]);
+    pass(5000);
+    equal([pings.length, reports], [4, [true]]);
   }));
 
-test("without onSilence, the first ping comes after 20 s", () =>
+test("a page that was left has no socket until it is shown again", () =>
+  withSockets(({ next, pass }) => {
+    const socket = next().join();
+    dispatchEvent(new Event("pagehide"));
+    dispatchEvent(new Event("online"));
+    pass(60_000);
+    equal([socket.readyState, next()], [3, undefined]);
+    dispatchEvent(new Event("pageshow"));
+    equal(next().join().sent[0].type, "resume");
+  }));
+
+for (const [way, options, hangs] of [["new", { token: null, first: { type: "quick" } }], ["returning", {}], ["hanging", {}, true]]) {
+  test(`a ${way} socket that is blocked is named so, and tried ever less often`, () =>
+    withSockets(async ({ statuses, next, pass }) => {
+      globalThis.fetch = async () => ({ status: 200 });
+      const opened = [];
+      let namedAt = null;
+      for (let time = 0; time < 120_000; time += 100) {
+        for (let socket; (socket = next()); opened.push(time)) if (!hangs) socket.close();
+        for (let step = 0; step < 8; step++) await null;
+        if (statuses.at(-1).cause === "blocked") namedAt ??= time;
+        pass(100);
+      }
+      const early = opened.filter((time) => time < 40_000).length;
+      equal(namedAt !== null && namedAt <= (hangs ? 17_000 : 7100), true, `named after ${namedAt} ms`);
+      equal(early <= 14 && opened.length - early <= 11, true, `sockets at ${opened}`);
+    }, options));
+}
+
+test("the first ping comes after 20 s", () =>
   withSockets(({ next, pass }) => {
     const socket = next().join();
     pass(19_999);

@@ -163,3 +163,16 @@ test("a player whose seat was taken watches without cards", () => {
   const state = reduce(joined(), { type: "seat", seat: null, token: null }, 0);
   equal([state.spectator, state.cards], [true, []]);
 });
+
+test("without the server's numbers, muting a player leaves a namesake", async () => {
+  const { personAt } = await import("/js/state.js");
+  const state = joined({ seats: ["A", "Ali", "Ali", "D"].map((name) => player(name)) });
+  const said = [1, 2].map((seat) => ({ type: "said", seat, text: `from ${seat}` }));
+  equal(reduce({ ...state, muted: [personAt(state, 1)] }, events(6, ...said), 0).chat.map(({ text }) => text), ["from 2"]);
+});
+
+test("a hand that the page did not see is not the latecomer's", async () => {
+  const { asInHand } = await import("/js/lineup.js");
+  const state = { ...joined({ hand: 3, hands: [{ hand: 1 }, { hand: 2 }] }), latecomers: { seated: [{ seat: 0, hand: 2 }] } };
+  equal([1, 2].map((hand) => asInHand(state, hand)).map(({ seat, seats }) => [seat, seats[0].name === "A"]), [[null, false], [0, true]]);
+});

@@ -13,19 +13,20 @@ package struct WebPage {
     private var scripts: [String] = []
     private var styles: [String] = []
 
-    /// Replaces each line of the template that refers to a style sheet or a module by its content.
+    /// Replaces each line of the template that refers to a style sheet or a script by its content.
     package init(template: String, sources: [String: [UInt8]]) throws(WebSourceError) {
         for line in template.split(separator: "\n") {
             if let path = Self.path(in: line, after: #"<link rel="stylesheet" href=""#) {
-                guard let bytes = sources[path] else {
-                    throw WebSourceError(path: path, reason: "no such file")
-                }
-                let style = CodeLines.lines(of: bytes).joined(separator: "\n")
+                let style = try Self.content(of: path, in: sources)
                 tail += "<style>\(style)</style>\n"
                 styles.append(ContentHash(style).policySource)
             } else if let path = Self.path(in: line, after: #"<script type="module" src=""#) {
                 let script = try ScriptLinker.link(path, sources: sources)
                 tail += "<script type=\"module\">\(script)</script>\n"
+                scripts.append(ContentHash(script).policySource)
+            } else if let path = Self.path(in: line, after: #"<script src=""#) {
+                let script = try Self.content(of: path, in: sources)
+                tail += "<script>\(script)</script>\n"
                 scripts.append(ContentHash(script).policySource)
             } else if head == nil, let mark = line.firstRange(of: Self.originMark) {
                 head = tail + line[..<mark.lowerBound]
@@ -41,6 +42,15 @@ package struct WebPage {
         [("script-src", scripts), ("style-src", styles)].map { name, hashes in
             ([name] + others + hashes).joined(separator: " ")
         }
+    }
+
+    private static func content(of path: String, in sources: [String: [UInt8]])
+        throws(WebSourceError) -> String
+    {
+        guard let bytes = sources[path] else {
+            throw WebSourceError(path: path, reason: "no such file")
+        }
+        return CodeLines.lines(of: bytes).joined(separator: "\n")
     }
 
     private static func path(in line: Substring, after start: String) -> String? {

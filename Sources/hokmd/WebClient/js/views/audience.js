@@ -1,18 +1,28 @@
-// The watchers of a table: one line for each screen, and the chat's list with a button that mutes each of them.
+// The watchers of a table: one line for each screen, and the chat's list with buttons that mute and report them.
 
 import { h, keyed } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { counted, isolate, t } from "../i18n.js";
+import { isMutedWatcher } from "../state.js";
 
 /** @typedef {import("../news.js").CompanyModel} CompanyModel */
+/** @typedef {import("../news.js").Visitor} Visitor */
+
+/**
+ * A muted watcher's name may be the insult.
+ * @param {CompanyModel["state"]} state
+ * @param {{ticket: number, name: string}} watcher
+ */
+export const shownName = (state, watcher) => (isMutedWatcher(state, watcher) ? t("audience.muted") : watcher.name);
 
 /**
  * Returns who waits for a seat and who only watches, or "". Older servers report only the line.
  * @param {CompanyModel} model
  */
-export function audienceText({ state: { spectators, latecomers: { waiting } }, unnamed = 0 }) {
-  const inLine = waiting.map(({ name }) => isolate(name));
-  const others = spectators.named.filter(({ ticket }) => !waiting.some((one) => one.ticket === ticket)).map(({ name }) => isolate(name));
+export function audienceText({ state, unnamed = 0 }) {
+  const { spectators, latecomers: { waiting } } = state;
+  const watching = spectators.named.filter(({ ticket }) => !waiting.some((one) => one.ticket === ticket));
+  const [inLine, others] = [waiting, watching].map((people) => people.map((one) => isolate(shownName(state, one))));
   if (unnamed) others.push(counted("audience.guests", unnamed));
   return Object.entries({ "audience.line": inLine, "audience.watching": others }).filter(([, people]) => people.length > 0)
     .map(([key, people]) => t(key, { people: people.join(t("comma")) })).join(t("audience.separator"));
@@ -37,14 +47,29 @@ export class AudienceList {
 
   /** @param {CompanyModel} model */
   update(model) {
-    const { spectators, chat, muted } = model.state;
+    const { visitors, chat, muted, people } = model.state;
     // A watcher who writes and leaves at once can be muted too.
-    const people = spectators.chat ? [...spectators.named, ...chat.filter(({ seat }) => seat === null)] : [];
-    const names = [...new Set(people.map(({ name }) => name))].filter((name) => !isOwnWatcher(model, name));
-    keyed(this.element, [names, muted], () => names.length > 0 && [h("span", { class: "faint", text: t("audience") }), ...names.map((name) =>
+    const all = /** @type {Visitor[]} */ ([...visitors, ...chat.filter((line) => "ticket" in line)]);
+    const watchers = all.filter(({ person, name }, index) => all.findIndex((one) => one.person === person) === index
+      && !people.some((seated) => seated === person) && !isOwnWatcher(model, name));
+    keyed(this.element, [watchers, muted], () => watchers.length > 0
+      && [h("span", { class: "faint", text: t("audience") }), ...watchers.map((one) => this.#buttons(one, muted.includes(one.person)))]);
+  }
+
+  /**
+   * @param {Visitor} watcher
+   * @param {boolean} isMuted
+   */
+  #buttons({ ticket, person, name }, isMuted) {
+    const shown = isMuted ? t("audience.muted") : name;
+    return h("span", { class: "audience-person" },
       h("button", {
-        class: "button small", type: "button", title: t("mute"), "aria-label": `${t("mute")}: ${name}`, "aria-pressed": String(muted.includes(name)),
-        onclick: () => this.app.company.toggleMute(name),
-      }, h("bdi", { text: name }), icon(muted.includes(name) ? "muted" : "sound")))]);
+        class: "button small", type: "button", title: t("mute"), "aria-label": `${t("mute")}: ${shown}`, "aria-pressed": String(isMuted),
+        data: { action: "mute" }, onclick: () => this.app.company.toggleMute(person),
+      }, h("bdi", { text: shown }), icon(isMuted ? "muted" : "sound")),
+      h("button", {
+        class: "round", type: "button", title: t("report"), "aria-label": `${t("report")}: ${shown}`,
+        data: { action: "report" }, onclick: () => this.app.company.report({ ticket }),
+      }, icon("flag")));
   }
 }

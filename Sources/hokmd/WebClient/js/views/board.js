@@ -3,7 +3,7 @@
 import { h, keyed } from "../dom.js";
 import { medallion } from "../faces/medallion.js";
 import { t } from "../i18n.js";
-import { hasPartners, isHost, isMine, isOtherPerson, openSeats, placeOf, seatAt, sideOf } from "../state.js";
+import { hasPartners, isHost, isMine, isMuted, isOtherPerson, openSeats, placeOf, seatAt, sideOf } from "../state.js";
 import { button } from "./controls.js";
 import { face, nameTag } from "./person.js";
 
@@ -13,7 +13,7 @@ function noteOf(state, seat) {
   if (openSeats(state).includes(seat)) return "seat.tap";
   if (!player) return null;
   if (!player.online) return "away";
-  if (state.muted.includes(player.name)) return "muted";
+  if (isMuted(state, seat)) return "muted";
   if (state.spectator) return null;
   return isMine(state, seat) ? "your.partner" : "opponent";
 }

@@ -12,6 +12,8 @@ import { tool } from "./controls.js";
 import { nameField } from "./profile.js";
 
 const TEXT_MOST = 200;
+// A reader who is within so many pixels of the end follows the new lines.
+const NEAR_END = 24;
 
 /**
  * Returns what the foot of the chat offers. The table drops a watcher's name that it refuses.
@@ -33,6 +35,7 @@ export class Chat {
     // For the screens on which the players have no bubbles of their own.
     this.preview = new Bubble({ withName: true });
     this.lines = h("ol", { class: "lines", tabindex: 0, "aria-label": t("chat") });
+    this.shown = [];
     this.field = h("input", {
       class: "chat-field", maxlength: TEXT_MOST, dir: "auto", autocomplete: "off", enterkeyhint: "send",
       "aria-label": t("chat.write"), placeholder: t("chat.write"),
@@ -79,13 +82,31 @@ export class Chat {
     }
     this.chat = state.chat;
     this.muted = state.muted;
-    const lines = state.chat.filter(({ own, name }) => own || !state.muted.includes(name));
+    const lines = state.chat.filter(({ own, person }) => own || !state.muted.includes(person));
     const last = opened ? null : lines.at(-1);
     this.preview.show(last?.seat === null ? { ...last, name: watcherName(last.name) } : last);
+    const keepPlace = lines.at(-1)?.own && lines.at(-1) !== this.shown.at(-1) ? null : this.#place();
     const changed = keyed(this.lines, [lines, access], () => lines.length > 0
       ? lines.map((line) => this.#line(line, state))
       : h("li", { class: "faint chat-empty", text: t(access === "say" ? "chat.empty" : "chat.none") }));
-    if (changed) this.showNewest();
+    this.shown = lines;
+    if (changed && !keepPlace?.()) this.showNewest();
+  }
+
+  /**
+   * Returns null if the reader is at the end. Otherwise it returns a function that scrolls back to the
+   * line that is being read, and returns whether the chat still has it.
+   */
+  #place() {
+    const list = this.lines;
+    if (list.scrollHeight - list.scrollTop - list.clientHeight < NEAR_END) return null;
+    const topOf = (index) => list.children[index].getBoundingClientRect().top - list.getBoundingClientRect().top;
+    const visible = this.shown.map((line, index) => ({ line, top: topOf(index) })).filter(({ top }) => top >= 0);
+    return () => {
+      const kept = visible.find(({ line }) => this.shown.includes(line));
+      if (kept) list.scrollTop += topOf(this.shown.indexOf(kept.line)) - kept.top;
+      return Boolean(kept);
+    };
   }
 
   showNewest() { this.lines.scrollTop = this.lines.scrollHeight; }

@@ -14,6 +14,9 @@ const FIRST_PACKET = 5;
 /// How far the outermost cards of a fan extend to each side, as a fraction of a card's width.
 const LEAN = 0.16;
 const SLIDE = { duration: 220, easing: "cubic-bezier(.2, .8, .3, 1)" };
+// When a card leaves the hand, its neighbour moves under the finger. So the hand takes no tap until the
+// move is answered, and for this many milliseconds more, which is longer than a double tap.
+const SETTLES_IN = 400;
 
 /// Computes the positions of `count` cards of the given width in `room` pixels. Returns rows of {
 /// x, y, turn } and the total height.
@@ -51,6 +54,7 @@ export class Hand {
     this.cards = new Map();
     this.order = [];
     this.raised = null;
+    this.isWaiting = false;
     this.element = h("div", { class: "hand", role: "group", "aria-label": t("your.cards"), dir: "ltr" });
     this.element.addEventListener("keydown", (event) => this.#key(event));
     this.element.addEventListener("focusin", (event) => this.#rove(event.target.closest("button")));
@@ -68,6 +72,9 @@ export class Hand {
     const order = this.#sorted(state);
     const changed = order.join() !== this.order.join();
     if (changed || !legal.has(this.raised)) this.raised = null;
+    const hasLost = this.order.some((card) => !order.includes(card));
+    const isWaiting = Boolean(pending) && (hasLost || this.isWaiting);
+    if (hasLost || isWaiting !== this.isWaiting) this.#settle(isWaiting);
     if (changed) this.#set(order);
     for (const card of order) {
       const button = this.cards.get(card);
@@ -77,7 +84,6 @@ export class Hand {
       button.classList.toggle("illegal", turn && !legal.has(card));
       setAttribute(button, "aria-pressed", early === card && "true");
       button.classList.toggle("advised", advised === card);
-      button.classList.toggle("pending", pending === card);
       button.classList.toggle("raised", this.raised === card);
     }
     this.taps = settings.taps;
@@ -87,6 +93,14 @@ export class Hand {
     if (turn && !this.isTurn) this.#focusPlayable();
     this.isTurn = turn;
     this.early = early;
+  }
+
+  #settle(isWaiting) {
+    this.isWaiting = isWaiting;
+    this.isFocusChosen = false;
+    clearTimeout(this.settling);
+    this.element.classList.add("settling");
+    if (!isWaiting) this.settling = setTimeout(() => this.element.classList.remove("settling"), SETTLES_IN);
   }
 
   // The focus stays where it is if the player is using another part of the page.
@@ -160,8 +174,10 @@ export class Hand {
   }
 
   #key(event) {
-    // A key that is held down must not go on to play the next card.
-    if (event.repeat && event.key === "Enter") return event.preventDefault();
+    // A key that is held down or pressed twice must not go on to play the card that got the focus.
+    const isRepeated = event.repeat || (!this.isFocusChosen && this.element.classList.contains("settling"));
+    if (event.key === "Enter" || event.key === " ") return isRepeated && event.preventDefault();
+    this.isFocusChosen = true;
     const at = this.order.indexOf(event.target.closest("button")?.dataset.card);
     if (at < 0) return;
     const last = this.order.length - 1;

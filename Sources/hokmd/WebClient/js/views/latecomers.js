@@ -5,11 +5,11 @@
 import { h, keyed } from "../dom.js";
 import { isolate, t } from "../i18n.js";
 import { admitsLatecomers, isHost, ordinalOf } from "../state.js";
-import { audienceLine, audienceText } from "./audience.js";
+import { audienceLine, audienceText, shownName } from "./audience.js";
 import { ForfeitCountdown } from "./forfeit.js";
 
 /** @typedef {{ticket: number, name: string, seat: number | null}} Waiting */
-/** @typedef {{name: string, hand: number, admitted: boolean}} Seated */
+/** @typedef {{name: string, seat: number, hand: number, admitted: boolean}} Seated */
 /** @typedef {{isDealtAnew: boolean, level: number, hands: {hand: number}[], latecomers: {waiting: Waiting[], seated: Seated[]}}} LateState */
 
 // More requests would push the table off a phone's screen. The others follow when these are seated.
@@ -29,8 +29,10 @@ export class LatecomerLine {
     const state = model.state;
     const { seated, waiting } = state.latecomers;
     const requests = isHost(state) && admitsLatecomers(state)
-      ? waiting.filter(({ seat }) => seat !== null).slice(0, REQUESTS_SHOWN) : [];
-    const people = seated.map(({ name, hand, admitted }) =>
+      ? waiting.filter(({ seat }) => seat !== null).slice(0, REQUESTS_SHOWN).map((one) => ({ ...one, name: shownName(model.state, one) })) : [];
+    // A player who sat down at a deal has seen only the own cards. That is news only if a bot plays them now.
+    const { seats, hand: now } = model.state;
+    const people = seated.filter(({ seat, hand, admitted }) => admitted || (hand === now && seats[seat]?.bot)).map(({ name, hand, admitted }) =>
       t(admitted ? "late.admitted" : "late.seated", { name: isolate(name), n: ordinalOf(state, hand) }));
     const audience = audienceText(model);
     const isCounting = model.state.forfeits.length > 0;

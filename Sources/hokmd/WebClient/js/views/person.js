@@ -4,7 +4,7 @@ import { h } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { portrait, portraitsOf } from "../faces/portraits.js";
 import { isolate, playerName, t } from "../i18n.js";
-import { isBetweenMatches, isHost, placeOf } from "../state.js";
+import { isBetweenMatches, isHost, personAt, placeOf } from "../state.js";
 import { item } from "./controls.js";
 
 /// A name with more letters is set in smaller type.
@@ -26,7 +26,7 @@ export const personButton = (app, player, seat) => h("button", {
 
 export function personView(app, state, seat) {
   const { company } = app;
-  const { name } = state.seats[seat];
+  const person = personAt(state, seat);
   const closing = (act) => () => {
     app.open(null);
     act();
@@ -36,11 +36,11 @@ export function personView(app, state, seat) {
     return other === state.seat ? t("swap.me") : t("swap", { name: isolate(playerName(player)) });
   };
   const arranges = isHost(state) && isBetweenMatches(state);
-  const isMuted = state.muted.includes(name);
+  const isMuted = state.muted.includes(person);
   return h("div", { class: "items" },
     arranges && state.seats.map((player, other) => other !== seat &&
       item("swap", "swap", closing(() => company.swap(seat, other)), { text: swapText(player, other), "data-seat": other })),
-    item(isMuted ? "unmute" : "mute", isMuted ? "sound" : "muted", closing(() => company.toggleMute(name))),
-    state.level >= 2 && item("report", "flag", closing(() => company.report(seat))),
+    item(isMuted ? "unmute" : "mute", isMuted ? "sound" : "muted", closing(() => company.toggleMute(person))),
+    state.level >= 2 && item("report", "flag", closing(() => company.report({ seat }))),
     arranges && item("remove", "leave", () => app.open("remove", seat)));
 }

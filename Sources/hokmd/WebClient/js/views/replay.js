@@ -6,6 +6,7 @@ import { h } from "../dom.js";
 import { picture, suitSign } from "../faces/deck.js";
 import { icon } from "../faces/icons.js";
 import { cardName, digits, errorText, t } from "../i18n.js";
+import { asInHand } from "../lineup.js";
 import { replayOf } from "../replay.js";
 import { sortHand } from "../rules.js";
 import { asPlayed, ordinalOf, seatAt, sideOf, teamsOf } from "../state.js";
@@ -13,7 +14,7 @@ import { button } from "./controls.js";
 import { face, nameTag } from "./person.js";
 import { saveReplayControl } from "./saved.js";
 
-const tableOf = (state, { seats }) => ({ ...asPlayed(state), seats });
+const tableOf = (state, { seats, hand }) => ({ ...(state.match ? asInHand(asPlayed(state), hand) : state), seats });
 // A file can be made up as a whole, so its check shows less than that of a match that the page saw.
 const verdictOf = ({ isFair }, file) => t(file ? (isFair ? "file.fair" : "file.unfair") : isFair ? "verified" : "verify.failed");
 /** Returns the state of the match that is replayed. A file may be another player's, so all players have their names. */
@@ -33,7 +34,8 @@ export async function openReplay(app, hand) {
   const { state } = app.model;
   if (app.model.panel !== panel || state.phase !== "over") return;
   if (record.type === "error") return app.toast(errorText(record), "bad");
-  showDeal(app, state, replayOf(record, state.hands.find((seen) => seen.hand === hand)));
+  const { seats } = asInHand({ ...state, seats: record.seats }, hand);
+  showDeal(app, state, replayOf({ ...record, seats }, state.hands.find((seen) => seen.hand === hand)));
 }
 
 function showDeal(app, state, replay, file) {

@@ -9,6 +9,7 @@ const HURRY = 0.25;
 
 export class Ring {
   #turn = null;
+  #lead = 0;
   #timer = null;
   #frame = null;
 
@@ -18,10 +19,11 @@ export class Ring {
       s("circle", { cx: 32, cy: 32, r: 29, class: "ring-track" }), this.arc);
   }
 
-  /// `turn` is this seat's turn, or null.
-  update(turn) {
+  /// `turn` is this seat's turn, or null. The countdown ends `lead` milliseconds before it.
+  update(turn, lead) {
     if (turn === this.#turn) return;
     this.#turn = turn;
+    this.#lead = lead;
     clearTimeout(this.#timer);
     cancelAnimationFrame(this.#frame);
     this.#draw();
@@ -29,7 +31,7 @@ export class Ring {
 
   #draw() {
     const { endsAt, lasts, left: stoppedWith } = this.#turn ?? {};
-    const left = lasts ? stoppedWith ?? Math.max(0, endsAt - Date.now()) : 0;
+    const left = lasts ? Math.max(0, (stoppedWith ?? endsAt - Date.now()) - this.#lead) : 0;
     const fraction = lasts ? left / lasts : 1;
     setAttribute(this.arc, "stroke-dashoffset", (100 - 100 * fraction).toFixed(1));
     this.arc.classList.toggle("hurry", fraction <= HURRY);

@@ -11,7 +11,7 @@ import { TableView } from "./table.js";
 import { WaitingRoom } from "./waiting.js";
 
 const PHASE_VIEWS = { waiting: WaitingRoom, over: MatchEnd };
-// A toast with more letters does not fit beside the trick on a phone in landscape.
+// A message with more letters does not fit beside the trick on a phone in landscape.
 const SHORT_TOAST = 70;
 
 // A screen is built anew when this key changes.
@@ -56,19 +56,21 @@ export class Root {
     const trouble = this.#trouble(model);
     setText(this.banner, trouble ?? "");
     this.banner.toggleAttribute("hidden", !trouble);
+    this.banner.classList.toggle("long", trouble?.length > SHORT_TOAST);
     keyed(this.toast, model.toast ?? "", () => model.toast
       ? h("p", { class: `toast-text ${model.toast.kind} ${model.toast.text.length > SHORT_TOAST ? "long" : ""}`, text: model.toast.text }) : null);
     setAttribute(this.element, "data-status", model.status.kind);
-    this.element.toggleAttribute("data-silent", Boolean(model.isSilent));
+    this.element.toggleAttribute("data-silent", model.quality === "silent");
   }
 
-  #trouble({ screen, busy, status, state, online, isSilent }) {
+  #trouble({ screen, busy, status, state, online, quality }) {
     if (screen === "lobby" && !online) return t("no.network");
     if (screen !== "table" && screen !== "queue") {
-      return busy && status.kind === "reconnecting" ? t(state.room ? "returning" : "connecting") : null;
+      if (!busy || status.kind !== "reconnecting") return null;
+      return t(status.cause === "blocked" ? "blocked" : state.room ? "returning" : "connecting");
     }
     if (status.kind === "reconnecting") return t(status.cause);
-    if (isSilent) return t("silent");
+    if (quality === "silent") return t("silent");
     return state.paused !== null && screen === "table" ? t("paused") : null;
   }
 

@@ -3,6 +3,7 @@
 import { h, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { errorText, t } from "../i18n.js";
+import { asInHand } from "../lineup.js";
 import { readReplayFile, replayFileText } from "../replayfile.js";
 import { asPlayed } from "../state.js";
 
@@ -20,12 +21,15 @@ let isSavingReplay = false;
  * @returns {Promise<string>} the text of the error, or an empty one
  */
 async function downloadReplay(app) {
-  const { room, hands, matchNumber } = asPlayed(app.model.state);
+  const state = asPlayed(app.model.state);
+  const { room, hands, matchNumber } = state;
   const records = [];
   for (const { hand, commitment, dealt } of hands) {
     const [record] = await Promise.all([app.send({ type: "replay", hand }), new Promise((done) => setTimeout(done, RECORD_EVERY))]);
     if (record.type === "error") return errorText(record);
-    records.push({ ...record, re: undefined, seen: { commitment, dealt } });
+    const seats = asInHand({ ...state, seats: record.seats }, hand).seats
+      .map((/** @type {?import("../../sdk/hokm.js").Player} */ one) => one && { name: one.name, bot: one.bot, picture: one.picture ?? null });
+    records.push({ ...record, seats, re: undefined, seen: { commitment, dealt } });
   }
   const href = URL.createObjectURL(new Blob([replayFileText(records)], { type: "application/json" }));
   h("a", { href, download: `hokm-${room}-${matchNumber}.json` }).click();

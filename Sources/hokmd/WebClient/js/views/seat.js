@@ -27,13 +27,14 @@ export class SeatView {
     this.count = h("span", { class: "sr" });
     this.bubble = new Bubble();
     this.badge = h("span", { class: "bot-badge" }, portrait("robot"));
+    this.slow = offset === 0 && h("span", { class: "slow-sign", role: "img", "aria-label": t("slow"), title: t("slow") }, icon("signal"));
     this.cover = h("div");
     this.element = h("div", { class: "seat", role: "group" },
-      h("div", { class: "avatar" }, this.face, this.ring.element, this.crown, this.badge, this.cover),
+      h("div", { class: "avatar" }, this.face, this.ring.element, this.crown, this.badge, this.slow, this.cover),
       this.plate, this.count, this.bubble.element);
   }
 
-  update({ state, status }) {
+  update({ state, status, quality }) {
     const seat = seatAt(state, this.offset);
     const player = state.seats[seat];
     const place = placeOf(state, seat);
@@ -58,7 +59,9 @@ export class SeatView {
     setAttribute(this.element, "aria-label", player ? nameOf(state, seat) : t("seat.free"));
     const cards = place === "bottom" && !state.spectator ? 0 : state.counts[seat];
     setText(this.count, cards ? t("cards.left", { n: cards }) : "");
-    this.ring.update(state.turn?.seat === seat ? state.turn : null);
+    // The turn took half a round trip to get here, and the move needs the other half.
+    this.ring.update(state.turn?.seat === seat ? state.turn : null, mine ? this.app.roundTrip : 0);
+    if (this.slow) this.slow.toggleAttribute("hidden", quality === "good" || status.kind !== "open");
     this.bubble.show(isMuted(state, seat) ? null : state.said[seat]);
     keyed(this.cover, [player?.name, isOtherPerson(state, seat)], () => isOtherPerson(state, seat) && personButton(this.app, player, seat));
   }

@@ -6,6 +6,7 @@ import { suitSign } from "../faces/deck.js";
 import { icon } from "../faces/icons.js";
 import { digits, t } from "../i18n.js";
 import { isAsPromised } from "../commitment.js";
+import { asInHand } from "../lineup.js";
 import { ordinalOf, teamsOf } from "../state.js";
 
 // Shows whether the deal matched its commitment, if this page can check it.
@@ -29,7 +30,7 @@ export function sheetView(state) {
       ...teams.map((team) => h("th", { scope: "col", text: teamName(state, team) })))),
     h("tbody", {}, ...state.hands.map((hand) => h("tr", {},
       h("th", { scope: "row" }, digits(ordinalOf(state, hand.hand)), promise(hand, state.room)),
-      h("td", { class: "sheet-name", text: nameOf(state, hand.hakem) }),
+      h("td", { class: "sheet-name", text: nameOf(asInHand(state, hand.hand), hand.hakem) }),
       h("td", {}, hand.trump ? suitSign(hand.trump) : "", h("span", { class: "sr", text: hand.trump ? t(`suit.${hand.trump}`) : "" })),
       ...teams.map((team) => cell(hand, team))))),
     h("tfoot", {}, h("tr", {}, h("th", { scope: "row", colspan: 3, text: t("sheet.total") }),

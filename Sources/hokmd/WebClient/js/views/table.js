@@ -70,6 +70,7 @@ export class TableView {
     if (!this.ending.element.hidden) this.hint.element.hidden = true;
     classList.toggle("hinted", !this.hint.element.hidden);
     classList.toggle("absent", hasStandIn(state));
+    classList.toggle("chatting", model.panel === "chat");
     classList.toggle("spectating", state.spectator);
     classList.toggle("paused", state.paused !== null || model.status.kind !== "open");
   }

@@ -39,6 +39,8 @@ export class OpenTables {
       keyed(this.count, [text], () => text && (tables.length
         ? h("button", { class: "button small", type: "button", text, data: { action: "tables" }, onclick: openList })
         : h("p", { text })));
+      // WebKit does not notice when an element stops being `:empty` inside `:has()`.
+      this.count.parentElement?.classList.toggle("counted", Boolean(text));
       keyed(this.list, tables, () => (tables.length
         ? tables.map((table) => listedTable(table, () => join(table.room)))
         : h("li", { class: "faint", text: t("tables.none") })));

@@ -65,7 +65,7 @@ export class Connection {
         if (wasSilent !== (quality === "silent")) onSilence?.(wasSilent = !wasSilent);
       },
     });
-    this.#reach = healthURL && new Reach(healthURL);
+    this.#reach = healthURL ? new Reach(healthURL) : null;
     this.#isReturning = isReturning || token !== null;
     this.#first = first;
     this.#client = client;
@@ -158,7 +158,7 @@ export class Connection {
     try { frame = JSON.parse(data); } catch { return; }
     this.#hasFrame = true;
     this.#blocks = 0;
-    this.#reach?.socketWorks();
+    this.#reach?.reset();
     if (!this.#over) this.#watch.received(frame.re);
     if (this.#isReturning && frame.type === "error" && frame.re === this.#greeting && frame.code in PASSING) {
       this.#lose(PASSING[frame.code]);
@@ -228,9 +228,10 @@ export class Connection {
     if (code === RESTART) this.#cause = "restarting";
     if (this.#reach?.isBlocked) this.#cause = "blocked";
     else if (this.#cause !== "restarting") this.#cause = code === TRY_LATER || code === PUT_OFF ? "awaiting.room" : "reconnecting";
-    if (!this.#isAway) this.#retry(code);
+    if (this.#isAway) return;
+    this.#retry(code);
     this.onStatus({ kind: "reconnecting", code, cause: this.#cause });
-    if (code === BROKEN && !this.#hasFrame && !this.#isAway) this.#explainFailure();
+    if (code === BROKEN && !this.#hasFrame) this.#explainFailure();
   }
 
   async #explainFailure() {

@@ -18,23 +18,26 @@ export class Reach {
    * A proxy that forwards only some paths answers with 404, and with 502 or 503 while the server is down.
    * @returns {Promise<boolean>}
    */
-  isServerUp() {
+  async isServerUp() {
     const request = new AbortController();
     const timer = setTimeout(() => request.abort(), HEALTH_WITHIN);
-    return fetch(this.#url, { method: "HEAD", cache: "no-store", redirect: "manual", signal: request.signal })
-      .then(({ status }) => status < 500, () => false).finally(() => clearTimeout(timer));
+    const isUp = await fetch(this.#url, { method: "HEAD", cache: "no-store", redirect: "manual", signal: request.signal })
+      .then(({ status }) => status < 500, () => false);
+    clearTimeout(timer);
+    if (!isUp) this.reset();
+    return isUp;
   }
 
   /** Handles a socket that broke before its first frame, and resolves when `isBlocked` is up to date. */
   async socketFailed() {
     const [round, now] = [this.#round, performance.now()];
-    const isUp = await this.isServerUp();
-    if (round !== this.#round) return;
-    this.#failingSince = isUp ? this.#failingSince ?? now : null;
-    this.isBlocked = now - (this.#failingSince ?? now) >= BLOCKED_AFTER;
+    if (!await this.isServerUp() || round !== this.#round) return;
+    this.#failingSince ??= now;
+    this.isBlocked = now - this.#failingSince >= BLOCKED_AFTER;
   }
 
-  socketWorks() {
+  /** Forgets the failures, also those whose check is still under way. */
+  reset() {
     this.#round++;
     this.#failingSince = null;
     this.isBlocked = false;

@@ -306,12 +306,12 @@ export const isHosted = (state) => Boolean(state.options.hosted);
 export const isHost = (state) => state.host !== null && state.host === state.seat;
 export const admitsLatecomers = (state) => isHosted(state) && !state.options.public;
 export const isOtherPerson = (state, seat) => seat !== state.seat && state.seats[seat]?.bot === false;
-/** These identify a person at the table. An older server sends no numbers, so a seat or a connection must do. */
+/** These identify a person at the table. An older server sends no numbers, so the seat and the name must do. */
 export const personAt = ({ people, seats }, seat) => people[seat] ?? `${seat} ${seats[seat]?.name}`;
-export const personOf = ({ person, ticket }) => person ?? `watcher ${ticket}`;
+export const personOf = ({ person, name }) => person ?? `watcher ${name}`;
 export const isMuted = (state, seat) => isOtherPerson(state, seat) && state.muted.includes(personAt(state, seat));
-export const isMutedWatcher = ({ muted, visitors }, { ticket }) =>
-  muted.includes(personOf(visitors.find((one) => one.ticket === ticket) ?? { ticket }));
+export const isMutedWatcher = ({ muted, visitors }, watcher) =>
+  muted.includes(personOf(visitors.find(({ ticket }) => ticket === watcher.ticket) ?? watcher));
 export const hasStandIn = (state, seat = state.seat) => state.level >= 2 && Boolean(state.seats[seat]?.stand_in);
 
 /// Returns the seats that this player or watcher may take now.

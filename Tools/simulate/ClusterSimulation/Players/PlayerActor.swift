@@ -243,6 +243,8 @@ final class PlayerActor {
         guard !isJoined else {
             let hasSeat = table.referee.seat(of: viewer) != nil
             if friend != nil, Friend.mayBeRefused(type, with: code, hasSeat: hasSeat) { return }
+            // Simulated players chat faster than a public table allows.
+            if table.isQuick, type == "say", code == "rate_limited" { return }
             // The table may have changed while the player was thinking, for instance because a bot
             // moved for it.
             let isExpected = [

@@ -39,7 +39,7 @@ export SEED ?= 1
 .PHONY: run site debug simulate simulate-clusters profile fuzz bench mutations release deb image check-package \
 	lint check-api format clean dependencies package-dependencies test-dependencies image-dependencies \
 	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability bench-tokens bench-site budgets \
-	site-dependencies model-dependencies check-model check-year
+	site-dependencies model-dependencies webkit-dependencies firefox-dependencies check-model check-year
 
 run: debug
 	@exec Tools/run .build/debug/hokmd $(STATE) $(FLAGS)
@@ -229,5 +229,5 @@ dependencies:
 	@packaging/install-build-dependencies
 
 package-dependencies test-dependencies image-dependencies engines-dependencies bench-dependencies ci-dependencies \
-		site-dependencies model-dependencies:
+		site-dependencies model-dependencies webkit-dependencies firefox-dependencies:
 	@packaging/install-build-dependencies $(@:-dependencies=)

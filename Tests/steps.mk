@@ -10,7 +10,7 @@ STEP = @Tests/step $@ $(if $(filter $@,$(ALONE)),--alone) $(if $(filter $@,$(CAL
 # Packages of earlier releases, for the tests of upgrades. A release without one is built from its commit.
 RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
 
-.PHONY: test build-tests test-steps browser-tests conformance example check-docs upgrades long-tests \
+.PHONY: test build-tests test-steps browser-tests webkit-tests firefox-tests conformance example check-docs upgrades long-tests \
 	brief-engines optimised ci FORCE
 FORCE:
 
@@ -87,12 +87,28 @@ BROWSER = browser/dashboard $(addprefix browser/,$(or $(shell Tests/System/Brows
 CONFORMANCE := conformance/autobahn conformance/tls conformance/proxies conformance/prometheus conformance/interfaces
 
 # Each browser keeps most of a core busy.
-browser-tests: test-dependencies debug site-packages
-	@$(MAKE) $(AT_ONCE) --jobs=2 -o site-packages $(BROWSER)
+browser-tests: test-dependencies debug site-packages released-packages
+	@$(MAKE) $(AT_ONCE) --jobs=2 -o site-packages -o released-packages $(BROWSER)
 browser/%: site-packages FORCE
 	$(STEP) Tests/System/Browser/run $*
 browser/dashboard: FORCE
 	$(STEP) Tests/System/Dashboard/run
+browser/releases: released-packages
+# The part of the group `phones` that CI has time for.
+browser/lag: FORCE
+	$(STEP) Tests/System/Browser/run bad_link at_once last_second navigated_away old_browser
+
+webkit-tests firefox-tests: %-tests: %-dependencies debug
+	@$(MAKE) --no-print-directory browser/$*
+browser/webkit: FORCE
+	$(STEP) Tests/System/Browser/run --engine webkit
+# Debian 12 has no driver for Firefox.
+GECKODRIVER := .build/geckodriver-0.37.1
+browser/firefox: $(GECKODRIVER) FORCE
+	$(STEP) env PATH="$(abspath $(GECKODRIVER))/bin:$$PATH" Tests/System/Browser/run --engine firefox
+$(GECKODRIVER):
+	@command -v micromamba >/dev/null || { echo 'the tests in Firefox need micromamba' >&2; exit 1; }
+	micromamba create --quiet --yes --prefix $(abspath $@) --channel conda-forge $(subst -,=,$(@F))
 
 conformance: test-dependencies debug
 	@$(MAKE) $(AT_ONCE) $(CONFORMANCE)
@@ -141,7 +157,7 @@ upgrade/handover: released-packages FORCE
 # scenarios in a browser, and the image in real engines.
 long-tests: build-tests model-dependencies
 	@ROUNDS=all $(MAKE) $(AT_ONCE) --jobs=2 unit/computing unit/waiting fuzz/fixed-inputs model/store
-	@$(MAKE) --no-print-directory browser-tests deb
+	@$(MAKE) --no-print-directory browser-tests firefox-tests deb
 	@BINARY=$(abspath $(PROGRAM)) $(MAKE) --no-print-directory engines/brief
 # For so few inputs, optimising the fuzzers takes much longer than it saves.
 fuzz/fixed-inputs: FORCE
@@ -175,12 +191,12 @@ lint/faults: FORCE
 	$(STEP) --idle Tests/System/Lint/run
 
 ci-debug:
-	@$(MAKE) $(AT_ONCE) --jobs=2 lint/api lint/faults $(CONFORMANCE) example
+	@$(MAKE) $(AT_ONCE) --jobs=2 browser/webkit browser/lag lint/api lint/faults $(CONFORMANCE) example
 
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 ci-optimised: released-packages
 	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 -o released-packages SIMULATE_SECONDS=0 \
-		package/bookworm simulation/clusters simulation/gossip $(UPGRADES) \
+		package/bookworm simulation/clusters simulation/gossip $(UPGRADES) browser/releases \
 		end-to-end/Partitions cost/budgets crowd/overload end-to-end/Failover
 crowd/overload: FORCE
 	$(STEP) --own-network Tests/System/Crowd/run $(PROGRAM)

@@ -8,7 +8,7 @@ globalThis.autoplay = { wanted: () => false };
 setInterval(() => {
   const { state, pending } = hokm.model;
   if (pending || state.turn?.seat !== state.seat || !autoplay.wanted(state)) return;
-  const buttons = document.querySelectorAll(".held.legal, .trump-card button, .draws button:not([aria-disabled])");
+  const buttons = document.querySelectorAll(".held.legal, .trumps button, .trump-card button, .draws button:not([aria-disabled])");
   seed = (seed * 48271) % 2147483647;
   buttons[seed % buttons.length]?.click();
 }, STEP);

@@ -3,6 +3,7 @@
 from random import Random
 
 from page import DESKTOP, HERE, Page
+from play import open_table
 from relay import Relay
 from scenarios.troubles import WIRE
 from selenium.webdriver import Chrome
@@ -34,6 +35,14 @@ class Friend(Page):
         self.press("[data-action=sit]")
         self.until("m.screen === 'table'")
         return self
+
+    def start_with_bots(self) -> str:
+        """Opens a table without a time limit, and plays until the first own card is due. Returns the table's code."""
+        room = open_table(self, turn_seconds=0)
+        self.press("[data-action=start]")
+        self.play_while("s.trump === null")
+        self.until("s.trump !== null && s.turn?.seat === s.seat")
+        return room
 
     def play_while(self, condition: str) -> None:
         self.to_front().run(f"autoplay.wanted = (s) => {condition}")

@@ -1,4 +1,4 @@
-"""One tab of a headless Chromium, seen as a player sees it: pointers, fingers, keys, and the text on
+"""One tab of a browser, seen as a player sees it: pointers, fingers, keys, and the text on
 the page. The page's own model (`hokm.model`) is only read, to know when to look."""
 
 import json
@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 
 import axe
+import engines
 from selenium import webdriver
 from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.common.action_chains import ActionChains
@@ -66,17 +67,26 @@ class Page:
         self.run("""sessionStorage.clear(); localStorage.removeItem('hokm.seat'); localStorage.removeItem('hokm.key');
             localStorage.setItem('hokm.settings', arguments[0]);
             localStorage.setItem('hokm.name', JSON.stringify(arguments[1]))""", wanted, name)
-        driver.get_log("browser")
-        if path != "/":
+        self.complaints()
+        if path != "/" and self.is_chromium:
             self.cdp("Page.addScriptToEvaluateOnNewDocument", source=OTHER_BROWSER)
         driver.get(url + path)
+        if not self.is_chromium:
+            self.until("true")
+            self.run(engines.RECORD_ERRORS)
+
+    @property
+    def is_chromium(self):
+        return isinstance(self.driver, webdriver.Chrome)
 
     def open_tab(self, driver, view, still=True):
         self.driver, self.touch = driver, view[2]
         self.preferences = {}
-        driver.switch_to.new_window("tab")
+        driver.switch_to.new_window("tab" if self.is_chromium else "window")
         self.handle = driver.current_window_handle
         self.resize(*view[:2])
+        if not self.is_chromium:
+            return
         self.cdp("Emulation.setTouchEmulationEnabled", enabled=view[2])
         if still:
             self.media("prefers-reduced-motion", "reduce")
@@ -86,6 +96,8 @@ class Page:
 
     def resize(self, width, height):
         """Another screen; its page is laid out when this returns."""
+        if not self.is_chromium:
+            return engines.resize_window(self.driver, width, height)
         self.cdp("Emulation.setDeviceMetricsOverride", width=width, height=height,
                  deviceScaleFactor=1, mobile=self.touch)
         self.driver.execute_async_script(
@@ -103,7 +115,8 @@ class Page:
         return self
 
     def run(self, script, *arguments):
-        return self.driver.execute_script(script, *arguments)
+        # Firefox runs the script in a sandbox with a global object of its own.
+        return self.driver.execute_script("const globalThis = window;" + script, *arguments)
 
     def see(self, expression):
         """A value of the page's model `m`; `s` is the table. None while the page loads."""
@@ -141,7 +154,7 @@ class Page:
         return self.driver.find_element(By.CSS_SELECTOR, css)
 
     def text(self, css="body"):
-        return self.run("return document.querySelector(arguments[0])?.innerText ?? ''", css)
+        return self.run("return document.querySelector(arguments[0])?.innerText ?? ''", css).strip("\n")
 
     def point(self, css):
         """A point of the element that a finger can hit: not covered by anything else."""
@@ -171,8 +184,13 @@ class Page:
 
     def press(self, css):
         """A click, or a tap where there are fingers."""
-        x, y = map(sum, zip(self.point(css), self.offset))
-        if self.touch:
+        self.press_at(*self.point(css))
+
+    def press_at(self, x, y):
+        x, y = x + self.offset[0], y + self.offset[1]
+        if not self.is_chromium:
+            engines.click(self.driver, x, y)
+        elif self.touch:
             self.cdp("Input.dispatchTouchEvent", type="touchStart", touchPoints=[{"x": x, "y": y}])
             self.cdp("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[])
         else:
@@ -196,11 +214,16 @@ class Page:
 
     def shot(self, name):
         ARTIFACTS.mkdir(parents=True, exist_ok=True)
+        if not self.is_chromium and name != FAILURE:
+            name = f"{type(self.driver).__module__.split('.')[2]}-{name}"
+            engines.wait_for_paint(self.driver)
         self.driver.save_screenshot(str(ARTIFACTS / f"{name}.png"))
 
     def complaints(self):
         """What the console holds against the page. A broken socket or a server that is down is not its fault,
         and an icon is asked for by the bare script that a tab begins with. Chromium on Linux lacks web-share."""
+        if not self.is_chromium:
+            return self.run("return globalThis.errors?.splice(0) ?? []")
         excused = ("WebSocket", "/healthz", "/v1/lobby", "ERR_CONNECTION_REFUSED", "/favicon.ico", "'web-share'")
         return [entry["message"] for entry in self.driver.get_log("browser")
                 if entry["level"] in ("SEVERE", "WARNING") and not any(word in entry["message"] for word in excused)]

@@ -90,7 +90,7 @@ for (const group of [pieces(".avatar, .chair .face, .readiness .face"), pieces("
   const parts = group.map(visiblePart);
   keepApart(parts, parts, "overlaps");
 }
-keepApart(pieces(".bubble, .banner, .toast-text:not(.long)"), controls.filter(({ element }) => element.closest(".table")), "covers");
+keepApart(pieces(".bubble, :is(.banner, .toast-text):not(.long)"), controls.filter(({ element }) => element.closest(".table")), "covers");
 
 for (const whole of [...texts, ...controls, ...guarded, ...pieces(".bubble")]) {
   if (isCut(whole, "X") || isCut(whole, "Y")) findings.add(`${label(whole.element)} is cut off`);

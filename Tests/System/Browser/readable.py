@@ -13,13 +13,16 @@ View = tuple[int, int, int]
 SCREENS = [(320, 568), (360, 640), (390, 844), (667, 375), (844, 390), (768, 1024), (1280, 800)]
 NORMAL_TEXT = [(*screen, 100) for screen in SCREENS]
 LARGE_TEXT = [(320, 568, 200), (320, 568, 150), (390, 844, 150), (390, 844, 200), (844, 390, 200), (768, 1024, 200),
-              (1280, 800, 200)]
+              (1280, 800, 200), (360, 640, 200), (390, 664, 200)]
 READABLE = "const readable = () => {" + (HERE / "readable.js").read_text() + "};"
 
 
 def set_view(page: Page, view: View) -> None:
     """Resizes the tab, and changes the preference behind "Font size" in the browser's settings."""
     width, height, percent = view
+    if not page.is_chromium:
+        expect(percent == 100, "only Chromium lets a test set the font size")
+        return page.resize(width, height)
     page.cdp("Page.setFontSizes", fontSizes={"standard": 16 * percent // 100, "fixed": 13 * percent // 100})
     # Chromium reuses cached styles of the former size until an inherited value changes.
     page.run("document.documentElement.style.setProperty('--font-percent', arguments[0])", percent)

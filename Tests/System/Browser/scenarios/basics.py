@@ -3,6 +3,7 @@
 import re
 
 from page import DESKTOP, HERE, PHONE, Page, expect
+from selenium.webdriver.common.keys import Keys
 from sources import CLIENT
 from support.paths import ROOT
 
@@ -39,6 +40,7 @@ def linked(server, driver, draw):
     sheets = [rules(sheet) for sheet in re.findall("<style>(.*?)</style>", page, re.S)]
     for path in (CLIENT / "css").iterdir():
         expect(rules(path.read_text()) in sheets, f"index.html does not name {path.name}")
+    expect(page.index('"is-outdated";') < page.index('<script type="module">'), "the browser is not tested first")
     for path in (CLIENT / "js").rglob("*.js"):
         expect(f'$modules["/{path.relative_to(CLIENT)}"] =' in page, f"no module imports {path.name}")
         for line in path.read_text().splitlines():
@@ -125,7 +127,7 @@ def manners(server, driver, draw):
     page.keys("abc")
     page.press("[data-action=sit]")
     expect("six" in page.text(".problem"), "a short code is refused here")
-    page.keys("\b\b\bzzzz00")
+    page.keys(Keys.BACKSPACE * 3 + "zzzz00")
     page.press("[data-action=sit]")
     page.until("m.refusal && m.screen === 'lobby'")
     expect("does not exist" in page.text(".problem"), f"an unknown room is said: {page.text('.problem')}")

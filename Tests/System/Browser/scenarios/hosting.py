@@ -86,10 +86,7 @@ def unwanted(server: Server, driver: Chrome, draw: Random) -> None:
 def latecomer(server: Server, driver: Chrome, draw: Random) -> None:
     """A late friend sees no card until the host admits her, and the table still shows that after she has left."""
     host = Friend(server, driver, draw, "Mina", view=PHONE)
-    room = open_table(host, turn_seconds=0)
-    host.press("[data-action=start]")
-    host.play_while("s.trump === null")
-    host.until("s.trump !== null && s.turn?.seat === s.seat")
+    room = host.start_with_bots()
     late = Friend(server, driver, draw, "سارا", "fa", PHONE, room).sit()
     late.until("s.queued === 1")
     late.run("hokm.drop()")

@@ -148,17 +148,17 @@ def black_hole(server: Server, driver: Chrome, draw: Random) -> str:
     for language, view in VIEWS.items():
         with relay_to(server.url) as relay:
             page = at_table(driver, relay, language, view)
-            page.run("wire.addEventListener('message', () => { globalThis.lastFrame = performance.now(); })")
-            page.until("globalThis.lastFrame && !m.isSilent")
+            page.run("addEventListener('click', () => { globalThis.movedAt = performance.now(); })")
             page.run("""const look = () => {
                   const banner = document.querySelector(".banner");
                   if (banner.hidden) return requestAnimationFrame(look);
                   const { opacity } = getComputedStyle(banner);
-                  globalThis.warning = [performance.now() - lastFrame, banner.innerText, opacity, wire.readyState];
+                  globalThis.warning = [performance.now() - movedAt, banner.innerText, opacity, wire.readyState];
                 };
                 look()""")
             text = wording(page, "silent")
             relay.awake.clear()
+            page.press(".held.legal, .trump-card button")
             after, *shown = page.until("globalThis.warning")
             expect(shown == [text, "1", 1], f"text, opacity and the socket's state are {shown}")
             times.append(round(after))
@@ -166,7 +166,7 @@ def black_hole(server: Server, driver: Chrome, draw: Random) -> str:
             relay.awake.set()
             page.until("m.status.kind === 'open' && document.querySelector('.banner').hidden")
             page.close()
-    return f"shown {times} ms after the last frame"
+    return f"shown {times} ms after a move"
 
 
 SCENARIOS = [without_storage, other_device, black_hole]

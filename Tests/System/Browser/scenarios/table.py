@@ -16,7 +16,7 @@ def glance(server: Server, driver: Chrome, draw: Random) -> None:
     """The table shows and speaks whose turn it is, which card wins and what may be played."""
     page = StagedPage(server, driver)
     page.stage(**NAMING)
-    held = page.run("return [...document.querySelectorAll('.trump-held')].map((e) => e.innerText)")
+    held = page.run("return [...document.querySelectorAll('.trump-held')].map((e) => e.innerText.trim())")
     expect(held == ["K 9 5", "none", "K", "A"], f"the suits list {held}")
     page.audit("the choice of the trump")
     page.keys("3")
@@ -28,7 +28,7 @@ def glance(server: Server, driver: Chrome, draw: Random) -> None:
     expect(page.text(".prompt").split("\n") == ["Your turn", "Play diamonds"], page.text(".prompt"))
     rings = page.see("[...document.querySelectorAll('.ring')].map((ring) => ring.checkVisibility())")
     expect(rings == [False, False, False, True], f"these seats have a ring: {rings}")
-    spoken = page.text(".spoken p:last-child")
+    spoken = page.see("document.querySelector('.spoken p:last-child').textContent")
     expect(spoken == "Your turn. The lead is diamonds. \u2068Omid\u2069 is winning with the ace of diamonds.", spoken)
     expect(page.focused() == "king of diamonds", f"the focus is on {page.focused()}")
     page.events(turn(1))

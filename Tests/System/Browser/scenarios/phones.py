@@ -1,0 +1,139 @@
+"""What differs between phones: the engine, its age, and the room that the browser leaves for the page."""
+
+from random import Random
+
+from page import PHONE, Page, expect
+from readable import each_view, expect_readable, set_view, unreadable
+from selenium.webdriver import Chrome
+from server import Server
+from situations import situations
+from staged import StagedPage
+
+from scenarios.reading import PEOPLE, font_size
+
+# The part of an iPhone's screen that Safari leaves to the page.
+IPHONE = (390, 664, True)
+PHONES = [(320, 568, 100), (360, 640, 100), (390, 664, 100), (390, 844, 100), (667, 375, 100), (844, 390, 100)]
+# Returns the cards of the trick and the hand that are too small, or under the chat, the scores or a message.
+HIDDEN_CARDS = """const covers = [...document.querySelectorAll(".chat, .bar, .toast-text")];
+    return [...document.querySelectorAll(".cloth .played, .held")].filter((card) => {
+      const { left, right, top, bottom, width } = card.getBoundingClientRect();
+      return width < 40 || covers.map((cover) => cover.getBoundingClientRect())
+        .some((box) => right > box.left + 2 && left < box.right - 2 && bottom > box.top + 2 && top < box.bottom - 2);
+    }).map(({ dataset }) => dataset.card)"""
+# Returns the first whole line that the chat shows, and its position.
+READING = """const { top } = document.querySelector(".lines").getBoundingClientRect();
+    const line = [...document.querySelectorAll(".line")].find((one) => one.getBoundingClientRect().top >= top);
+    return [line.lastChild.textContent, Math.round(line.getBoundingClientRect().top)]"""
+AT_END = "((list) => list.scrollHeight - list.scrollTop - list.clientHeight < 2)(document.querySelector('.lines'))"
+
+
+def front_page(server: Server, driver: Chrome, draw: Random) -> None:
+    """No line of the front page lies on another, with and without the count of players."""
+    for language in PEOPLE:
+        page = Page(driver, server.url, IPHONE, language)
+        page.until("document.querySelector('.online').textContent !== ''")
+        # A screenshot or another size would make the browser compute all styles anew.
+        findings = unreadable(page)
+        expect(not findings, "; ".join(findings))
+        page.shot(f"front-{language}")
+        expect_readable(page, "front", PHONES)
+        page.close()
+
+
+def dialogs(server: Server, driver: Chrome, draw: Random) -> None:
+    """A short dialog is as high as its content, and a long one scrolls."""
+    for language, names in PEOPLE.items():
+        page = StagedPage(server, driver, IPHONE, language)
+        page.show(situations(names)["table"])
+        for action, is_long in (("leave", False), ("rules", True)):
+            page.press("[data-tool=menu]")
+            page.press(f"[data-action={action}]")
+            page.until(f"m.panel === '{action}'")
+            page.shot(f"dialog-{action}-{language}")
+            spare, below = page.run("""
+                const bottom = (css) => document.querySelector(css).getBoundingClientRect().bottom;
+                return [bottom("dialog") - bottom(".dialog-body > :last-child"), innerHeight - bottom("dialog")]""")
+            expect((spare < 0 if is_long else 0 < spare < 30) and below > 0, f"{action} has {spare} px to spare")
+            expect_readable(page, action, PHONES[::2])
+            page.press(".dialog-close")
+        page.close()
+
+
+def old_browser(server: Server, driver: Chrome, draw: Random) -> None:
+    """A browser without one of the needed features gets advice in both languages, and no game."""
+    for feature in ("Array.prototype.findLast", "window.HTMLDialogElement"):
+        page = Page(driver, server.url, PHONE)
+        expect(not page.see("document.querySelector('.outdated').checkVisibility()"), "a new browser is called old")
+        page.cdp("Page.addScriptToEvaluateOnNewDocument", source=f"delete {feature}")
+        driver.refresh()
+        text = page.text()
+        expect(all(words in text for words in ("too old", "قدیمی", "15.4")) and "Opening" not in text, text)
+        expect(page.run("return globalThis.hokm") is None and page.complaints(), "the page has started")
+        page.shot("outdated")
+        page.close()
+
+
+def large_text(server: Server, driver: Chrome, draw: Random) -> None:
+    """With a default font of 200 %, the prompt, the names and the scores grow on every upright phone."""
+    for language, names in PEOPLE.items():
+        page = StagedPage(server, driver, PHONE, language)
+        page.show(situations(names)["table"])
+        for screen, growth in (((320, 568), 1.2), ((360, 640), 1.35), ((390, 664), 1.45), ((390, 844), 1.45)):
+            sizes = []
+            for percent in (100, 200):
+                set_view(page, (*screen, percent))
+                sizes.append([font_size(page, css) for css in (".prompt span", ".seat-top .seat-name", ".side-points")])
+            least = min(large / normal for normal, large in zip(*sizes, strict=True))
+            expect(least >= growth, f"{screen}: {sizes}")
+            page.shot(f"large-text-{language}-{screen[0]}x{screen[1]}")
+        page.close()
+
+
+def open_chat(server: Server, driver: Chrome, draw: Random) -> None:
+    """The open chat leaves the trick and the hand in sight, and a card can be played."""
+    for language, names in PEOPLE.items():
+        page = StagedPage(server, driver, IPHONE, language)
+        staged = situations(names)
+        page.show(staged["table"])
+        page.press("[data-tool=chat]")
+        views = PHONES + [(768, 1024, 100)] + ([(390, 664, 200)] if page.is_chromium else [])
+        for view in each_view(page, views):
+            for name in ("three", "watched", "full-hand"):
+                said = [{"type": "said", "seat": 1, "text": text} for text in names]
+                page.show([*staged[name], {"type": "events", "version": 3, "events": said}])
+                page.until("!document.querySelector('.settling')")
+                if name != "three":
+                    page.shot(f"open-chat-{name}-{view}")
+                hidden = page.run(HIDDEN_CARDS)
+                expect(not hidden, f"{view} {name}: the chat hides {hidden}")
+                lines = page.see("document.querySelector('.lines').clientHeight")
+                expect(lines >= 44, f"{view} {name}: the lines have {lines} px")
+        page.show(staged["table"])
+        page.press(".held[data-card=KD]")
+        page.until("moves.join() === 'KD' && m.panel === 'chat'")
+        page.close()
+
+
+def reading_chat(server: Server, driver: Chrome, draw: Random) -> None:
+    """New lines don't move the one that a player reads, even when the oldest ones are dropped."""
+    def say(numbers: range, seat: int = 1) -> None:
+        page.events(*({"type": "said", "seat": seat, "text": f"line {number}"} for number in numbers))
+
+    page = StagedPage(server, driver, IPHONE)
+    page.stage()
+    page.press("[data-tool=chat]")
+    say(range(98))
+    expect(page.see(AT_END), "the chat does not follow new lines")
+    page.run("document.querySelector('.lines').scrollTop -= 700")
+    reading = page.run(READING)
+    say(range(98, 110))
+    after = page.run(READING)
+    # A browser scrolls by whole pixels, so each of the ten dropped lines may leave a fraction.
+    expect(after[0] == reading[0] and abs(after[1] - reading[1]) < 10, f"the chat jumps from {reading} to {after}")
+    say(range(1), seat=0)
+    expect(page.see(AT_END), "the player's own line is not shown")
+    page.close()
+
+
+SCENARIOS = [front_page, dialogs, old_browser, large_text, open_chat, reading_chat]

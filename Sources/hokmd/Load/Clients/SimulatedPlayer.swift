@@ -249,8 +249,11 @@ final class SimulatedPlayer: CustomStringConvertible {
 
     private func refused(_ message: JSONValue) {
         let code = message["code"]?.string ?? ""
-        if let move, message["re"]?.int == move.id { self.move = nil }
+        let isOfMove = move != nil && message["re"]?.int == move?.id
+        if isOfMove { move = nil }
         switch code {
+        // Fast players chat more than a site's match allows.
+        case "rate_limited" where isJoined && !isOfMove && table.isOrdered: break
         // These are unexpected, since the player moves only when the referee has seen its turn.
         case "not_your_turn" where isJoined, "stale" where isJoined:
             table.reportUnexpected("\(message)")

@@ -26,6 +26,7 @@ final class SimulatedTable: CustomStringConvertible {
     private var acknowledgedMoves = 0
     /// nil if the first player creates the room.
     private var order: (table: OrderedTable, done: EventLoopPromise<OrderedTable>)?
+    var isOrdered: Bool { order != nil }
 
     private struct SeatMove: Equatable {
         let seat: Int?

@@ -112,6 +112,16 @@ import Testing
         }
     }
 
+    @Test func `a line that was too fast gets the same refusal from the next owner`() throws {
+        let stage = TableStage(players: 2) { $0.isPublic = true }
+        for _ in 0..<ChatLimit.burst { stage.send(stage[1], .say("hello")) }
+        stage.framesLeft = 0
+        stage.send(stage[1], .say("hello"))
+        try stage.takeOver()
+        #expect(stage[1].reply["code"] == "rate_limited")
+        #expect(stage[0].events("said").count == ChatLimit.burst)
+    }
+
     @Test func `a countdown ends when the player who caused it leaves`() {
         let stage = table { $0.botsAfterSeconds = nil }
         #expect(stage[0].latest("countdown") == nil)

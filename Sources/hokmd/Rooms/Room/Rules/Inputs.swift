@@ -15,7 +15,9 @@ enum Inputs {
         var answer: [UInt8]?
         if let wasRefused = log?.wasRefused(index) {
             // The first answer was lost with a link.
-            if wasRefused { answer = ServerMessage.error(re: id, .stale) }
+            if wasRefused {
+                answer = ServerMessage.error(re: id, repeatedRefusal(of: input, from: sender))
+            }
         } else {
             do throws(ErrorCode) {
                 try perform(input, from: sender, in: &room)
@@ -33,6 +35,13 @@ enum Inputs {
         guard hasLeft else { return }
         room.audience.remove(session)
         room.audience.put(.close(session, .left), to: sender.gateway)
+    }
+
+    /// The room does not store why it refused an input. A player's chat has only one reason.
+    private static func repeatedRefusal(of input: RoomInput, from sender: Connection) -> ErrorCode {
+        if sender.seat != nil, case .say = input { return .rateLimited }
+        if sender.seat != nil, case .emote = input { return .rateLimited }
+        return .stale
     }
 
     private static func refusal(

@@ -20,7 +20,7 @@ FORCE:
 SWIFT_TESTS := env SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=2 \
 	.build/debug/hokmdPackageTests.xctest --testing-library swift-testing
 # CPU-bound tests have a process of their own. They would hold the threads that tests with timers need.
-COMPUTING := (ClusterStore|Core|Game|JSON|PlayerProtocol|Policy|Referee|Simulation|Text|YAML)Tests|RandomFailoverTests|StormTests
+COMPUTING := (ClusterStore|Core|Game|JSON|PlayerProtocol|Policy|Referee|Repository|Simulation|Text|YAML)Tests|RandomFailoverTests|StormTests
 COMPUTING := $(COMPUTING)|(RandomCompany|RandomRooms|ViewMachine|SWIM|NameConflict|Migration|StoredRoom)Tests
 # An exit test of Swift Testing never ends while its process has another zombie child. So these suites run with
 # the CPU-bound tests, which start no programs.

@@ -12,6 +12,8 @@ import Testing
     private final class Client: StreamReader {
         let socket: StreamSocket
         var onRead: () -> Void = {}
+        /// A loop that went on would take the CPU from the tests behind which its own test waits.
+        var isDone: () -> Bool = { false }
         private let peer: CInt
         private let nanoseconds: Int64
 
@@ -26,6 +28,7 @@ import Testing
         }
 
         func received(_ bytes: UnsafeRawBufferPointer) {
+            guard !isDone() else { return }
             let end = SystemClock.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) + nanoseconds
             while SystemClock.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) < end {}
             send(peer, "x", 1, CInt(MSG_NOSIGNAL))
@@ -50,12 +53,17 @@ import Testing
             let done = loop.makePromise(of: [Int?].self)
             var order: [Int?] = []
             var counts = [Int](repeating: 0, count: busyCount)
-            try other(loop).onRead = { order.append(nil) }
+            var isDone = false
+            let first = try other(loop)
+            (first.onRead, first.isDone) = ({ order.append(nil) }, { isDone })
             for number in 0..<busyCount {
-                try Client(on: loop, microseconds: 1_000).onRead = {
+                let client = try Client(on: loop, microseconds: 1_000)
+                client.isDone = { isDone }
+                client.onRead = {
                     order.append(number)
                     counts[number] += 1
-                    if counts.allSatisfy({ $0 >= 4 }) { done.succeed(order) }
+                    isDone = counts.allSatisfy { $0 >= 4 }
+                    if isDone { done.succeed(order) }
                 }
             }
             return done.futureResult

@@ -16,6 +16,7 @@ enum Absences {
 
     static func nextTimeout(in room: borrowing RoomState) -> (at: Milliseconds, what: Timeout)? {
         var next = room.rematchAt.map { (at: $0, what: Timeout.rematch) }
+        guard room.players.hasAbsent else { return next }
         func consider(_ what: Timeout, at time: Milliseconds) {
             if time < next?.at ?? .max { next = (time, what) }
         }

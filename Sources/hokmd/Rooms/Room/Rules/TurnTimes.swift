@@ -21,13 +21,18 @@ enum TurnTimes {
 
     /// When the room stops waiting for the move; nil if it never does, or nothing follows from that.
     static func deadline(in room: borrowing RoomState) -> Milliseconds? {
-        let hasStake = room.site?.origin != nil && room.position.isRunning && room.matchNumber == 1
-        if hasStake, room.site?.attendance.isOverdue == true { return nil }
-        guard let shown = room.table.deadline, let seat = room.position.hand?.turn else {
-            return room.table.deadline ?? (hasStake ? room.site?.attendance.turnEnd : nil)
+        if room.site != nil, hasStake(room) {
+            if room.site?.attendance.isOverdue == true { return nil }
+            if room.table.deadline == nil { return room.site?.attendance.turnEnd }
         }
-        guard let usage = room.timeUsage(on: seat) else { return shown }
-        return shown + max(0, fullReserve(in: room) - usage.lag)
+        guard let shown = room.table.deadline else { return nil }
+        guard let seat = room.table.turn?.seat, room.players[seat] != nil else { return shown }
+        let spent = room.timeUsages.isEmpty ? 0 : room.timeUsage(on: seat)?.lag ?? 0
+        return shown + max(0, fullReserve(in: room) - spent)
+    }
+
+    private static func hasStake(_ room: borrowing RoomState) -> Bool {
+        room.site?.origin != nil && room.position.isRunning && room.matchNumber == 1
     }
 
     /// Counts a move.
@@ -36,9 +41,11 @@ enum TurnTimes {
     static func moved(
         _ seat: Seat, _ maker: MatchJournal.Maker, deadline: Milliseconds?, in room: inout RoomState
     ) {
+        let isLate = room.now > deadline ?? .max
+        guard isLate || maker == .timeout || !room.timeUsages.isEmpty else { return }
         guard maker != .bot, let old = room.timeUsage(on: seat) else { return }
         var usage = old
-        if let deadline, room.now > deadline {
+        if let deadline, isLate {
             usage.lag = min(fullReserve(in: room), usage.lag + room.now - deadline)
         } else if maker == .player {
             usage.lag = max(0, usage.lag - lagRefund)

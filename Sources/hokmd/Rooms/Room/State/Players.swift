@@ -93,6 +93,13 @@ struct Players {
     /// Connected or not.
     var count: Int { places.indices.count { places[$0].player != nil } }
 
+    /// Whether a clock of absence runs.
+    var hasAbsent: Bool {
+        places.indices.contains {
+            places[$0].player?.offlineSince != nil || places[$0].player?.absentSince != nil
+        }
+    }
+
     func seats(where isIncluded: (Player) -> Bool) -> [Seat] {
         Seat.all.filter { self[$0].map(isIncluded) ?? false }
     }

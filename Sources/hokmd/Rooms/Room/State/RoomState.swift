@@ -135,7 +135,7 @@ struct RoomState {
         throws(RuleViolation)
     {
         let (hand, hakem) = (position.handNumber, position.hakem)
-        let (wasPaused, deadline) = (position.isPaused, table.deadline)
+        let (wasPaused, deadline) = (!action.isMove && position.isPaused, table.deadline)
         var events = try table.apply(action, by: seat, at: now)
         if site != nil {
             let time = wallClock

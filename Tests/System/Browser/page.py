@@ -100,8 +100,7 @@ class Page:
             return engines.resize_window(self.driver, width, height)
         self.cdp("Emulation.setDeviceMetricsOverride", width=width, height=height,
                  deviceScaleFactor=1, mobile=self.touch)
-        self.driver.execute_async_script(
-            "const done = arguments[0]; requestAnimationFrame(() => requestAnimationFrame(done))")
+        engines.wait_for_paint(self.driver)
 
     def media(self, feature, value):
         """Sets one preference of the user. Chromium resets those that a call does not repeat."""

@@ -2,7 +2,7 @@ internal import Glibc
 
 /// How often a random test repeats. A debug build is slow, so the default is a tenth of the rounds.
 package enum Rounds {
-    /// Whether the environment has `ROUNDS=all`, as it does in CI.
+    /// Whether the environment has `ROUNDS=all`, as it does in `make long-tests`.
     package static let areAll = getenv("ROUNDS").map { String(cString: $0) } == "all"
 
     /// This run's share of a number of rounds, or of a count that grows with the rounds.

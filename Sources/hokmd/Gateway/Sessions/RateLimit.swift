@@ -3,9 +3,8 @@ internal import Gossip
 
 /// Limits how many messages a player may send: 20 a second, with bursts of 40.
 ///
-/// This is the generic cell rate algorithm (ITU-T I.371): a single timestamp stores how far a
-/// sender is ahead of the steady rate. Messages above the rate are refused. A second timestamp
-/// limits the refusals in the same way, and a client that exceeds that limit too is disconnected.
+/// Messages above the rate are refused. The refusals have a limit too, and a client that exceeds
+/// it is disconnected.
 public struct RateLimit: Sendable {
     public enum Verdict: Equatable, Sendable {
         case allowed
@@ -14,30 +13,17 @@ public struct RateLimit: Sendable {
         case excessive
     }
 
-    private struct Cell {
-        let interval: Duration
-        let burst: Int
-        var expected: Instant
-
-        mutating func conforms(at now: Instant) -> Bool {
-            let start = max(expected, now)
-            guard now.duration(to: start) <= interval * (burst - 1) else { return false }
-            expected = start.advanced(by: interval)
-            return true
-        }
-    }
-
-    private var messages: Cell
-    private var refusals: Cell
+    private var messages: CellRate
+    private var refusals: CellRate
 
     public init(now: Instant) {
-        messages = Cell(interval: .milliseconds(50), burst: 40, expected: now)
-        refusals = Cell(interval: .milliseconds(100), burst: 40, expected: now)
+        messages = CellRate(interval: .milliseconds(50), burst: 40, now: now)
+        refusals = CellRate(interval: .milliseconds(100), burst: 40, now: now)
     }
 
     /// Counts one message and returns whether it is within the limits.
     public mutating func count(at now: Instant) -> Verdict {
-        if messages.conforms(at: now) { return .allowed }
-        return refusals.conforms(at: now) ? .refused : .excessive
+        if messages.allows(at: now) { return .allowed }
+        return refusals.allows(at: now) ? .refused : .excessive
     }
 }

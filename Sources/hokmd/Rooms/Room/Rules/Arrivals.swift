@@ -92,8 +92,10 @@ enum Arrivals {
             let appearance = arrival.profile.spectatorName.map {
                 ($0, arrival.profile.picture ?? 0)
             }
-            room.spectators.add(
-                .init(inputs: inputs, key: arrival.key, appearance: appearance), room.audience)
+            let spectator = Spectators.Spectator(
+                inputs: inputs, key: arrival.key, person: People.number(of: arrival.key, in: room),
+                appearance: appearance)
+            room.spectators.add(spectator, room.audience)
         }
         room.spectators.wasWatched = room.options.isLevel2
         welcome(arrival, to: nil, in: &room)

@@ -10,8 +10,7 @@ enum Spectating {
     static func announce(in room: inout RoomState) {
         guard room.spectators.wasWatched else { return }
         let list = SpectatorList(
-            count: room.audience.spectatorCount,
-            named: named(in: room).compactMap { entry(of: $0, in: room) },
+            count: room.audience.spectatorCount, named: named(in: room).compactMap(\.entry),
             allowsChat: !room.hasStrangers)
         room.audience.announce(.spectators(list), now: room.now)
     }
@@ -21,7 +20,7 @@ enum Spectating {
         _ text: String, isEmote: Bool, by session: SessionID, in room: inout RoomState
     ) throws(ErrorCode) {
         guard !room.hasStrangers, let spectator = room.spectators[session],
-            let entry = entry(of: spectator, in: room)
+            let entry = spectator.entry
         else { throw .notJoined }
         guard !room.bans.removed.contains(spectator.key) else { throw .removed }
         // A new owner must not send the line a second time.
@@ -29,14 +28,6 @@ enum Spectating {
         room.audience.send(
             entry.said(text, isEmote: isEmote),
             to: room.audience.connections.filter(\.hasExtras))
-    }
-
-    private static func entry(of spectator: Spectators.Spectator, in room: borrowing RoomState)
-        -> SpectatorList.Entry?
-    {
-        guard let (name, picture) = spectator.shown else { return nil }
-        let person = People.number(of: spectator.key, in: room)
-        return .init(ticket: spectator.ticket, person: person, name: name, picture: picture)
     }
 
     private static func named(in room: borrowing RoomState) -> ArraySlice<Spectators.Spectator> {

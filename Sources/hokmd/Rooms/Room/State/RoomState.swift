@@ -258,7 +258,9 @@ struct RoomState {
         if let former = players[seat] {
             if former.hasControls, let inputs = players.places[seat.index].inputs {
                 let spectator = Spectators.Spectator(
-                    inputs: inputs, key: former.key, formerPlayer: position.number(on: seat),
+                    inputs: inputs, key: former.key,
+                    person: People.number(of: former.key, in: self),
+                    formerPlayer: position.number(on: seat),
                     appearance: position.seats[seat.index].map { ($0.name, $0.guest?.picture ?? 0) }
                 )
                 spectators.add(spectator, audience)

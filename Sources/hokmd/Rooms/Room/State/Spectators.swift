@@ -11,6 +11,8 @@ struct Spectators {
     struct Spectator {
         var inputs: InputLog
         let key: UInt64
+        /// The number that `People` derives from the key. The list of spectators needs it after each move.
+        let person: UInt64
         /// The player that this session was until a latecomer took the seat.
         var formerPlayer: PlayerNumber?
         /// Set while the spectator is in line.
@@ -20,6 +22,10 @@ struct Spectators {
         /// How the table sees the spectator; nil without a name.
         var shown: (name: String, picture: UInt8)? {
             request.map { (name: $0.name, picture: $0.picture) } ?? appearance
+        }
+
+        var entry: SpectatorList.Entry? {
+            shown.map { .init(ticket: ticket, person: person, name: $0.name, picture: $0.picture) }
         }
 
         var session: SessionID { inputs.session }

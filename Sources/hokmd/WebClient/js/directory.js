@@ -2,6 +2,7 @@
 
 import { Connection } from "../sdk/hokm.js";
 import { base } from "./site.js";
+import { tryWithin } from "./timelimit.js";
 
 /**
  * @typedef {object} ListedTable
@@ -19,19 +20,11 @@ import { base } from "./site.js";
 const DIRECTORY_EVERY = 4000, DIRECTORY_RETRY_AFTER = 30_000, DIRECTORY_WITHIN = 8000;
 
 /** @returns {Promise<?Directory>} null after any failure */
-async function fetchDirectory() {
-  const request = new AbortController();
-  const timer = setTimeout(() => request.abort(), DIRECTORY_WITHIN);
-  try {
-    const response = await fetch(`${base}v1/lobby`, { cache: "no-store", signal: request.signal });
-    const directory = await response.json();
-    return Number.isInteger(directory.online) && Array.isArray(directory.tables) ? directory : null;
-  } catch {
-    return null;
-  } finally {
-    clearTimeout(timer);
-  }
-}
+const fetchDirectory = () => tryWithin(DIRECTORY_WITHIN, async (signal) => {
+  const response = await fetch(`${base}v1/lobby`, { cache: "no-store", signal });
+  const directory = await response.json();
+  return Number.isInteger(directory.online) && Array.isArray(directory.tables) ? directory : null;
+});
 
 /**
  * Polls while the page is visible, until `element` has left it.

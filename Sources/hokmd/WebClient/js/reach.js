@@ -1,5 +1,7 @@
 // Finds out by HTTP why sockets fail: the server is down, or something between lets only HTTP through.
 
+import { tryWithin } from "./timelimit.js";
+
 // In milliseconds. A restart, or a proxy that has yet to notice one, fails sockets for less long.
 const BLOCKED_AFTER = 5000;
 const HEALTH_WITHIN = 8000;
@@ -19,11 +21,9 @@ export class Reach {
    * @returns {Promise<boolean>}
    */
   async isServerUp() {
-    const request = new AbortController();
-    const timer = setTimeout(() => request.abort(), HEALTH_WITHIN);
-    const isUp = await fetch(this.#url, { method: "HEAD", cache: "no-store", redirect: "manual", signal: request.signal })
-      .then(({ status }) => status < 500, () => false);
-    clearTimeout(timer);
+    const response = await tryWithin(HEALTH_WITHIN, (signal) =>
+      fetch(this.#url, { method: "HEAD", cache: "no-store", redirect: "manual", signal }));
+    const isUp = response !== null && response.status < 500;
     if (!isUp) this.reset();
     return isUp;
   }

@@ -52,6 +52,8 @@ package final class Poller {
     package var isFair = true
     /// Whether the last turn used up its time.
     private var isCrowded = false
+    /// Reads the clocks by which turns end and sockets are charged.
+    var readClock: (CInt) -> Int64 = SystemClock.nanoseconds(of:)
 
     /// After this time, a turn serves no further client. It is enough for about 200 messages, so
     /// their output still leaves in large batches.
@@ -144,11 +146,11 @@ package final class Poller {
         // A socket must not be charged for the time of other processes. But the thread's clock
         // needs a system call, so only a crowded loop reads it and charges the sockets.
         let clock = isCrowded ? CLOCK_THREAD_CPUTIME_ID : CLOCK_MONOTONIC
-        let start = SystemClock.nanoseconds(of: clock)
+        let start = readClock(clock)
         var now = start
         for (tag, event) in waiting {
             entry(for: event)?.owner.handle(Readiness(rawValue: event.events))
-            let before = exchange(&now, with: SystemClock.nanoseconds(of: clock))
+            let before = exchange(&now, with: readClock(clock))
             if isCrowded {
                 let tag = shares.charge(tag, nanoseconds: now - before, sockets: entries.count)
                 if entry(for: event)?.tag != nil { entries[event.descriptor]?.tag = tag }

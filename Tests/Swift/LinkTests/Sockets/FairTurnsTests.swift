@@ -8,12 +8,17 @@ import Testing
 
 /// Busy sockets and another one on the same loop. The tests count reads instead of measuring time.
 @Suite(.timeLimit(.minutes(2))) struct FairTurnsTests {
-    /// A socket that is always ready, and takes a fixed CPU time for each read.
+    /// A socket that is always ready, and takes a fixed time for each read.
     private final class Client: StreamReader {
         let socket: StreamSocket
         var onRead: () -> Void = {}
         /// A loop that went on would take the CPU from the tests behind which its own test waits.
         var isDone: () -> Bool = { false }
+        /// Takes the time of a read.
+        var spend: (_ nanoseconds: Int64) -> Void = { nanoseconds in
+            let end = SystemClock.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) + nanoseconds
+            while SystemClock.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) < end {}
+        }
         private let peer: CInt
         private let nanoseconds: Int64
 
@@ -29,8 +34,7 @@ import Testing
 
         func received(_ bytes: UnsafeRawBufferPointer) {
             guard !isDone() else { return }
-            let end = SystemClock.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) + nanoseconds
-            while SystemClock.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) < end {}
+            spend(nanoseconds)
             send(peer, "x", 1, CInt(MSG_NOSIGNAL))
             onRead()
         }
@@ -42,6 +46,9 @@ import Testing
 
     /// Returns the numbers of the busy sockets in the order of their reads, with `nil` for each read
     /// of the other socket. It ends when each busy one was read four times.
+    ///
+    /// The poller's clocks are simulated, because the real CPU time of a read varies on a busy machine.
+    /// Other processes take the core for 50 ms in every seventh read, which no socket may be charged for.
     private func reads(
         busyCount: Int = 30, other: @escaping @Sendable (SocketLoop) throws -> Client
     ) async throws
@@ -54,11 +61,18 @@ import Testing
             var order: [Int?] = []
             var counts = [Int](repeating: 0, count: busyCount)
             var isDone = false
+            var (cpuTime, waited): (Int64, Int64) = (0, 0)
+            loop.poller.readClock = { $0 == CLOCK_THREAD_CPUTIME_ID ? cpuTime : cpuTime + waited }
+            let spend = { (nanoseconds: Int64) in
+                cpuTime += nanoseconds
+                if order.count % 7 == 6 { waited += 50_000_000 }
+            }
             let first = try other(loop)
+            first.spend = spend
             (first.onRead, first.isDone) = ({ order.append(nil) }, { isDone })
             for number in 0..<busyCount {
                 let client = try Client(on: loop, microseconds: 1_000)
-                client.isDone = { isDone }
+                (client.isDone, client.spend) = ({ isDone }, spend)
                 client.onRead = {
                     order.append(number)
                     counts[number] += 1

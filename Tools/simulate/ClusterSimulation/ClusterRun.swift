@@ -55,6 +55,7 @@ package struct ClusterRun: FaultRun {
         seed: UInt64, minutes: Double = 1, interval: Duration? = nil,
         durability: Durability? = nil, scales: Bool = false,
         hasFriends: Bool = false, hasSite: Bool = false, hasCipher: Bool = false,
+        hasDatabase: Bool = false,
         bug: InjectedClusterBug = .none,
         variesPlacement: Bool = false, regions: Regions? = nil, reader: ((String) -> Void)? = nil
     ) {
@@ -70,7 +71,8 @@ package struct ClusterRun: FaultRun {
             reader: reader)
         self.clients = clients
         clients.storage.hasDisks = hasDisks
-        clients.store = StoreRun(clients, seed: seed, faults: DiskFaults.Kind.allCases)
+        clients.store = StoreRun(
+            clients, seed: seed, faults: DiskFaults.Kind.allCases, hasDatabase: hasDatabase)
         let cloud =
             scales || bug.isOfScalers
             ? Cloud(seed: random.next(), bug: bug) { clients.roomCount(at: $0) } : nil

@@ -58,7 +58,7 @@ package struct PowerRun: FaultRun {
     ///   - startsOnKeepers: for `MigrationRun`, which injects all faults itself.
     package init(
         seed: UInt64, minutes: Double = 1, durability: Durability? = nil, hasFriends: Bool = false,
-        hasSite: Bool = false, startsOnKeepers: Bool = false,
+        hasSite: Bool = false, hasDatabase: Bool = false, startsOnKeepers: Bool = false,
         bug: InjectedClusterBug = .none, reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
@@ -78,7 +78,7 @@ package struct PowerRun: FaultRun {
         world.trace.reader = reader
         // Without other faults, the oracle can demand more of the outages.
         let faults = random.chance(0.4) && !startsOnKeepers ? DiskFaults.Kind.ofOneDisk : []
-        clients.store = StoreRun(clients, seed: seed, faults: faults)
+        clients.store = StoreRun(clients, seed: seed, faults: faults, hasDatabase: hasDatabase)
         clients.store.apply(to: &world)
         if startsOnKeepers {
             // Ledgers do not keep the ID of a pruned result.

@@ -18,6 +18,7 @@ struct ClusterCommand {
     let hasFriends: Bool
     let hasSite: Bool
     let hasCipher: Bool
+    let hasDatabase: Bool
     let migrates: Bool
     let variesPlacement: Bool
     let bug: InjectedClusterBug
@@ -87,12 +88,13 @@ struct ClusterCommand {
         if cutsPower {
             var run = PowerRun(
                 seed: seed, minutes: minutes, durability: durability, hasFriends: hasFriends,
-                hasSite: hasSite, bug: bug, reader: reader)
+                hasSite: hasSite, hasDatabase: hasDatabase, bug: bug, reader: reader)
             return run.simulate()
         }
         var run = ClusterRun(
             seed: seed, minutes: minutes, interval: interval, durability: durability,
             scales: scales, hasFriends: hasFriends, hasSite: hasSite, hasCipher: hasCipher,
+            hasDatabase: hasDatabase,
             bug: bug, variesPlacement: variesPlacement, regions: regions, reader: reader)
         return run.simulate()
     }

@@ -75,6 +75,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: gossip is sealed as in the product, at a seventh more time.")
     var cipher = false
 
+    @Flag(help: "With --cluster: the store is in a database, as with store-url-file.")
+    var database = false
+
     @Flag(
         name: [.long, .customLong("mistakes")],
         help: "Inject each bug of clusters with rooms, and run seeds until one finds it.")
@@ -98,8 +101,9 @@ struct Simulate: ParsableCommand {
         guard !(site || migration) || durability != Durability.off.rawValue else {
             throw ValidationError("a site needs stored rooms; omit --durability off")
         }
-        guard !migration || cluster && !power else {
-            throw ValidationError("--migration needs --cluster, and excludes --power")
+        guard !migration || cluster && !power && !database else {
+            throw ValidationError(
+                "--migration needs --cluster, and excludes --power and --database")
         }
         guard !placement || roundTrip == nil else {
             throw ValidationError("--placement draws regions of its own; omit --round-trip")
@@ -129,7 +133,8 @@ struct Simulate: ParsableCommand {
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
                 cutsPower: power, durability: durability.flatMap(Durability.init), scales: scaling,
                 hasFriends: friends, hasSite: site,
-                hasCipher: cipher, migrates: migration, variesPlacement: placement,
+                hasCipher: cipher, hasDatabase: database, migrates: migration,
+                variesPlacement: placement,
                 bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace, regions: regions
             ).run(findsBugs: findBugs)
             return

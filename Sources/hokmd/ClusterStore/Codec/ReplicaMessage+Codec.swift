@@ -7,6 +7,8 @@ extension ReplicaMessage: WireValue {
         case .answer(let ticket, let instance, let progress):
             writer.put(case: 1, ticket, instance, progress)
         case .closed: writer.byte(2)
+        case .report(let report):
+            writer.put(case: 3, report.instance, report.view, report.mark, report.isUsable)
         }
     }
 
@@ -18,6 +20,11 @@ extension ReplicaMessage: WireValue {
             self = try .answer(
                 ticket: reader.next(), instance: reader.next(), progress: reader.next())
         case 2: self = .closed
+        case 3:
+            self = try .report(
+                DatabaseReport(
+                    instance: reader.next(), view: reader.next(), mark: reader.next(),
+                    isUsable: reader.next()))
         default: throw .badValue
         }
     }

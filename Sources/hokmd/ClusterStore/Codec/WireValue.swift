@@ -17,14 +17,16 @@ extension WireWriter {
         put(repeat each values)
     }
 
-    mutating func put<each Value: WireValue>(_ values: repeat each Value) {
+    package mutating func put<each Value: WireValue>(_ values: repeat each Value) {
         for value in repeat each values { value.write(to: &self) }
     }
 }
 
 extension WireReader {
     @_lifetime(self: copy self)
-    mutating func next<Value: WireValue>() throws(WireError) -> Value { try Value(from: &self) }
+    package mutating func next<Value: WireValue>() throws(WireError) -> Value {
+        try Value(from: &self)
+    }
 }
 
 extension LedgerEntry: WireValue {}

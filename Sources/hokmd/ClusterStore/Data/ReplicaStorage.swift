@@ -82,7 +82,7 @@ public struct StorePosition: Hashable, Sendable {
         (self.lineage, self.view, self.number, self.stamp) = (lineage, view, number, stamp)
     }
 
-    func isNewer(than other: StorePosition?) -> Bool {
+    package func isNewer(than other: StorePosition?) -> Bool {
         other.map { ($0.lineage, $0.view, $0.number) < (lineage, view, number) } ?? true
     }
 }

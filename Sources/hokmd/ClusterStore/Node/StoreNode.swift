@@ -19,6 +19,8 @@ public struct StoreNode {
     private var linked: Set<NodeID> = []
     private var stop = StoreStop.running
     private var migration = MigrationVote()
+    /// Nil if the store is on the disks of its replicas.
+    private var database: DatabaseWatch?
 
     /// Several commits of `hokmd webhooks resend`.
     private static let submittedMax = 4_096
@@ -26,13 +28,18 @@ public struct StoreNode {
     /// - Parameter stamp: a random number, new for each process.
     public init(_ own: ServerInstance, stamp: UInt64) { turn = StoreTurn(own: own, stamp: stamp) }
 
+    /// Has the node commit to a database, with a `DatabaseWorker` for its jobs. Call it before any event.
+    ///
+    /// - Parameter mark: that of the node's former worker.
+    public mutating func useDatabase(mark: StorePosition?) {
+        (database, turn.database.mark) = (DatabaseWatch(), mark)
+    }
+
     public mutating func popEffect() -> StoreEffect? { turn.effects.popFirst() }
 
     public var nextDeadline: Milliseconds? {
-        [primary?.deadline, turn.health.deadline, stop.deadline].compactMap { $0 }.filter {
-            $0 < .max
-        }.min()
-            .map { max($0, turn.now) }
+        [primary?.deadline, turn.health.deadline, stop.deadline, database?.deadline]
+            .compactMap { $0 }.filter { $0 < .max }.min().map { max($0, turn.now) }
     }
 
     public var status: StoreStatus {
@@ -42,7 +49,7 @@ public struct StoreNode {
         guard let primary else { return status }
         status.servingView = primary.isServing ? turn.view : nil
         status.stalledFor = primary.isServing && primary.isIdle ? 0 : turn.now - primary.since
-        (status.awaited, status.learners) = (primary.awaited(in: turn), primary.replicas.learners)
+        (status.awaited, status.learners) = (primary.awaited(in: turn), primary.target.learners)
         return status
     }
 
@@ -58,14 +65,15 @@ public struct StoreNode {
             }
             primary?.advance(in: &turn)
         } while !turn.loopback.isEmpty
+        database?.advance(in: view, &turn)
         stop.advance(in: view, primary, in: &turn)
         if let view, view.isMigrating, let isComplete = migration.advance(in: view, &turn) {
-            primary?.replicas.requestView(endingMigration: isComplete, in: &turn)
+            primary?.target.requestView(endingMigration: isComplete, in: &turn)
         }
         if let primary, primary.isServing {
             var state = PrimaryState()
             (state.isStopping, state.isFull) = (stop.isLast, site.isFull)
-            state.isFlushed = turn.links.isFlushed(primary.replicas.view)
+            state.isFlushed = turn.links.isFlushed(primary.view)
             turn.links.announce(state)
         }
         turn.links.flush(view: turn.view, into: &turn.effects)
@@ -98,12 +106,21 @@ public struct StoreNode {
             let first = list.replicas.first.map {
                 ServerInstance(id: $0.node, instance: $0.instance)
             }
-            primary = first == turn.own ? Primary(list, in: newer, turn) : nil
+            primary = first == turn.own ? newPrimary(of: list, in: newer) : nil
+            database?.wake()
         }
         let servers = newer.store == nil ? [] : roster.servers(in: newer)
         if exchange(&linked, with: servers) != servers { turn.effects.append(.link(to: servers)) }
         primary?.requestReview()
         advance(to: now)
+    }
+
+    private func newPrimary(of list: StoreView, in view: View) -> Primary {
+        let target: any CommitTarget =
+            database == nil
+            ? ReplicaSet(list, in: view, turn.roster)
+            : DatabaseTarget(list, in: view, now: turn.now)
+        return Primary(on: target, in: view, now: turn.now)
     }
 
     /// Records that an operator or a provisioner has declared an absent node gone.
@@ -170,7 +187,8 @@ public struct StoreNode {
     }
 
     private mutating func routesChanged() {
-        primary?.replicas.repeatCalls(in: &turn)
+        primary?.target.repeatCalls(in: &turn)
+        database?.wake()
         primary?.requestReview()
     }
 
@@ -180,6 +198,9 @@ public struct StoreNode {
         case .answer(let ticket, let instance, let progress):
             primary?.answered(
                 ticket, by: ServerInstance(id: node, instance: instance), with: progress, in: &turn)
+        case .report(let report):
+            database?.receive(report, from: node, in: &turn)
+            primary?.requestReview()
         case .closed: if stop.isLast { stop = .over }
         }
     }
@@ -213,6 +234,7 @@ public struct StoreNode {
         turn.now = now
         turn.health.finished(hasFailed: result.failure != nil, now: now)
         if case .prepared(let prepared) = result.value { carryOut(prepared) }
+        database?.finished(result, in: &turn)
         backup.finished(result, in: &turn)
         primary?.finished(result, in: &turn)
         advance(to: now)

@@ -14,6 +14,7 @@ struct StoreTurn {
     var seesMajority = false
     var links = StoreLinks()
     var health = DiskHealth()
+    var database = DatabaseEvidence()
     /// The ends of requests to the site, until a batch with them has committed.
     var outcomes: [BatchProposal.Outcome] = []
     var effects: Deque<StoreEffect> = []

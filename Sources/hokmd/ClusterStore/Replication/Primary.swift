@@ -10,6 +10,7 @@ internal import Link
 /// It first *settles*: it asks the replicas for their positions, and yields if another one has the
 /// newest disk. It then commits a batch without commands, after which no former primary can commit.
 /// From then on it has one batch at a time, which commits when every listed replica has synced it.
+/// With a `DatabaseTarget`, the database takes the place of the replicas' disks in all three steps.
 ///
 /// Commands end with the view. So a former owner of a room changes nothing after the next owner has
 /// read it, and the store compares no owners, epochs or revisions.
@@ -30,7 +31,8 @@ struct Primary {
         case resigning
     }
 
-    var replicas: ReplicaSet
+    let view: View
+    var target: any CommitTarget
     private var phase = Phase.settling
     /// When the phase began.
     private(set) var since: Milliseconds
@@ -47,29 +49,24 @@ struct Primary {
     private static let commandsPerBatchMax = 512
     private static let retryAfter: Milliseconds = 500
 
-    init(_ list: StoreView, in view: View, _ turn: StoreTurn) {
-        (replicas, since) = (ReplicaSet(list, in: view, turn.roster), turn.now)
+    init(on target: any CommitTarget, in view: View, now: Milliseconds) {
+        (self.target, self.view, since) = (target, view, now)
     }
 
-    /// Whether it takes commands. The voters may drop founders, so these commit nothing that counts.
-    var isServing: Bool {
-        isEstablished && replicas.list.replicas.count >= replicas.list.minimum
-            && replicas.list.replicas[0].state != .founding
-    }
-
+    /// Whether it takes commands.
+    var isServing: Bool { isEstablished && target.allowsCommands }
     var isIdle: Bool { if case .idle = phase { true } else { false } }
     var hasCommands: Bool { !queue.isEmpty || !isIdle }
 
     var deadline: Milliseconds {
         if case .resigning = phase { return .max }
-        let next = isIdle && isServing && !replicas.awaitsLearner ? max(dueAt, notBefore) : .max
-        return min(next, reviewAt, replicas.deadline ?? .max)
+        let next = isIdle && isServing && !target.awaitsLearner ? max(dueAt, notBefore) : .max
+        return min(next, reviewAt, target.deadline ?? .max)
     }
 
     /// The disks that hold the store up.
     func awaited(in turn: StoreTurn) -> [NodeID] {
-        replicas.batch == nil
-            ? replicas.settlement(turn.roster).awaited(after: turn.now - since) : replicas.missing
+        target.batch == nil ? target.awaited(after: turn.now - since, in: turn) : target.missing
     }
 
     // MARK: Events
@@ -92,24 +89,24 @@ struct Primary {
         _ ticket: UInt64, by peer: ServerInstance, with progress: ReplicaProgress?,
         in turn: inout StoreTurn
     ) {
-        replicas.answered(ticket, by: peer, with: progress, in: &turn)
+        target.answered(ticket, by: peer, with: progress, in: &turn)
     }
 
     mutating func finished(_ result: DiskResult, in turn: inout StoreTurn) {
-        replicas.finished(result, in: &turn)
+        target.finished(result, in: &turn)
         if result.value == .moved { (phase, isEstablished) = (.resigning, false) }
         guard case .preparing(result.ticket, let requests, let outcomes) = phase else { return }
         guard case .prepared(let prepared) = result.value else {
             requeue(requests, in: turn)
             (dueAt, notBefore) = (.min, turn.now + Self.retryAfter)
-            return phase = replicas.batch == nil ? .settling : .idle
+            return phase = target.batch == nil ? .settling : .idle
         }
         dueAt = min(dueAt, turn.now + prepared.idleTime)
         requeue(requests.dropFirst(prepared.replies.count), in: turn)
         if prepared.batch != nil || !prepared.replies.isEmpty {
-            replicas.beginRound(with: prepared.batch, in: &turn)
+            target.beginRound(with: prepared.batch, in: &turn)
             // The settlement has asked all disks, but only the chosen ones get batches.
-            if !isEstablished { replicas.review(isLate: false, in: &turn) }
+            if !isEstablished { target.review(isLate: false, in: &turn) }
         }
         (phase, since) = (
             .committing(Array(zip(requests, prepared.replies)), outcomes: outcomes), turn.now
@@ -125,65 +122,41 @@ struct Primary {
     // MARK: The end of a turn
 
     mutating func advance(in turn: inout StoreTurn) {
-        if case .settling = phase { settle(in: &turn) }
-        if case .resigning = phase { return replicas.yield(to: turn.own.id, in: &turn) }
-        if case .committing(let replies, let outcomes) = phase, replicas.missing.isEmpty {
+        if case .settling = phase, notBefore <= turn.now,
+            let base = target.settle(after: turn.now - since, in: &turn)
+        {
+            prepare([], [], after: base.position, in: &turn)
+        }
+        if case .resigning = phase { return target.requestView(endingMigration: false, in: &turn) }
+        if case .committing(let replies, let outcomes) = phase, target.missing.isEmpty {
             for (request, reply) in replies { turn.reply(reply, to: request) }
             turn.outcomes.removeFirst(outcomes)
             if !isEstablished { requestReview() }
             (phase, isEstablished) = (.idle, true)
         }
-        replicas.advance(in: &turn)
-        if reviewAt <= turn.now || replicas.isChanging || turn.health.hasFailures {
+        target.advance(in: &turn)
+        if reviewAt <= turn.now || target.isChanging || turn.health.hasFailures {
             review(in: &turn)
         }
-        if isIdle, isServing, max(dueAt, notBefore) <= turn.now, !replicas.awaitsLearner {
+        if isIdle, isServing, max(dueAt, notBefore) <= turn.now, !target.awaitsLearner {
             let requests = Array(queue.prefix(Self.commandsPerBatchMax))
             queue.removeFirst(requests.count)
-            prepare(requests, turn.outcomes, after: replicas.batch?.position, in: &turn)
+            prepare(requests, turn.outcomes, after: target.batch?.position, in: &turn)
         }
     }
 
     private mutating func review(in turn: inout StoreTurn) {
         // No replica is late while no server relays its calls.
         if turn.links.servers.isEmpty { since = turn.now }
-        replicas.review(isLate: !isIdle && since + Follower.patience <= turn.now, in: &turn)
-        replicas.advance(in: &turn)
+        target.review(isLate: !isIdle && since + Follower.patience <= turn.now, in: &turn)
+        target.advance(in: &turn)
         if reviewAt <= turn.now { reviewAt = turn.now + Follower.patience / 2 }
-        // Without its disk, this node can't even bring the others to its position.
-        guard replicas.batch == nil, turn.health.isOwnDiskDown,
-            let other = replicas.list.replicas.dropFirst().first(where: {
-                replicas.answers[$0.node] != nil
-            }),
-            since + Follower.patience <= turn.now
-        else { return }
-        replicas.yield(to: other.node, in: &turn)
-    }
-
-    private mutating func settle(in turn: inout StoreTurn) {
-        let (answers, view) = (replicas.answers, replicas.view)
-        guard notBefore <= turn.now, !replicas.hasFoundRollback,
-            let newest = replicas.settlement(turn.roster).newest(after: turn.now - since)
-        else {
-            if since + Follower.patience <= turn.now { replicas.distrustBrokenDisks(in: &turn) }
-            return
-        }
-        guard newest == turn.own.id else { return replicas.yield(to: newest, in: &turn) }
-        let base = answers[newest]?.position
-        let floor = replicas.list.floor
-        guard base.map({ $0.reaches(floor, in: view.lineage) }) ?? true else {
-            let start = StorePosition(
-                lineage: view.lineage, view: floor.view, number: floor.number, stamp: 0)
-            return replicas.replaceOwnDisk(at: start, in: &turn)
-        }
-        prepare([], [], after: base, in: &turn)
     }
 
     private mutating func prepare(
         _ requests: [Request], _ outcomes: [BatchProposal.Outcome], after base: StorePosition?,
         in turn: inout StoreTurn
     ) {
-        let view = replicas.view
         let position = StorePosition(
             lineage: view.lineage, view: view.number, number: (base?.number ?? 0) + 1,
             stamp: turn.stamp)

@@ -5,6 +5,7 @@ enum ReplicaMessage: Equatable, Sendable {
     case answer(ticket: UInt64, instance: UInt64, progress: ReplicaProgress?)
     /// The last primary has stopped, so its backups may stop too.
     case closed
+    case report(DatabaseReport)
 }
 
 /// Asks for a disk's progress, after an update if there is one. The answer also confirms that the

@@ -4,9 +4,9 @@ internal import Gossip
 internal import Link
 
 /// The disks that a primary writes to in one view: the listed replicas, and those that catch up.
-struct ReplicaSet {
-    let view: View
-    let list: StoreView
+struct ReplicaSet: CommitTarget {
+    private let view: View
+    private let list: StoreView
     /// The primary's own disk is the first.
     private var followers: [Follower]
     private var choice: ReplicaChoice
@@ -27,21 +27,26 @@ struct ReplicaSet {
 
     var deadline: Milliseconds? { followers.compactMap(\.deadline).min() }
 
-    var answers: [NodeID: DiskState] {
+    /// The voters may drop founders, so these commit nothing that counts.
+    var allowsCommands: Bool {
+        list.replicas.count >= list.minimum && list.replicas[0].state != .founding
+    }
+
+    private var answers: [NodeID: DiskState] {
         followers.reduce(into: [:]) { $0[$1.peer.id] = $1.progress?.disk }
     }
 
-    func settlement(_ roster: StoreRoster) -> Settlement {
+    private func settlement(_ roster: StoreRoster) -> Settlement {
         Settlement(list: list, view: view, answers: answers, roster: roster)
     }
 
-    /// The replicas that the present round waits for.
     var missing: [NodeID] { followers.filter { isAwaited($0) && !hasConfirmed($0) }.map(\.peer.id) }
-    /// The unlisted disks that are catching up.
     var learners: [NodeID] { followers.map(\.peer.id).filter { list.replica($0) == nil } }
 
     /// Whether a disk has shown a rollback. It may go before the view records that.
-    var hasFoundRollback: Bool { batch == nil && requested.map { $0.floor != list.floor } ?? false }
+    private var hasFoundRollback: Bool {
+        batch == nil && requested.map { $0.floor != list.floor } ?? false
+    }
 
     /// Under load, a disk only gets level with the primary if a batch waits for its last step.
     var awaitsLearner: Bool {
@@ -60,14 +65,36 @@ struct ReplicaSet {
         follower.confirmed > round && (batch == nil ? follower.progress != nil : isSynced(follower))
     }
 
+    func awaited(after waited: Milliseconds, in turn: StoreTurn) -> [NodeID] {
+        settlement(turn.roster).awaited(after: waited)
+    }
+
+    mutating func settle(after waited: Milliseconds, in turn: inout StoreTurn) -> DiskState? {
+        guard !hasFoundRollback, let newest = settlement(turn.roster).newest(after: waited) else {
+            if Follower.patience <= waited { distrustBrokenDisks(in: &turn) }
+            return nil
+        }
+        let base = answers[newest]?.position
+        if newest != turn.own.id {
+            self.yield(to: newest, in: &turn)
+        } else if base?.reaches(list.floor, in: view.lineage) == false {
+            replaceOwnDisk(in: &turn)
+        } else {
+            return DiskState(position: base)
+        }
+        return nil
+    }
+
     /// Has all replicas write a batch or, without one, confirm the view.
     mutating func beginRound(with newer: StoreBatch?, in turn: inout StoreTurn) {
         (batch, round) = (newer ?? batch, turn.nextTicket())
     }
 
     /// Empties the primary's disk, which has the store of another cluster.
-    mutating func replaceOwnDisk(at position: StorePosition, in turn: inout StoreTurn) {
+    private mutating func replaceOwnDisk(in turn: inout StoreTurn) {
         guard let progress = followers[0].progress, followers[0].deadline == nil else { return }
+        let position = StorePosition(
+            lineage: view.lineage, view: list.floor.view, number: list.floor.number, stamp: 0)
         let step = ReplicaUpdate.Step.refill(
             [], to: .init(position: position), begins: true, isLast: true)
         followers[0].call(ReplicaUpdate(expected: progress, step: step), in: &turn)
@@ -100,8 +127,6 @@ struct ReplicaSet {
     // MARK: The next list
 
     /// Chooses the disks anew, and requests another list if one is due.
-    ///
-    /// - Parameter isLate: whether the round has taken too long.
     mutating func review(isLate: Bool, in turn: inout StoreTurn) {
         let roster = turn.roster
         func peer(_ node: NodeID) -> ServerInstance {
@@ -113,7 +138,14 @@ struct ReplicaSet {
             followers += peers.filter { new in !followers.contains { $0.peer.id == new.id } }.map(
                 Follower.init)
         }
-        guard batch != nil else { return follow(roster.disks(in: view).filter(roster.isPresent)) }
+        guard batch != nil else {
+            follow(roster.disks(in: view).filter(roster.isPresent))
+            // Without its disk, this node can't even bring the others to its position.
+            guard isLate, turn.health.isOwnDiskDown,
+                let other = list.replicas.dropFirst().first(where: { answers[$0.node] != nil })
+            else { return }
+            return self.yield(to: other.node, in: &turn)
+        }
         let missing = missing
         let blocking = followers.prefix(list.replicas.count).filter {
             !roster.isPresent($0.peer.id) || $0.peer == turn.own && turn.health.isOwnDiskDown
@@ -127,11 +159,8 @@ struct ReplicaSet {
         }
         let named = choice.desired.filter { list.replica($0) != nil || list.unlisted.contains($0) }
         follow(named)
-        // The voters remove a failed server in a moment. A view before that one would delay its rooms.
-        let isFailoverDue = list.replicas.contains {
-            roster.nodes[$0.node]?.status == .failed && view.server($0.node) != nil
-        }
-        guard missing.allSatisfy(blocking.contains), isLate || !isFailoverDue else { return }
+        guard missing.allSatisfy(blocking.contains), isLate || !roster.isFailoverDue(in: view)
+        else { return }
         let synced = followers.filter { isSynced($0) && !blocking.contains($0.peer.id) }
         let instances = Dictionary(
             uniqueKeysWithValues: synced.map { ($0.peer.id, $0.peer.instance) })
@@ -141,7 +170,6 @@ struct ReplicaSet {
         if next != nil || named != choice.desired { request(next ?? list, in: &turn) }
     }
 
-    /// Whether `review` may find something that no timer and no change of the cluster announces.
     var isChanging: Bool {
         requested == nil
             && (choice.desired.count != list.replicas.count
@@ -151,7 +179,7 @@ struct ReplicaSet {
     }
 
     /// Asks for another primary. An unlisted one must have a newer disk than all listed ones.
-    mutating func yield(to node: NodeID, in turn: inout StoreTurn) {
+    private mutating func yield(to node: NodeID, in turn: inout StoreTurn) {
         var next = list
         if list.replica(node) == nil,
             let peer = followers.first(where: { $0.peer.id == node })?.peer
@@ -169,7 +197,7 @@ struct ReplicaSet {
 
     /// Asks for a view in which no replica that has lost data is `current`. The voters would refuse
     /// `hokmd recover` otherwise. Its floor records a rollback, because the disk that shows it may go.
-    mutating func distrustBrokenDisks(in turn: inout StoreTurn) {
+    private mutating func distrustBrokenDisks(in turn: inout StoreTurn) {
         var next = list
         for (index, replica) in list.replicas.enumerated() where replica.state == .current {
             guard let disk = answers[replica.node], disk.isDamaged || disk.position == nil else {
@@ -181,7 +209,6 @@ struct ReplicaSet {
         if next != list { request(next, in: &turn) }
     }
 
-    /// Asks for a view with the same replicas.
     mutating func requestView(endingMigration: Bool, in turn: inout StoreTurn) {
         request(list, endsMigration: endingMigration, in: &turn)
     }

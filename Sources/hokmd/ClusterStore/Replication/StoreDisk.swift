@@ -3,13 +3,14 @@ public import Game
 package import Gossip
 public import Ledger
 
-/// Work that a `StoreNode` has for its `StoreDisk`.
+/// Work that a `StoreNode` has for its `StoreDisk` or `DatabaseWorker`.
 public struct DiskJob: Equatable, Sendable {
     enum Work: Equatable {
         case serve(ReplicaCall, keepsLog: Bool)
         /// Reads the next step for another disk. This one must be at one of these positions.
         case read(for: ReplicaProgress, at: [StorePosition?])
         case prepare(BatchProposal)
+        case database(DatabaseWork, DatabaseExpectation)
     }
 
     let ticket: UInt64
@@ -17,7 +18,11 @@ public struct DiskJob: Equatable, Sendable {
 
     /// Whether the job syncs a file.
     public var isWrite: Bool {
-        if case .serve(let call, _) = work { call.update != nil } else { false }
+        switch work {
+        case .serve(let call, _): call.update != nil
+        case .database(.commit(let batch), let expectation): batch.position != expectation.mark
+        case .database, .read, .prepare: false
+        }
     }
 }
 
@@ -28,6 +33,8 @@ public struct DiskResult: Equatable, Sendable {
         /// Nil if both disks are equal.
         case read(ReplicaUpdate?)
         case prepared(PreparedBatch)
+        /// The database has answered, and is at this position.
+        case reached(StorePosition?)
         /// The disk is no longer where its primary has left it: it was damaged.
         case moved
         case failed(LedgerFailure)
@@ -94,6 +101,7 @@ public struct StoreDisk {
                 prepared.replies[index] = .exported(ExportedPage(step, after: cursor))
             }
             return .prepared(prepared)
+        case .database: throw LedgerFailure("this node has no database")
         }
     }
 
@@ -143,7 +151,7 @@ public struct StoreDisk {
 
 extension StorePosition {
     /// Whether the batch belongs to this cluster, also across recoveries.
-    func isRelated(to other: UInt64) -> Bool { Lineage.areRelated(lineage, other) }
+    package func isRelated(to other: UInt64) -> Bool { Lineage.areRelated(lineage, other) }
 
     func reaches(_ floor: StoreView.Floor, in lineage: UInt64) -> Bool {
         isRelated(to: lineage) && StoreView.Floor(view: view, number: number) >= floor

@@ -62,6 +62,13 @@ public struct StoreRoster: Equatable, Sendable {
         nodes[id]?.isServer == true && view.server(id) == nil
     }
 
+    /// The voters remove a failed server in a moment. A view before that one would delay its rooms.
+    func isFailoverDue(in view: View) -> Bool {
+        view.store?.replicas.contains {
+            nodes[$0.node]?.status == .failed && view.server($0.node) != nil
+        } ?? false
+    }
+
     /// The nodes of this cluster that have a disk, also absent ones.
     func disks(in view: View) -> [NodeID] {
         nodes.filter { $1.hasDisk && Lineage.areRelated($1.lineage, view.lineage) }.keys.sorted()

@@ -124,6 +124,7 @@ final class DiskEvidence {
         run.trace(
             "fault: the disk of n\(file.node.index) goes from \(brief(file.contents.state)) to \(brief(contents.state))"
         )
+        file.mark = nil
         wrecks.append(exchange(&file.contents, with: contents))
         // A restored backup may become the best disk, which matters for earlier wrecks too.
         for wreck in wrecks { recordLosses(of: wreck) }

@@ -8,6 +8,8 @@ internal import Simulation
 /// Stands in for the thread of a `StoreDisk`. Its jobs take time, and have their effect at their end.
 final class DiskThread {
     private var disk: StoreDisk
+    /// With a database, it takes the place of `disk`.
+    private var worker: DatabaseWorker?
     private let storage: MemoryStorage
     private unowned let file: SimulatedReplica
     private unowned let run: StoreRun
@@ -24,8 +26,11 @@ final class DiskThread {
         (self.file, self.run, random) = (file, run, Randomness(seed: run.random.next()))
         storage = MemoryStorage(run.clients.bug == .storeNotRead ? .init() : file.contents)
         (storage.logBytesMax, storage.entryBytesMax) = (run.sizes.log, run.sizes.entries)
-        disk = StoreDisk(
-            storage, events: run.clients.site == nil ? [] : [.matchEnded, .matchStarted])
+        let events: Set<WebhookEvent> = run.clients.site == nil ? [] : [.matchEnded, .matchStarted]
+        disk = StoreDisk(storage, events: events)
+        guard let database = run.database else { return }
+        worker = DatabaseWorker(
+            SimulatedConnection(to: database, of: file, seed: random.next()), events: events)
     }
 
     func add(_ job: DiskJob, now: Instant) {
@@ -66,6 +71,11 @@ final class DiskThread {
     }
 
     private func perform(_ job: DiskJob, now: Instant) -> DiskResult {
+        if let result = worker?.run(job, now: now.milliseconds) {
+            run.trace("the database for n\(file.node.index): \(brief(job)) -> \(brief(result))")
+            file.mark = worker?.mark ?? file.mark
+            return result
+        }
         let isFull = file.condition == .full || file.node.disk.isBroken
         let isDropped = isFull && run.clients.bug == .fullDiskAgrees
         storage.writeFailure = isFull && !isDropped ? LedgerFailure("the disk is full") : nil

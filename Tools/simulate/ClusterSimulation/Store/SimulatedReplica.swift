@@ -22,6 +22,8 @@ final class SimulatedReplica {
     var contents = MemoryStorage.Contents()
     /// An earlier state, to which a fault may roll the file back.
     var backup = MemoryStorage.Contents()
+    /// The latest commit of a database that the node has recorded.
+    var mark: StorePosition?
     /// The state directory that has the file.
     var directory: UInt64
     /// Whether the operator has thrown the disk away after its node's clean stop.

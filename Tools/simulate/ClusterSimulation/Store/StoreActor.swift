@@ -44,6 +44,7 @@ final class StoreActor: DiskActor {
         (node, self.links, self.rooms, self.run) = (file.node, links, rooms, run)
         (cluster, thread) = ((own, nil, StoreRoster()), DiskThread(on: file, in: run))
         store = StoreNode(own, stamp: run.random.next())
+        if run.database != nil { store.useDatabase(mark: file.mark) }
     }
 
     var nextDeadline: Instant {

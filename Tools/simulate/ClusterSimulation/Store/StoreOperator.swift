@@ -15,6 +15,7 @@ internal import Simulation
 /// | a disk is gone, and no two restarted replicas confirm each other | `forget` |
 /// | fewer machines run than a commit needs, or would after a replica's drain | `forget` |
 ///
+/// With a database, the store waits only while no replica runs.
 /// If one of the absent replicas has only been retired, the operator starts it again instead.
 final class StoreOperator {
     private unowned let run: StoreRun
@@ -74,6 +75,8 @@ final class StoreOperator {
         let isOutdated = running.contains { other in
             sources.allSatisfy { $0.contents.rank < other.contents.rank }
         }
+        // A database has the data, whichever replica runs.
+        if run.database != nil, absent.count < listed.count { return }
         let lacksData =
             !isSure && (intact.isEmpty && (filled.isEmpty || run.files.count > 1) || isOutdated)
         let numbers = sources.map(\.contents.rank.1).sorted(by: >)

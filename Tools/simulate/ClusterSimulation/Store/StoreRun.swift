@@ -13,6 +13,8 @@ final class StoreRun {
     var random: Randomness
     /// In bytes. A small log causes refills, and little space for entries causes pruning.
     var sizes: (log: Int, entries: Int)
+    /// Nil for the built-in store. With a database, the files stay empty.
+    private(set) var database: SimulatedDatabase?
     private(set) var files: [SimulatedReplica] = []
     private(set) var counts = [Limit.playedOn.rawValue: 0, Limit.disksLost.rawValue: 0]
 
@@ -32,7 +34,10 @@ final class StoreRun {
     static let plentyBytes = 1 << 30
     private static let interval = Duration.milliseconds(100)
 
-    init(_ clients: SimulatedPlayers, seed: UInt64, faults: [DiskFaults.Kind]) {
+    init(
+        _ clients: SimulatedPlayers, seed: UInt64, faults: [DiskFaults.Kind],
+        hasDatabase: Bool = false
+    ) {
         var random = Randomness(seed: seed ^ 0x73_746F_7265)
         sizes = (
             [1, 4_000, Self.plentyBytes][random.pick(0...2)],
@@ -41,6 +46,7 @@ final class StoreRun {
         // With these entries, a refill takes several steps.
         if random.chance(0.1) { commands = (0..<8).map { .post(Self.ballast($0)) } }
         (self.clients, self.seed, self.random, faultKinds) = (clients, seed, random, faults)
+        if hasDatabase { database = SimulatedDatabase(in: self) }
     }
 
     /// An order without a room is neither delivered nor pruned.

@@ -1,0 +1,49 @@
+package import Gossip
+package import Ledger
+
+/// What a node requires of a database before it uses it.
+package struct DatabaseExpectation: Equatable, Sendable {
+    package let owner: DatabaseOwner
+    let floor: StoreView.Floor
+    /// The *mark*: the latest batch of this cluster that is known to have committed.
+    private(set) var mark: StorePosition?
+    private let usesStore: Bool
+
+    package init(in view: View, mark: StorePosition?) {
+        owner = DatabaseOwner(lineage: view.lineage, view: view.number)
+        (floor, usesStore) = (view.store?.floor ?? .init(), view.usesStore)
+        require(mark)
+    }
+
+    mutating func require(_ commit: StorePosition?) {
+        if let commit, commit.isRelated(to: owner.lineage) { mark.advance(to: commit) }
+    }
+
+    /// Nil if the database has all that the cluster has committed, and no later primary has claimed it.
+    package func objection(to state: DatabaseState) -> DatabaseObjection? {
+        guard usesStore else { return .keepers }
+        if let position = state.position {
+            guard position.isRelated(to: owner.lineage) else { return .otherCluster }
+            guard position.reaches(floor, in: owner.lineage), mark?.isNewer(than: position) != true
+            else { return .rolledBack }
+        } else if mark != nil || floor.number > 0 {
+            return .empty
+        }
+        let isSuperseded =
+            Lineage.areRelated(state.owner.lineage, owner.lineage)
+            && (state.owner.lineage, state.owner.view) > (owner.lineage, owner.view)
+        return isSuperseded ? .superseded : nil
+    }
+}
+
+/// Why a node does not use a database that works.
+package enum DatabaseObjection: String, CaseIterable, Sendable {
+    case keepers = "the cluster still stores its data as release 0.3.0 does"
+    case otherCluster = "it has the data of another cluster"
+    case empty = "it is empty, although this cluster has stored data"
+    case rolledBack = "it has gone back in time, and lacks commits of this cluster"
+    case superseded = "a primary of a later view has used it"
+    case otherKey = "its rooms are sealed with a key that this node lacks"
+
+    package var failure: LedgerFailure { LedgerFailure(rawValue) }
+}

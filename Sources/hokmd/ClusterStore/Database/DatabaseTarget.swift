@@ -1,0 +1,118 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+
+/// Commits a primary's batches to a database (docs/decisions/postgresql.md).
+///
+/// The view's other replicas have no rows, and no commit waits for them. They get the position of each commit,
+/// and the voters promote one of them when the primary is gone.
+struct DatabaseTarget: CommitTarget {
+    private enum Step {
+        case idle
+        /// The claim or the commit is due at this time.
+        case due(Milliseconds)
+        case running(ticket: UInt64)
+        case claimed(StorePosition?)
+    }
+
+    private let view: View
+    private let list: StoreView
+    private var step = Step.idle
+    private(set) var batch: StoreBatch?
+    private var hasCommitted = false
+    private var hasRequested = false
+    /// Since when servers have relayed the reports of this view.
+    private var listeningSince: Milliseconds
+
+    private static let retryAfter: Milliseconds = 500
+
+    init(_ list: StoreView, in view: View, now: Milliseconds) {
+        (self.view, self.list, listeningSince) = (view, list, now)
+    }
+
+    /// The view that makes a primary `current` also raises the floor. So once a command is answered, neither an
+    /// earlier `store.db` nor another database can pass for the store.
+    var allowsCommands: Bool { list.replicas[0].state == .current }
+
+    var missing: [NodeID] { if case .idle = step { [] } else { [list.replicas[0].node] } }
+    var deadline: Milliseconds? { if case .due(let time) = step { time } else { nil } }
+
+    // No disk catches up, and no node gets calls.
+    var learners: [NodeID] { [] }
+    var awaitsLearner: Bool { false }
+    var isChanging: Bool { false }
+    func repeatCalls(in turn: inout StoreTurn) {}
+    func answered(
+        _ ticket: UInt64, by peer: ServerInstance, with progress: ReplicaProgress?,
+        in turn: inout StoreTurn
+    ) {}
+
+    /// Another replica may have a later mark, above all after a restart.
+    func awaited(after waited: Milliseconds, in turn: StoreTurn) -> [NodeID] {
+        list.replicas.dropFirst().map(\.node).filter {
+            let patience =
+                list.replicas[0].state == .restarted
+                ? Settlement.othersAwaitedMax : turn.roster.isPresent($0) ? Follower.patience : 0
+            return waited < patience && turn.database.reports[$0]?.report.view != view.number
+        }
+    }
+
+    mutating func settle(after waited: Milliseconds, in turn: inout StoreTurn) -> DiskState? {
+        switch step {
+        case .claimed(let position):
+            step = .idle
+            return DiskState(position: position)
+        case .idle: if awaited(after: waited, in: turn).isEmpty { step = .due(turn.now) }
+        case .due, .running: break
+        }
+        return nil
+    }
+
+    mutating func beginRound(with newer: StoreBatch?, in turn: inout StoreTurn) {
+        (batch, step) = (newer ?? batch, .due(turn.now))
+    }
+
+    mutating func advance(in turn: inout StoreTurn) {
+        guard deadline ?? .max <= turn.now else { return }
+        step = .running(ticket: turn.run(batch.map { .commit($0) } ?? .claim, in: view))
+    }
+
+    mutating func finished(_ result: DiskResult, in turn: inout StoreTurn) {
+        guard case .running(result.ticket) = step else { return }
+        guard case .reached(let position) = result.value else {
+            return step = .due(turn.now + Self.retryAfter)
+        }
+        guard let batch else { return step = .claimed(position) }
+        (step, hasCommitted) = (.idle, true)
+        guard turn.database.mark != batch.position else { return }
+        turn.database.mark.advance(to: batch.position)
+        turn.report(to: list.replicas.map(\.node))
+    }
+
+    // MARK: The next list
+
+    mutating func review(isLate: Bool, in turn: inout StoreTurn) {
+        if turn.links.servers.isEmpty { listeningSince = turn.now }
+        let choice = StandbyChoice(list, in: view, listeningSince: listeningSince, turn)
+        let next = choice.next(isConfirmed: hasCommitted || allowsCommands)
+        guard next != list.replicas, !allowsCommands || !turn.roster.isFailoverDue(in: view) else {
+            return
+        }
+        request(next, in: &turn)
+    }
+
+    /// A database takes no part in a migration, so it ends none.
+    mutating func requestView(endingMigration: Bool, in turn: inout StoreTurn) {
+        request(list.replicas, in: &turn)
+    }
+
+    private mutating func request(_ replicas: [StoreView.Replica], in turn: inout StoreTurn) {
+        guard turn.seesMajority, !exchange(&hasRequested, with: true) else { return }
+        var request = ReplicaRequest(view: view.number, replicas: replicas, minimum: 1)
+        if let mark = turn.database.mark, mark.lineage == view.lineage {
+            request.floor = StoreView.Floor(view: mark.view, number: mark.number)
+        }
+        turn.effects.append(.request(request))
+    }
+}

@@ -1,0 +1,82 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+
+/// What a node with a database sends to the primary, and the primary to the other such nodes.
+struct DatabaseReport: Equatable, Sendable {
+    var instance: UInt64
+    var view: UInt64
+    /// See `DatabaseExpectation.mark`.
+    var mark: StorePosition?
+    /// Whether the sender's latest job has succeeded, a moment ago.
+    var isUsable: Bool
+}
+
+/// What a node has found out about the database, by its own jobs and by reports.
+struct DatabaseEvidence {
+    var mark: StorePosition?
+    /// When a job of this node last succeeded.
+    var reachedAt = Milliseconds.min
+    var hasFailed = false
+    var reports: [NodeID: (report: DatabaseReport, at: Milliseconds)] = [:]
+}
+
+extension StoreTurn {
+    mutating func run(_ work: DatabaseWork, in view: View) -> UInt64 {
+        run(.database(work, DatabaseExpectation(in: view, mark: database.mark)))
+    }
+
+    mutating func report(to nodes: some Sequence<NodeID>, attempt: Int = 0) {
+        let report = DatabaseReport(
+            instance: own.instance, view: view, mark: database.mark,
+            isUsable: !database.hasFailed && now < database.reachedAt + DatabaseWatch.freshFor)
+        for node in nodes where node != own.id { send(.report(report), to: node, attempt: attempt) }
+    }
+}
+
+/// Probes the database each second, and exchanges reports with the primary. So a node's wrong password shows before
+/// that node is needed, and the next primary has a mark with which it notices a rollback.
+struct DatabaseWatch {
+    private var probe: UInt64?
+    /// Nil while the node has no view with a store.
+    private(set) var deadline: Milliseconds?
+    /// Reports take turns among the servers, in case the link to one stalls.
+    private var round = 0
+
+    private static let interval: Milliseconds = 1_000
+    /// The next probe or report is overdue after this time.
+    static let freshFor = interval * 3 / 2
+    /// A node that sends no report for so long has no database, or no link.
+    static let silenceMax = 5 * interval
+
+    /// Call this when the view or the links have changed.
+    mutating func wake() { deadline = nil }
+
+    mutating func advance(in view: View?, _ turn: inout StoreTurn) {
+        guard let view, let list = view.store else { return deadline = nil }
+        guard deadline ?? .min <= turn.now else { return }
+        (round, deadline) = (deadline == nil ? 0 : round + 1, turn.now + Self.interval)
+        let isPrimary = list.replicas.first?.node == turn.own.id
+        probe = probe ?? turn.run(.probe(isPrimary: isPrimary), in: view)
+        turn.report(
+            to: isPrimary ? turn.roster.disks(in: view) : list.replicas.prefix(1).map(\.node),
+            attempt: round)
+        turn.database.reports = turn.database.reports.filter { [now = turn.now] in
+            now < $1.at + Self.silenceMax
+        }
+    }
+
+    mutating func finished(_ result: DiskResult, in turn: inout StoreTurn) {
+        if result.ticket == probe { probe = nil }
+        turn.database.hasFailed = result.failure != nil
+        if case .reached = result.value { turn.database.reachedAt = turn.now }
+    }
+
+    func receive(_ report: DatabaseReport, from node: NodeID, in turn: inout StoreTurn) {
+        turn.database.reports[node] = (report, turn.now)
+        if let mark = report.mark, mark.isRelated(to: turn.lineage) {
+            turn.database.mark.advance(to: mark)
+        }
+    }
+}

@@ -1,0 +1,155 @@
+public import Game
+internal import Gossip
+public import Ledger
+
+/// Work that a `StoreNode` has for its `DatabaseWorker`, besides preparing batches.
+enum DatabaseWork: Equatable {
+    /// Tests whether this node could be the primary.
+    case probe(isPrimary: Bool)
+    /// Fences former primaries, and returns the position.
+    case claim
+    /// Makes sure that the database has this batch as its latest.
+    case commit(StoreBatch)
+}
+
+/// The counterpart of `StoreDisk` for a database. Its jobs block, and must run in their order.
+///
+/// After any failure it claims the database anew. That fences its own write whose answer was lost, and the
+/// position then shows whether this write has committed.
+public struct DatabaseWorker {
+    private let storage: any SharedStorage
+    private var machine: StoreMachine
+    /// That of the latest job.
+    private var expectation: DatabaseExpectation?
+    /// Whether the storage's claim was accepted, and nothing has failed since.
+    private var trustsClaim = false
+    /// A probe passes on a database that is full, so it must not hide the failure of a commit.
+    private var failures: (ofPrimary: LedgerFailure?, ofProbe: LedgerFailure?)
+    /// The caller keeps it through restarts, and passes it to the next `StoreNode`.
+    public private(set) var mark: StorePosition?
+
+    /// - Parameter events: those that this node's webhook takes; none without a webhook.
+    public init(_ storage: any SharedStorage, events: Set<WebhookEvent>) {
+        (self.storage, machine) = (storage, StoreMachine(storage, events: events))
+    }
+
+    /// Why this node can't use the database at present.
+    public var failure: LedgerFailure? { failures.ofProbe ?? failures.ofPrimary }
+
+    /// Ends a pause that the site has asked for.
+    public mutating func resumeDeliveries() { machine.resumeDeliveries() }
+
+    /// - Parameter now: a monotonic time.
+    public mutating func run(_ job: DiskJob, now: Milliseconds) -> DiskResult {
+        if case .database(_, let newer) = job.work { expectation = newer }
+        if let newer = expectation?.mark { mark.advance(to: newer) }
+        expectation?.require(mark)
+        let value: DiskResult.Value
+        do { value = try run(job.work, now: now) } catch {
+            (value, trustsClaim) = (.failed(error), false)
+        }
+        let result = DiskResult(ticket: job.ticket, value: value)
+        if case .database(.probe(let isPrimary), _) = job.work {
+            // A node often gets a view a moment after that view's primary.
+            let isBehind = result.failure == DatabaseObjection.superseded.failure
+            failures = (isPrimary ? failures.ofPrimary : nil, isBehind ? nil : result.failure)
+        } else {
+            failures = (result.failure, nil)
+        }
+        return result
+    }
+
+    private mutating func run(_ work: DiskJob.Work, now: Milliseconds) throws(LedgerFailure)
+        -> DiskResult.Value
+    {
+        switch work {
+        case .serve, .read: throw LedgerFailure("the store's primary has no store-url-file")
+        case .database(.probe, _): return .reached(try accepted(storage.inspect()).position)
+        case .database(.claim, _): return .reached(try claim())
+        case .database(.commit(let batch), _):
+            switch try claim() {
+            case batch.position: try storage.confirm()
+            case batch.base: try storage.write(batch)
+            default: return .moved
+            }
+            mark.advance(to: batch.position)
+            return .reached(batch.position)
+        case .prepare(let proposal):
+            guard try claim() == proposal.base else { return .moved }
+            try storage.prefetch(
+                proposal.commands.flatMap(\.keys) + proposal.outcomes.map { .entry($0.key) })
+            return .prepared(try machine.prepare(proposal, now: now))
+        }
+    }
+
+    /// Returns the position. It leaves a database alone to which the node objects.
+    private mutating func claim() throws(LedgerFailure) -> StorePosition? {
+        guard let owner = expectation?.owner else { throw LedgerFailure("the node has no view") }
+        if trustsClaim, let state = storage.claimed, state.owner == owner { return state.position }
+        let former = try accepted(storage.inspect()).owner
+        let state = try accepted(storage.claim(for: owner, from: former))
+        guard try storage.unreadableRooms().isEmpty else {
+            throw DatabaseObjection.otherKey.failure
+        }
+        trustsClaim = true
+        return state.position
+    }
+
+    private func accepted(_ state: DatabaseState) throws(LedgerFailure) -> DatabaseState {
+        if let objection = expectation?.objection(to: state) { throw objection.failure }
+        return state
+    }
+
+    /// Carries out an operator's decision to go on with the database as it is. Only the primary may call it.
+    ///
+    /// The database gets a position beyond all marks. The primary's next job finds that it has moved, and the
+    /// next view settles there. Rooms that this cluster can't continue are deleted.
+    ///
+    /// - Returns: what was wrong, and the number of those rooms; nil if there is nothing to decide.
+    package mutating func recover() throws(LedgerFailure) -> (DatabaseObjection, rooms: Int)? {
+        let objection: DatabaseObjection
+        do {
+            trustsClaim = false
+            _ = try claim()
+            return nil
+        } catch {
+            guard let found = DatabaseObjection(rawValue: error.reason), found != .keepers else {
+                throw error
+            }
+            objection = found
+        }
+        guard let expectation else { return nil }
+        let owner = expectation.owner
+        let base = try storage.claim(for: owner, from: storage.inspect().owner).position
+        let rooms = try objection == .otherCluster ? storage.roomCodes() : storage.unreadableRooms()
+        // The primary may be repeating the batch after its mark.
+        let number = max(base?.number ?? 0, mark?.number ?? 0, expectation.floor.number) + 2
+        let position = StorePosition(
+            lineage: owner.lineage, view: owner.view, number: number, stamp: 0)
+        try storage.write(
+            StoreBatch(base: base, position: position, rows: rooms.map { .room($0, nil) }))
+        return (objection, rooms.count)
+    }
+}
+
+extension StorePosition? {
+    /// Keeps the later of two marks. That of a cluster which the node has left counts for nothing.
+    mutating func advance(to newer: StorePosition) {
+        if self?.isRelated(to: newer.lineage) != true || newer.isNewer(than: self) { self = newer }
+    }
+}
+
+extension StoreCommand {
+    /// The rooms and entries that the command reads.
+    fileprivate var keys: [StoreRow.Key] {
+        switch self {
+        case .save(let code, _, let event), .remove(let code, _, let event):
+            [.room(code.number)] + (event.map { [.entry($0.key)] } ?? [])
+        case .load(let code): [.room(code.number)]
+        case .lookUp(let key), .resend(let key, _), .giveUp(let key), .amend(let key, _, _):
+            [.entry(key)]
+        case .post(let entry), .adopt(let entry): [.entry(entry.key)]
+        case .list, .stopped, .revoke, .barrier, .migration: []
+        }
+    }
+}

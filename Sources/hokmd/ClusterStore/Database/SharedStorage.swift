@@ -1,0 +1,46 @@
+public import Game
+public import Ledger
+
+/// A database that all nodes of the store share. Every method may block.
+///
+/// The reads of `StoreContents`, `write` and `confirm` succeed only under the latest *claim*, and only if the
+/// database has every write of that claim. The database checks this in the same transaction.
+public protocol SharedStorage: StoreContents {
+    /// The present state; nil without a claim, and after any failure of a claim or a write.
+    var claimed: DatabaseState? { get }
+
+    /// It needs no claim, and ends one that is no longer valid.
+    func inspect() throws(LedgerFailure) -> DatabaseState
+    /// Ends all earlier claims, if `former` is still the owner. A write that is under way either precedes the
+    /// returned state or fails. That state is as durable as a write.
+    func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(LedgerFailure)
+        -> DatabaseState
+    /// Returns when the batch is durable. After a failure, the next claim tells whether it has happened.
+    func write(_ batch: StoreBatch) throws(LedgerFailure)
+    func confirm() throws(LedgerFailure)
+
+    /// Reads these rows in one round trip, so that the next reads of them need none.
+    func prefetch(_ keys: [StoreRow.Key]) throws(LedgerFailure)
+    /// The rooms that are sealed with a key that this node lacks.
+    func unreadableRooms() throws(LedgerFailure) -> [RoomCode]
+}
+
+/// The view of the primary that has last claimed a database.
+public struct DatabaseOwner: Equatable, Sendable {
+    public var lineage: UInt64
+    public var view: UInt64
+
+    public init(lineage: UInt64 = 0, view: UInt64 = 0) {
+        (self.lineage, self.view) = (lineage, view)
+    }
+}
+
+public struct DatabaseState: Equatable, Sendable {
+    public var owner: DatabaseOwner
+    /// Nil if the database has had no batch.
+    public var position: StorePosition?
+
+    public init(owner: DatabaseOwner, position: StorePosition?) {
+        (self.owner, self.position) = (owner, position)
+    }
+}

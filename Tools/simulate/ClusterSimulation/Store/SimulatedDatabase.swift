@@ -1,0 +1,135 @@
+internal import ClusterStore
+internal import Core
+internal import Game
+internal import Gossip
+internal import Ledger
+internal import Simulation
+
+/// Stands in for PostgreSQL with a synchronous standby. It loses nothing, so the oracle excuses no loss.
+final class SimulatedDatabase {
+    fileprivate let storage = MemoryStorage()
+    fileprivate var owner = DatabaseOwner()
+    fileprivate var token = 0
+    /// Writes that their nodes have given up, and that are still on their way.
+    fileprivate var lateWrites: [(batch: StoreBatch, token: Int)] = []
+    fileprivate unowned let run: StoreRun
+
+    init(in run: StoreRun) {
+        self.run = run
+        storage.entryBytesMax = run.sizes.entries
+    }
+
+    fileprivate var state: DatabaseState {
+        DatabaseState(owner: owner, position: storage.contents.state.position)
+    }
+
+    fileprivate func write(_ batch: StoreBatch, token: Int) throws(LedgerFailure) {
+        guard token == self.token else { throw .fenced }
+        try storage.write([batch], keepsLog: false)
+        self.token += 1
+        for machine in ["database", "standby"] {
+            run.disks.written(storage.contents.entries.values.lazy.map(\.entry), on: machine)
+        }
+    }
+}
+
+/// One process's connection to the `SimulatedDatabase`. The faults of the node's disk hit it instead.
+final class SimulatedConnection: SharedStorage {
+    private let database: SimulatedDatabase
+    private unowned let file: SimulatedReplica
+    private var random: Randomness
+    private var claim: (token: Int, state: DatabaseState)?
+
+    init(to database: SimulatedDatabase, of file: SimulatedReplica, seed: UInt64) {
+        (self.database, self.file, random) = (database, file, Randomness(seed: seed))
+    }
+
+    var claimed: DatabaseState? { claim?.state }
+
+    func inspect() throws(LedgerFailure) -> DatabaseState {
+        try transmit(lossChance: 0.2)
+        if claim?.token != database.token { claim = nil }
+        return database.state
+    }
+
+    func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(LedgerFailure)
+        -> DatabaseState
+    {
+        claim = nil
+        try transmit(lossChance: 0.1)
+        guard database.owner == former else { throw .fenced }
+        (database.owner, database.token) = (owner, database.token + 1)
+        try transmit(lossChance: 0.1)
+        claim = (database.token, database.state)
+        return database.state
+    }
+
+    func write(_ batch: StoreBatch) throws(LedgerFailure) {
+        guard let token = claim.take()?.token else { throw .fenced }
+        guard file.condition != .full else { throw LedgerFailure("the database is full") }
+        do { try transmit(lossChance: 0.2) } catch {
+            database.lateWrites.append((batch, token))
+            database.run.count("late_write")
+            throw error
+        }
+        try database.write(batch, token: token)
+        do { try transmit(lossChance: 0.2) } catch {
+            database.run.count("lost_answer")
+            throw error
+        }
+        claim = (database.token, database.state)
+    }
+
+    func confirm() throws(LedgerFailure) { _ = try rows }
+    func prefetch(_ keys: [StoreRow.Key]) throws(LedgerFailure) { try confirm() }
+    func unreadableRooms() -> [RoomCode] { [] }
+
+    func header() throws(LedgerFailure) -> StoreHeader { try rows.header() }
+    func usage() throws(LedgerFailure) -> StoreUsage { try rows.usage() }
+    func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? { try rows.room(code) }
+    func roomCodes() throws(LedgerFailure) -> [RoomCode] { try rows.roomCodes() }
+    func entry(_ key: String) throws(LedgerFailure) -> StoredEntry? { try rows.entry(key) }
+
+    func revocation(of user: UInt64) throws(LedgerFailure) -> Revocation? {
+        try rows.revocation(of: user)
+    }
+
+    func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
+        try rows.orders(after: key, limit: limit)
+    }
+
+    func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)] {
+        try rows.schedule(limit: limit)
+    }
+
+    func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int) throws(LedgerFailure)
+        -> [StoredEntry]
+    {
+        try rows.oldest(stage, before: before, limit: limit)
+    }
+
+    private var rows: MemoryStorage {
+        get throws(LedgerFailure) {
+            try transmit(lossChance: 0.02)
+            guard claim?.token == database.token else {
+                database.run.count("fenced")
+                throw .fenced
+            }
+            return database.storage
+        }
+    }
+
+    /// A late write may arrive before any message.
+    private func transmit(lossChance: Double) throws(LedgerFailure) {
+        if !database.lateWrites.isEmpty, random.chance(0.3) {
+            let late = database.lateWrites.removeFirst()
+            try? database.write(late.batch, token: late.token)
+        }
+        guard file.condition == .flaky, random.chance(lossChance) else { return }
+        throw LedgerFailure("the connection is lost")
+    }
+}
+
+extension LedgerFailure {
+    fileprivate static let fenced = LedgerFailure("another primary has claimed the database")
+}

@@ -84,7 +84,8 @@ extension Target {
 /// The folders in `Sources/hokmd` that are not part of the target `hokmd`.
 let otherFolders = [
     "Admin", "ClusterStore", "Dashboard", "EmbeddedFiles", "Gateway", "HTTPClient", "Ledger",
-    "Link", "Load", "Referee", "Rooms", "Scaler", "Sockets", "Store", "StoreFile", "WebClient",
+    "Link", "Load", "Postgres", "Referee", "Rooms", "Scaler", "Sockets", "Store", "StoreFile",
+    "WebClient",
 ]
 
 /// A target imports only targets above it. docs/architecture.md describes each.
@@ -129,6 +130,7 @@ let sources: [Target] = [
     .module("Ledger", "Sources/hokmd/Ledger", ["HTTPClient", "Link", "Store"] + io),
     .module("ClusterStore", "Sources/hokmd/ClusterStore", ["Ledger", "DequeModule"]),
     .module("StoreFile", "Sources/hokmd/StoreFile", ["ClusterStore"]),
+    .module("Postgres", "Sources/hokmd/Postgres", ["StoreFile"]),
     .module(
         "Rooms", "Sources/hokmd/Rooms", ["CLZ4", "ClusterStore", "DequeModule", "HeapModule"] + io),
     .module(
@@ -147,7 +149,7 @@ let sources: [Target] = [
     .program(
         "hokmd", "Sources/hokmd",
         [
-            "Admin", "CKernel", "Load", "Scaler", "StoreFile", "ArgumentParser", "ServiceLifecycle",
+            "Admin", "CKernel", "Load", "Postgres", "Scaler", "ArgumentParser", "ServiceLifecycle",
             "UnixSignals",
         ],
         exclude: otherFolders),
@@ -220,7 +222,7 @@ let tests: [Target] = [
     .tests("StoreTests", ["Store"]),
     .tests("LedgerTests", ["Ledger", "hokmd-bench"]),
     .tests("ClusterStoreTests", ["ClusterStore"]),
-    .tests("StoreFileTests", ["StoreFile"]),
+    .tests("StoreFileTests", ["Postgres"]),
     .tests("RoomsTests", ["Rooms"]),
     .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
     .tests("ScalerTests", ["Scaler", "NIOHTTP1"]),

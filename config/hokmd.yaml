@@ -328,6 +328,12 @@ base-path: /
 # --webhook-events match.ended|match.started|player.reported|scaling|alarm, HOKMD_WEBHOOK_EVENTS
 # webhook-events: [match.ended|match.started|player.reported|scaling|alarm]
 
-# The disk space for results in `state-dir`. From 1MiB to 1TiB.
+# The disk space for results, in `state-dir` or in PostgreSQL. From 1MiB to 1TiB.
 # --results-size SIZE, HOKMD_RESULTS_SIZE
 results-size: 1GiB
+
+# The file with the libpq URL of a PostgreSQL database that stores the rooms, orders and results,
+# protected like the key file. Set it on every node with a `state-dir`. `hokmd store import` moves
+# existing data.
+# --store-url-file FILE, HOKMD_STORE_URL_FILE
+# store-url-file: FILE

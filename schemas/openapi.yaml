@@ -558,6 +558,9 @@ paths:
               type: object
               properties:
                 lost: {type: [string, "null"], minLength: 1, description: Names with commas.}
+                database:
+                  type: [boolean, "null"]
+                  description: Instead, go on with a PostgreSQL database that the store has refused.
                 by: {$ref: "#/components/schemas/By"}
       responses:
         "200": {$ref: "#/components/responses/Done"}

@@ -93,6 +93,8 @@ package enum AdminAction: Hashable, Sendable {
     case forget(node: String)
     /// Continues a cluster without these voters, which were its majority.
     case recover(lost: [String])
+    /// Goes on with a database that the store has refused.
+    case recoverDatabase
     /// Has the cluster store its data as release 0.3.0 does, until this node restarts.
     case downgrade
     /// Issues an invitation for one new node. The answer is secret and never logged.
@@ -140,6 +142,7 @@ package enum AdminAction: Hashable, Sendable {
         case .forget(let node): ("forget", ["subject": node])
         case .recover(let lost):
             ("recover", ["subject": lost.isEmpty ? nil : lost.joined(separator: ",")])
+        case .recoverDatabase: ("recover --database", [:])
         case .downgrade: ("downgrade", [:])
         case .invite(let expires): ("invite", ["expires": expires])
         case .addKey: ("keys add", [:])
@@ -237,7 +240,7 @@ enum AdminRoute: Hashable, Sendable {
         case .drain: return .perform(.drain(node: try body().optional("node")))
         case .announce: return .perform(.announce(try body().announcement()))
         case .forget: return .perform(.forget(node: try body().required("node")))
-        case .recover: return .perform(.recover(lost: try body().names("lost")))
+        case .recover: return .perform(try body().recovery())
         case .downgrade: return .perform(.downgrade)
         case .invite:
             return .perform(.invite(expires: try body().line("expires", "a time")))

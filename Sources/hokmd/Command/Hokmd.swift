@@ -21,7 +21,7 @@ struct Hokmd: AsyncParsableCommand {
             RunCommand.self, StatusCommand.self, TopCommand.self, MembersCommand.self,
             RoomsCommand.self, CostCommand.self, DrainCommand.self, ForgetCommand.self,
             RecoverCommand.self, InviteCommand.self, JoinCommand.self, LeaveCommand.self,
-            BackupCommand.self, RestoreCommand.self, HTTPSCommand.self,
+            BackupCommand.self, RestoreCommand.self, StoreMoveCommand.self, HTTPSCommand.self,
             AnnounceCommand.self,
             KeysCommand.self, LogLevelCommand.self, AuditCommand.self, CheckCommand.self,
             KeygenCommand.self, VerifyCommand.self, PolicyCommand.self, LoadCommand.self,

@@ -66,10 +66,13 @@ struct Daemon: Sendable {
         try FilesCheck(settings: settings).requireUsable()
         try settings.requireAddresses()
         let folder = settings.stateDirectory?.text
+        let storeURL = try settings.storeURL()
         var storeLoss: String?
         if let folder {
             storeLoss = try await StoredFormat(folder: folder).check(
                 settings, keyring: keyring, log: log)
+            try DatabaseStart(settings: settings, keyring: keyring, folder: folder)
+                .run(with: storeURL, log: log)
             ClockFile(folder: folder).load(log: log)
         }
         // Before gossip starts: from then on the node is a member, and has to leave in order.
@@ -81,7 +84,8 @@ struct Daemon: Sendable {
             MachineFile(folder: folder).save()
             ClockFile(folder: folder).keepSaving()
         }
-        let node = LocalNode(name: gossip.snapshot.own.name, storeLoss: storeLoss)
+        let node = LocalNode(
+            name: gossip.snapshot.own.name, storeLoss: storeLoss, storeURL: storeURL)
         let recent = folder.map {
             RecentFile(folder: $0, node: node, isHandover: predecessor != nil)
         }

@@ -28,6 +28,7 @@ struct SharedSettings: Sendable {
         (row(\.site.resultsSize), .disks), (row(\.site.embedOrigins), .balancers),
         (row(\.site.basePath), .balancers), (row(\.origins), .balancers),
         (row(\.wordFilter), .balancers), (row(\.site.brandFolder), .balancers),
+        (row(\.site.storeURLFile), .disks),
     ]
 
     /// What an invitation brings. Nodes may differ in the first three.
@@ -81,7 +82,10 @@ struct SharedSettings: Sendable {
         var digests = Self.compared.map { setting, users -> UInt32 in
             guard isAmong(users) else { return 0 }
             var bytes = Array(setting.texts(settings).sorted().joined(separator: ",").utf8)
-            if hasFiles(setting) {
+            if setting.sets(\.site.storeURLFile) {
+                // Nodes may reach one database by different URLs, and no digest of a password may leave them.
+                bytes = [settings.hasDefault(setting) ? 0 : 1]
+            } else if hasFiles(setting) {
                 guard let files = files(of: setting) else { return 0 }
                 bytes = files.flatMap { Array($0.name.utf8) + $0.bytes.filter { $0 > 0x20 } }
             }

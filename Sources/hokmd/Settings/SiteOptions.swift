@@ -19,6 +19,7 @@ struct SiteOptions: Sendable {
     var webhookAuthorizationFile: FilePath?
     var webhookEvents: [WebhookEvent] = []
     var resultsSize = ByteSize(bytes: 1 << 30)
+    var storeURLFile: FilePath?
 }
 
 extension Settings {
@@ -75,7 +76,12 @@ extension Settings {
         Setting(
             "results-size", \.site.resultsSize,
             in: ByteSize(bytes: 1 << 20)...ByteSize(bytes: 1 << 40),
-            inherited: .never, "The disk space for results in `state-dir`."),
+            inherited: .never, "The disk space for results, in `state-dir` or in PostgreSQL."),
+        Setting(
+            "store-url-file", optional: \.site.storeURLFile, absent: "the built-in store",
+            inherited: .never,
+            "The file with the libpq URL of a PostgreSQL database that stores the rooms, orders and results, protected like the key file. Set it on every node with a `state-dir`. `hokmd store import` moves existing data."
+        ),
     ]
 
     /// Refuses options that would have no effect without another one.
@@ -108,6 +114,10 @@ extension Settings {
             (
                 hasURL && stateDirectory == nil && join.isEmpty,
                 "webhook-url is set, but no disk could store the results: set state-dir"
+            ),
+            (
+                site.storeURLFile != nil && stateDirectory == nil && join.isEmpty,
+                "store-url-file is set, but each start would found another cluster: set state-dir"
             ),
             (
                 hasURL && rooms.durability == .off,

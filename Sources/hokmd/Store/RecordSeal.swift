@@ -7,6 +7,8 @@ package import Gossip
 /// ciphertext and the tag (16). The associated data is the number of its row (8, little-endian).
 package struct RecordSeal {
     package let keyID: UInt32
+    /// The bytes with which each record of this key begins.
+    package var prefix: [UInt8] { withUnsafeBytes(of: keyID.littleEndian) { Array($0) } }
     private let key: Key
     /// Counts up from a random start, which saves a system call for each record.
     private var nonce = [UInt8](repeating: 0, count: nonceBytes)

@@ -9,7 +9,7 @@ package import Store
 /// necessary, and has an index for its query.
 ///
 /// Without the key of the stored rooms, `state` and all writes fail, and entries stay readable.
-package final class ReplicaFile: ReplicaStorage {
+package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
     package static let name = "store.db"
 
     private let folder: ReplicaFolder
@@ -193,7 +193,10 @@ package final class ReplicaFile: ReplicaStorage {
 
     // MARK: Queries for the site and the operator, without pruned results
 
-    /// The results that follow a position.
+    package func hasResult(_ id: String) throws(LedgerFailure) -> Bool {
+        try entry(id).map { $0.entry.isResult && !$0.entry.isPruned } ?? false
+    }
+
     package func results(after start: StoredLedger.Position, limit: Int) throws(LedgerFailure)
         -> [LedgerEntry]
     {
@@ -203,7 +206,6 @@ package final class ReplicaFile: ReplicaStorage {
         ).map(\.entry)
     }
 
-    /// The events that name a user and follow a position.
     package func events(
         of user: String, after start: StoredLedger.Position, resultsOnly: Bool, limit: Int
     )
@@ -215,7 +217,6 @@ package final class ReplicaFile: ReplicaStorage {
         }
     }
 
-    /// The revocations that follow this one, in the order in which they were stored.
     package func revocations(after start: Revocation, limit: Int) throws(LedgerFailure)
         -> [Revocation]
     {
@@ -226,7 +227,6 @@ package final class ReplicaFile: ReplicaStorage {
         }
     }
 
-    /// The events that follow a position, results included.
     package func events(after start: StoredLedger.Position, undeliveredOnly: Bool, limit: Int)
         throws(LedgerFailure) -> [StoredLedger.Position]
     {
@@ -239,18 +239,12 @@ package final class ReplicaFile: ReplicaStorage {
         ) { StoredLedger.Position(time: UInt64(clamping: $0.integer(0)), key: $0.text(1)) }
     }
 
-    /// Nil if the site has accepted all events.
     package func backlog() throws(LedgerFailure) -> LedgerTotals.Backlog? {
         let (count, now) = try (usage().undelivered, header().time)
         return try entries(
             "INDEXED BY undelivered WHERE event IS NOT NULL AND delivered = 0 ORDER BY time LIMIT 1",
             []
-        ).first.map {
-            // An event from a clock that was ahead still ages by the store's clock.
-            let storedAt = SystemClock.seconds - (now - $0.storedAt) / 1_000
-            return .init(
-                count: count, oldest: min(Int64($0.entry.time), storedAt), isRetried: $0.due != nil)
-        }
+        ).first?.backlog(of: count, at: now)
     }
 
     /// Runs a query on the tables of `StoreSchema`.
@@ -279,5 +273,16 @@ package final class ReplicaFile: ReplicaStorage {
         -> Value
     {
         do { return try body() } catch { throw LedgerFailure(error.description(for: Self.name)) }
+    }
+}
+
+extension StoredEntry {
+    /// The backlog whose oldest event this is.
+    ///
+    /// - Parameter now: `StoreHeader.time`.
+    package func backlog(of count: Int, at now: Milliseconds) -> LedgerTotals.Backlog {
+        // An event from a clock that was ahead still ages by the store's clock.
+        let time = SystemClock.seconds - (now - storedAt) / 1_000
+        return .init(count: count, oldest: min(Int64(entry.time), time), isRetried: due != nil)
     }
 }

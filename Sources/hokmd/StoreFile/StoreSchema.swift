@@ -1,7 +1,7 @@
-internal import ClusterStore
-internal import Core
+package import ClusterStore
+package import Core
 internal import Ledger
-internal import Store
+package import Store
 
 /// Format 2 of `store.db`. Format 1 lacks the tables `revocations` and `users`.
 ///
@@ -68,27 +68,38 @@ struct Summary {
     var logBytes = 0
 }
 
-extension Summary: WireValue {
-    private static var counters: [WritableKeyPath<Summary, Int>] {
-        [
-            \.usage.rooms, \.usage.entries, \.usage.undelivered, \.usage.undeliveredStakes,
-            \.usage.excessBytes, \.entryRows, \.logBytes,
-        ]
+extension StoreUsage: WireValue {
+    private static var counters: [WritableKeyPath<StoreUsage, Int>] {
+        [\.rooms, \.entries, \.undelivered, \.undeliveredStakes, \.excessBytes]
     }
 
+    package func write(to writer: inout WireWriter) {
+        for counter in Self.counters { writer.fixed(Int64(self[keyPath: counter])) }
+    }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        self.init()
+        for counter in Self.counters { self[keyPath: counter] = Int(try reader.fixed(Int64.self)) }
+    }
+}
+
+extension Summary: WireValue {
     func write(to writer: inout WireWriter) {
         writer.fixed(commit)
         writer.fixed(keyID)
         state.write(to: &writer)
         header.write(to: &writer)
-        for counter in Self.counters { writer.fixed(Int64(self[keyPath: counter])) }
+        usage.write(to: &writer)
+        for count in [entryRows, logBytes] { writer.fixed(Int64(count)) }
     }
 
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
         (commit, keyID) = try (reader.fixed(), reader.fixed())
         (state, header) = try (DiskState(from: &reader), StoreHeader(from: &reader))
-        for counter in Self.counters { self[keyPath: counter] = Int(try reader.fixed(Int64.self)) }
+        usage = try StoreUsage(from: &reader)
+        (entryRows, logBytes) = try (Int(reader.fixed(Int64.self)), Int(reader.fixed(Int64.self)))
     }
 }
 
@@ -120,24 +131,24 @@ extension StoredEntry {
 }
 
 extension WireValue {
-    var plainBytes: [UInt8] {
+    package var plainBytes: [UInt8] {
         var writer = WireWriter(reserving: 256)
         write(to: &writer)
         return writer.bytes
     }
 
     /// The `ShortHash` of the encoding (8 bytes, little-endian), and the encoding.
-    var checkedBytes: [UInt8] {
+    package var checkedBytes: [UInt8] {
         let bytes = plainBytes
         return withUnsafeBytes(of: ShortHash.number(of: bytes).littleEndian) { Array($0) } + bytes
     }
 
-    init(plain bytes: [UInt8]) throws(StoreProblem) {
+    package init(plain bytes: [UInt8]) throws(StoreProblem) {
         var reader = WireReader(bytes.span.bytes)
         do { self = try Self(from: &reader) } catch { throw .damaged }
     }
 
-    init(checked: UnsafeRawBufferPointer) throws(StoreProblem) {
+    package init(checked: UnsafeRawBufferPointer) throws(StoreProblem) {
         guard checked.count > 8 else { throw .damaged }
         let bytes = Array(UnsafeRawBufferPointer(rebasing: checked[8...]))
         let checksum = UInt64(littleEndian: checked.loadUnaligned(as: UInt64.self))

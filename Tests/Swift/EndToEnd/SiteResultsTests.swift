@@ -4,6 +4,7 @@ import Load
 import NIOCore
 import Platform
 import Synchronization
+import TestSupport
 import Testing
 import hokmd_bench
 
@@ -25,33 +26,95 @@ extension EndToEnd {
             try await withFleet(flags: office.flags) { fleet in
                 try await fleet.start(balancers: 2, servers: 3)
                 try await office.use(fleet.balancers)
-                let tables = try await play(at: office, on: fleet)
-                let bodies = try await results(at: office, on: fleet)
-                try #require(bodies.count == Self.matches)
-                var ids: Set<String> = []
-                for body in bodies {
-                    let event = try JSONValue.parse(body)
-                    let result = try #require(event["data"])
-                    let id = try #require(result["id"]?.string)
-                    #expect(event["type"] == "match.ended" && ids.insert(id).inserted)
-                    try compare(result, of: id, with: try #require(Int(id).flatMap { tables[$0] }))
-                    #expect(try await office.ask("GET", "/v1/matches/\(id)")["result"] == result)
-                }
-                try await verify(bodies, in: fleet.folder)
+                let tables = try await play(at: office, on: fleet, under: injectFaults)
+                try await expectResults(of: tables, at: office, on: fleet)
                 #expect(fleet.loggedErrors.filter { !$0.contains("alarm") } == [])
-                let hands = tables.values.reduce(0) { $0 + $1.hands.count }
-                // Players miss the end of a hand only while they reconnect.
-                #expect(hands > Self.matches / 2)
-                print(
-                    "\(ids.count) results in \(office.endpoint.posts.count) requests;",
-                    "\(hands) hands compared; \(Self.kills) servers killed")
             }
         }
 
-        /// Plays all matches under faults.
-        private func play(at office: SiteOffice, on fleet: Fleet) async throws -> [Int:
-            OrderedTable]
+        @Test func `each match has one result in PostgreSQL, through its crashes and failovers`()
+            async throws
         {
+            let database = try TestDatabase(hasSynchronousStandby: true)
+            let office = try SiteOffice(endpoint: await MockSite())
+            office.endpoint.behave { $0 % 20 == 0 ? .hangUp : .accept }
+            try await withFleet(flags: office.flags + ["--store-url-file", database.urlFile]) {
+                fleet in
+                try await fleet.start(all: 3)
+                try await office.use(fleet.running)
+                let tables = try await play(at: office, on: fleet) {
+                    try await injectFaults(of: database, $0, $1, $2)
+                }
+                try await expectResults(of: tables, at: office, on: fleet)
+                let rows = try database.sql(
+                    "SELECT id, to_jsonb(score) FROM hokmd.results ORDER BY id::integer")
+                let expected = (0..<Self.matches).map { "\($0)|\(tables[$0]?.score ?? [])" }
+                #expect(rows == expected.joined(separator: ";"))
+            }
+        }
+
+        /// In turns, the database crashes, the store's primary is killed, and both fail at once.
+        private func injectFaults(
+            of database: TestDatabase, _ storm: Storm, _ office: SiteOffice, _ progress: Progress
+        ) async throws {
+            let faults = max(3, Self.matches / 160)
+            for fault in 0..<faults {
+                guard try await reach(fault, of: faults, progress) else { break }
+                let name = try await office.ask("GET", "/v1/webhooks")["keepers"]?[0]?["node"]
+                let primary = try #require(storm.fleet.running.first { $0.name == name?.string })
+                if fault % 3 == 0 {
+                    try database.crash()
+                } else {
+                    try await storm.fleet.crash([primary])
+                }
+                if fault % 3 == 2 { try database.failOver() }
+                try await office.ask("GET", "/v1/matches?limit=1")
+                if !primary.isRunning { try await storm.fleet.restart(primary) }
+                try await storm.fleet.waitForStableView(within: .seconds(60))
+                try await storm.clients.waitForMoves(within: .seconds(200))
+            }
+        }
+
+        /// Lets the matches before a fault begin. Returns false if the players have ended.
+        private func reach(_ fault: Int, of faults: Int, _ progress: Progress) async throws -> Bool
+        {
+            let allowed = Self.matches * (fault + 1) / faults
+            progress.allowed.store(allowed, ordering: .relaxed)
+            try await until("the matches before fault \(fault)", within: .minutes(3)) {
+                progress.started.load(ordering: .relaxed) >= allowed - Self.tables / 2
+                    || progress.isOver.load(ordering: .relaxed)
+            }
+            return !progress.isOver.load(ordering: .relaxed)
+        }
+
+        private func expectResults(
+            of tables: [Int: OrderedTable], at office: SiteOffice, on fleet: Fleet
+        ) async throws {
+            let bodies = try await results(at: office, on: fleet)
+            try #require(bodies.count == Self.matches)
+            var ids: Set<String> = []
+            for body in bodies {
+                let event = try JSONValue.parse(body)
+                let result = try #require(event["data"])
+                let id = try #require(result["id"]?.string)
+                #expect(event["type"] == "match.ended" && ids.insert(id).inserted)
+                try compare(result, of: id, with: try #require(Int(id).flatMap { tables[$0] }))
+                #expect(try await office.ask("GET", "/v1/matches/\(id)")["result"] == result)
+            }
+            try await verify(bodies, in: fleet.folder)
+            let hands = tables.values.reduce(0) { $0 + $1.hands.count }
+            // Players miss the end of a hand only while they reconnect.
+            #expect(hands > Self.matches / 2)
+            print(
+                "\(ids.count) results in \(office.endpoint.posts.count) requests;",
+                "\(hands) hands compared")
+        }
+
+        /// Plays all matches under faults.
+        private func play(
+            at office: SiteOffice, on fleet: Fleet,
+            under injectFaults: (Storm, SiteOffice, Progress) async throws -> Void
+        ) async throws -> [Int: OrderedTable] {
             var options = SimulatedClients.Options()
             (options.seed, options.think) = (seed, .milliseconds(10)...(.milliseconds(40)))
             let players = try await SimulatedClients(options)
@@ -103,13 +166,7 @@ extension EndToEnd {
                     try await forgetKilled(storm.fleet, office)
                     try await office.endpoint.goDown()
                 }
-                let allowed = Self.matches * (fault + 1) / faults
-                progress.allowed.store(allowed, ordering: .relaxed)
-                try await until("the matches before fault \(fault)", within: .minutes(3)) {
-                    progress.started.load(ordering: .relaxed) >= allowed - Self.tables / 2
-                        || progress.isOver.load(ordering: .relaxed)
-                }
-                if progress.isOver.load(ordering: .relaxed) { break }
+                guard try await reach(fault, of: faults, progress) else { break }
                 guard let outageEnd else {
                     _ = try await storm.killServer()
                     continue

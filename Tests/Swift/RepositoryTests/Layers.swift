@@ -66,6 +66,12 @@ enum Layers {
             ["Core", "Game", "Gossip", "Link", "Ledger", "Platform", "Store", "ClusterStore"],
             isShell: true),
         Row(
+            "Postgres", "Sources/hokmd/Postgres",
+            [
+                "Core", "Game", "Gossip", "JSON", "Link", "Ledger", "Platform", "Store",
+                "ClusterStore", "StoreFile",
+            ], isShell: true),
+        Row(
             "Rooms", "Sources/hokmd/Rooms",
             [
                 "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
@@ -121,7 +127,7 @@ enum Layers {
                 "Sockets", "Platform",
                 "Rooms",
                 "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text", "Store", "Ledger",
-                "ClusterStore", "StoreFile", "HTTPClient",
+                "ClusterStore", "StoreFile", "Postgres", "HTTPClient",
             ], isShell: true),
     ]
 

@@ -7,7 +7,12 @@ import TestSupport
 import Testing
 
 @Suite struct StorageContractTests {
-    enum Kind: CaseIterable { case memory, file }
+    enum Kind: CaseIterable {
+        case memory, file, postgres
+
+        /// These also have a log and a draft.
+        static let replicas = [memory, file]
+    }
 
     private let disk: Disk
 
@@ -20,14 +25,22 @@ import Testing
         return kind == .memory ? memory : disk.open(sizeMax: 128 << 10)
     }
 
+    private func subject(_ kind: Kind) throws -> Subject {
+        guard kind == .postgres else { return Subject(make(kind)) }
+        let database = try TestDatabase()
+        return Subject(try database.open(), in: database)
+    }
+
     @Test(arguments: Kind.allCases) func `queries return the rows in their order`(kind: Kind) throws
     {
-        let storage = make(kind)
-        #expect(try storage.state() == DiskState())
-        #expect(try storage.all == [.header(StoreHeader())])
-        try storage.append(StoreRow.sample.reversed())
-        #expect(try storage.all == StoreRow.sample)
-        #expect(try storage.rows(after: .room(9), bytesMax: 1).map(\.key) == [.entry("/e")])
+        let subject = try subject(kind)
+        defer { withExtendedLifetime(subject) {} }
+        let storage = subject.contents
+        #expect(try subject.position() == nil)
+        #expect(try subject.all == [.header(StoreHeader())])
+        try subject.append(StoreRow.sample.reversed())
+        #expect(try subject.all == StoreRow.sample)
+        #expect(try subject.rows(.room(9), 1).map(\.key) == [.entry("/e")])
         #expect(try storage.orders(after: "", limit: 9).map(\.key) == ["a"])
         #expect(try storage.schedule(limit: 9).map(\.key) == ["/e", "b"])
         #expect(try storage.oldest(.scheduled, before: 4, limit: 9).map(\.entry.key) == ["b"])
@@ -38,7 +51,20 @@ import Testing
             ])
     }
 
-    @Test(arguments: Kind.allCases) func `batches with a gap change nothing`(kind: Kind) throws {
+    @Test(arguments: Kind.allCases)
+    func `a batch applies only to its base, and its last row of a key wins`(kind: Kind) throws {
+        let subject = try subject(kind)
+        try subject.append([.room(1), .entry("a", .order), .room(1, bytes: 5), .entry("a", nil)])
+        for base in [nil, StorePosition.at(1, view: 2), .at(2)] {
+            #expect(throws: LedgerFailure.self) {
+                try subject.write(StoreBatch(base: base, position: .at(2), rows: [.room(2)]))
+            }
+        }
+        #expect(try subject.all == [.header(StoreHeader()), .room(1, bytes: 5)])
+        #expect(try subject.contents.usage().rooms == 1 && subject.position() == .at(1))
+    }
+
+    @Test(arguments: Kind.replicas) func `batches with a gap change nothing`(kind: Kind) throws {
         let storage = make(kind)
         let batches = [nil, StorePosition.at(5)].map {
             StoreBatch(base: $0, position: .at(1), rows: [.room(1)])
@@ -47,7 +73,7 @@ import Testing
         #expect(try storage.state() == DiskState())
     }
 
-    @Test(arguments: Kind.allCases) func `the log is bounded, and has the latest batch`(kind: Kind)
+    @Test(arguments: Kind.replicas) func `the log is bounded, and has the latest batch`(kind: Kind)
         throws
     {
         let storage = make(kind)
@@ -64,7 +90,7 @@ import Testing
         #expect(try (6...7).map { try storage.logged(after: $0) } == [nil, nil])
     }
 
-    @Test(arguments: Kind.allCases) func `a draft shows only when it is installed`(kind: Kind)
+    @Test(arguments: Kind.replicas) func `a draft shows only when it is installed`(kind: Kind)
         throws
     {
         let storage = make(kind)

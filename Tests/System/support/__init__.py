@@ -13,6 +13,7 @@ A script puts Tests/System on its path, and imports the modules that it needs:
     keys        cluster keys and certificates
     tokens      a site's keys and tokens, on the library PyJWT
     webhook     a site that receives results
+    postgres    PostgreSQL servers, standbys and PgBouncer
     releases    the packages of earlier releases
 
 Only `player` and `tokens` need more than Python's standard library.

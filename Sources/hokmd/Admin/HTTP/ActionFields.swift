@@ -66,6 +66,13 @@ struct ActionFields {
         return names?.split(separator: ",").map(String.init) ?? []
     }
 
+    func recovery() throws(AdminRequestError) -> AdminAction {
+        let lost = try names("lost")
+        guard try flag("database") else { return .recover(lost: lost) }
+        guard lost.isEmpty else { throw .invalid("\"lost\" and \"database\" exclude each other") }
+        return .recoverDatabase
+    }
+
     /// A user's ID, which may be an integer as in a token.
     func user() throws(AdminRequestError) -> String {
         guard let id = value["user"]?.userID else {

@@ -21,13 +21,7 @@ struct CheckCommand: AsyncParsableCommand {
         let printsJSON = arguments.flags.contains("--json")
         var given = arguments
         given.flags.removeAll { $0 == "--json" }
-        let hasVariables = EnvironmentVariables.names.contains { $0.hasPrefix("HOKMD_") }
-        if given.flags.isEmpty, !hasVariables, PackageService.isOperator {
-            given.flags = ["--config", PackageService.configuration]
-        }
-        let isService =
-            PackageService.isInstalled && given.flags.contains(PackageService.configuration)
-        if isService { try PackageService.assumeUser() }
+        let isService = try given.assumeService()
         let settings: Settings
         do {
             settings = try given.settings()
@@ -49,6 +43,7 @@ struct CheckCommand: AsyncParsableCommand {
             } + FilesCheck(settings: settings).findings
             + MachineCheck(settings: settings).findings + Self.proxyFindings(settings)
         if isService { findings += ServiceSandbox().findings(for: settings) }
+        findings += DatabaseCheck(settings: settings).findings
         findings += await ProvisionerCheck(settings: settings).findings()
         let errors = findings.filter { $0.outcome == .error }
         if printsJSON {

@@ -85,9 +85,14 @@ struct RecoverCommand: ParsableCommand {
         help: ArgumentHelp(
             "Every missing voter, separated by commas or spaces.", valueName: "names"))
     var lost: [String] = []
+    @Flag(
+        help:
+            "Instead, go on with a PostgreSQL database that lacks commits or is another cluster's.")
+    var database = false
     @OptionGroup var options: OperatorOptions
 
     func run() throws {
-        try options.perform(.recover, [("lost", NameList(lost).field)])
+        try options.perform(
+            .recover, [("lost", NameList(lost).field)], flags: database ? ["database"] : [])
     }
 }

@@ -16,7 +16,8 @@ struct StatusScreen {
         let table: KeyValuePairs<String, String?> = [
             "node": plain(node), "cluster": plain(status.cluster), "ready": readiness,
             "quorum": quorum, "survives": survival, "view": view.map(plain), "rooms": rooms,
-            "stored": stored, "format": status.migration.map { style.text($0.text, .warning) },
+            "stored": stored, "database": database,
+            "format": status.migration.map { style.text($0.text, .warning) },
             "players": plain(players), "seats": seats.map(plain),
             "queue": plain("\(status.queue) waiting for a table"),
             "answers": availability.map(plain), "scaler": plain(scaler),
@@ -74,11 +75,25 @@ struct StatusScreen {
     private var stored: String? {
         guard let storage = status.storage else { return nil }
         let write = storage.writeP99Seconds.map { ", write p99 \(($0 * 10_000).rounded() / 10) ms" }
+        let place =
+            storage.database == nil
+            ? "on \(storage.keepers.joined(separator: " "))" : "in PostgreSQL"
         return plain(
-            "\(Quantities.counted(storage.rooms, "room")) on \(storage.keepers.joined(separator: " ")), "
+            "\(Quantities.counted(storage.rooms, "room")) \(place), "
                 + "\(Quantities.bytes(storage.bytes))\(write ?? ""); today \(storage.restoredToday) "
                 + "restored, \(storage.dealtAnewToday) dealt anew, ")
             + style.text("\(storage.lostToday) lost", storage.lostToday > 0 ? .warning : .plain)
+    }
+
+    private var database: String? {
+        guard let database = status.storage?.database else { return nil }
+        var line = plain(database.address)
+        if !database.connected.isEmpty {
+            let names = database.connected.joined(separator: " ")
+            line += plain(", \(database.tls ? "with" : "without") TLS, connected: \(names)")
+        }
+        guard !database.failing.isEmpty else { return line }
+        return line + ", " + style.text("failing: \(database.failing.joined(separator: " "))", .bad)
     }
 
     private var players: String {

@@ -22,7 +22,9 @@ struct LeaveCommand: ParsableCommand {
             throw Failure(.failed, "\(old.path) has no key-file, so this machine is in no cluster")
         }
         let name = old.settings.nodeName
-        let new = try old.setting(["key-file": "", "join": "", "bootstrap-expect": "0"])
+        let new = try old.setting([
+            "key-file": "", "join": "", "bootstrap-expect": "0", "store-url-file": "",
+        ])
         if !force, let obstacle = obstacle(old.settings) {
             throw Failure(.failed, "\(obstacle). --force leaves nevertheless")
         }

@@ -28,6 +28,7 @@ struct OperatorActions {
         case .recover(let lost):
             return try await RecoverAction(gossip: gossip, reports: node.reports).perform(
                 lost: lost)
+        case .recoverDatabase: return try await orderLedger(NodeQuery(.recoverDatabase))
         case .downgrade:
             let folder = settings.stateDirectory?.text
             return try await DowngradeAction(folder: folder, node: node, gossip: gossip).perform()

@@ -47,7 +47,9 @@ struct NodeAdminSource: AdminSource {
         switch report {
         case .status:
             var status = await status()
-            status.survives = Survival(gossip.snapshot, storing: status.storage?.keepers ?? [])
+            status.survives = Survival(
+                gossip.snapshot, storing: status.storage?.keepers ?? [],
+                hasDatabase: status.storage?.database != nil)
             let obstacle = await ownTotals()?.storage.migrationObstacle
             status.migration = MigrationReport(gossip.snapshot, obstacle: obstacle)
             return status
@@ -124,6 +126,12 @@ struct NodeAdminSource: AdminSource {
         }
         families += Collectors.store((try? await game.storage.totals().get()) ?? KeeperTotals())
         families += node.ledger?.families ?? []
+        if let database = node.store?.meter.database {
+            families.append(
+                MetricFamily(
+                    "hokmd_store_database_up", .gauge, "Whether this node can use PostgreSQL.",
+                    database.isUsable ? 1 : 0))
+        }
         if let totals = try? await game.rooms?.totals().get() {
             families += Collectors.rooms(totals)
         }

@@ -17,7 +17,8 @@ extension ScalerService {
         case .policyEdition: await policyEdition()
         case .history, .events, .costs, .policies, .nodeHistory, .audit, .matches, .webhooks,
             .testWebhook, .resendWebhook, .giveUpWebhook, .runningMatches, .revoke, .revocations,
-            .revoked, .erase, .revenue, .challenge, .backup:
+            .revoked, .erase, .revenue, .challenge, .backup,
+            .recoverDatabase:
             await answerFromRecords(query)
         }
     }

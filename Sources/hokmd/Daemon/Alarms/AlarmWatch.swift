@@ -95,9 +95,11 @@ final class AlarmWatch: Sendable {
         ).all
         var own = node.causes(slowDisk: snapshot.slowDisk)
         if let broken = totals?.brokenRoomCause(on: node.name) { own.append(broken) }
-        let store = StoreCauses(snapshot: snapshot, status: node.store?.status)
+        let store = StoreCauses(
+            snapshot: snapshot, status: node.store?.status, hasDatabase: node.storeURL != nil)
+        let database = node.store.map { DatabaseCauses(name: node.name, meter: $0.meter).all } ?? []
         if let cause = store.ofCluster { cluster.append(cause) }
-        if snapshot.view?.usesStore == true, let cause = store.ofNode { own.append(cause) }
+        let stalled = snapshot.view?.usesStore == true ? store.ofNode.map { [$0] } ?? [] : []
         let migration = MigrationReport(snapshot, obstacle: totals?.storage.migrationObstacle)
         if let cause = migration?.cause { cluster.append(cause) }
         let storage = StorageCauses(
@@ -113,7 +115,7 @@ final class AlarmWatch: Sendable {
         // Gossip, the store and the ledger may find the same fault of the disk.
         // A loss of results matters more than one of rooms.
         let lostResults = results.filter { $0.alarm.name == AlarmKind.storeDiscarded.rawValue }
-        for cause in lostResults + storage.all + results
+        for cause in database + stalled + lostResults + storage.all + results
         where !own.contains(where: { $0.alarm.name == cause.alarm.name }) {
             own.append(cause)
         }

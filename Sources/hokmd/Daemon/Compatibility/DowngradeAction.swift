@@ -20,6 +20,10 @@ struct DowngradeAction {
     private static let pollInterval = TimeAmount.milliseconds(100)
 
     func perform() async throws(AdminRefusal) -> String {
+        guard node.storeURL == nil else {
+            throw AdminRefusal(
+                .conflict, "release 0.3.0 can't use PostgreSQL: first run hokmd store export")
+        }
         gossip.update { $0.holdsKeepers = true }
         let end = ContinuousClock.now + Self.waitMax
         var clearSince = ContinuousClock.now

@@ -1,6 +1,7 @@
 import Gossip
-import Ledger
+package import Ledger
 import Logging
+import StoreFile
 
 // Lets keepers and ledgers stand in for the store. This file is deleted with them.
 
@@ -18,8 +19,10 @@ extension Settings {
     }
 }
 
-extension StoredLedger: ResultReader {
-    func hasResult(_ id: String) throws(LedgerFailure) -> Bool { try entry(id)?.isResult == true }
+extension StoredLedger: ResultFile {
+    package func hasResult(_ id: String) throws(LedgerFailure) -> Bool {
+        try entry(id)?.isResult == true
+    }
 }
 
 extension LedgerService: ResultStore {

@@ -33,7 +33,8 @@ final class NodeStorage: Sendable {
         var store: StoreService?
         if let folder = settings.stateDirectory?.text {
             let disk = try StoreThread(
-                folder: folder, settings, keyring: keyring, log: log, observeWrite: observeWrite)
+                folder: folder, database: node.storeURL, settings, keyring: keyring, log: log,
+                observeWrite: observeWrite)
             disk.meter.record(loss: node.storeLoss)
             ForeignResults(disk, NodeQueries(node: node, gossip: gossip), log: log).start()
             store = try await StoreService(

@@ -1,6 +1,8 @@
+import ClusterStore
 import Gossip
 import Logging
 import Platform
+import Postgres
 import Store
 import StoreFile
 
@@ -19,6 +21,14 @@ struct StoredFormat: Sendable {
         try? Promises(decoding: File.read("\(folder)/promises", bytesMax: Self.bytesMax))
     }
 
+    var view: View? { promises?.view }
+
+    /// Nil unless the node has last used PostgreSQL in its present cluster.
+    var databaseMark: StorePosition? {
+        guard let mark = MarkFile(in: folder).stored, let view else { return nil }
+        return mark.isRelated(to: view.lineage) ? mark : nil
+    }
+
     /// Release 0.3.0 refuses a view with a store, also one that is only accepted.
     var isReadByRelease03: Bool {
         promises.map { $0.view?.store == nil && $0.voter.accepted?.view.store == nil } ?? true
@@ -29,14 +39,13 @@ struct StoredFormat: Sendable {
     /// - Returns: what was lost, if the store's file had to be repaired.
     func check(_ settings: Settings, keyring: Keyring, log: Logger) async throws(Failure) -> String?
     {
-        let view = promises?.view
+        let view = view
         if view?.usesStore != true {
             try await StoredRoomsCheck(settings: settings, keyring: keyring, folder: folder)
                 .run(log: log)
         }
         if let view, view.store == nil, hasStoreFile {
-            let file = ReplicaFile(
-                folder: folder, sizeMax: settings.site.resultsSize.bytes, keyring: keyring)
+            let file = settings.replicaFile(in: folder, keyring: keyring)
             let isFree = !isLocked(file)
             if isFree { _ = try? file.retire(unlessOf: view.lineage) }
             file.close()

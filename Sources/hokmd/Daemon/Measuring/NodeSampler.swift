@@ -120,6 +120,7 @@ final class NodeSampler {
         figures.downSeconds = node.history.withLock { $0.formerRun?.downSeconds }
         figures.policy = node.scaler?.status?.edition
         figures.settings = node.settingDigests.withLock { $0 }
+        figures.database = node.store?.meter.database
         figures.spectators = rooms?.spectators ?? 0
         figures.pausedPlayers = rooms?.pausedPlayers ?? 0
         figures.connectionsMax = listener == nil ? 0 : connectionsMax

@@ -19,7 +19,8 @@ extension LocalNode {
         case .history, .events, .costs, .policies, .scaling, .switchPolicy, .rollout,
             .changeRollout, .audit, .matches, .webhooks, .testWebhook, .resendWebhook,
             .giveUpWebhook, .runningMatches, .revoke, .revocations, .revoked, .erase, .revenue,
-            .challenge, .policyEdition, .backup:
+            .challenge, .policyEdition, .backup,
+            .recoverDatabase:
             return .refused(.unavailable, "only a scaler has this information")
         }
     }

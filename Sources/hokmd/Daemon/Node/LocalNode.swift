@@ -3,6 +3,7 @@ import Gateway
 import Gossip
 import Ledger
 import Link
+import Postgres
 import Rooms
 import Scaler
 import Sockets
@@ -31,6 +32,8 @@ final class LocalNode: Sendable {
     let name: String
     /// What the start has lost in a repair of the store's file.
     let storeLoss: String?
+    /// Nil with the built-in store.
+    let storeURL: PostgresURL?
     let metrics: MetricsRegistry
     /// The load reports of all servers.
     let reports = ReportStore()
@@ -61,8 +64,8 @@ final class LocalNode: Sendable {
     /// See `NodeFigures.settings`.
     let settingDigests = Mutex<[UInt32]>([])
 
-    init(name: String, storeLoss: String? = nil) {
-        (self.name, self.storeLoss) = (name, storeLoss)
+    init(name: String, storeLoss: String? = nil, storeURL: PostgresURL? = nil) {
+        (self.name, self.storeLoss, self.storeURL) = (name, storeLoss, storeURL)
         metrics = MetricsRegistry()
         counted = NodeMetrics(metrics)
         siteEvents = SiteEvents(node: name)

@@ -59,6 +59,13 @@ struct LedgerAnswers {
                 let page = try await BackupPage(of: store(), after: query.parameters["cursor"])
                 return .json(page.encodedJSON)
             }
+            if query.topic == .recoverDatabase {
+                guard let done = try await store().recoverDatabase() else {
+                    return .refused(
+                        .invalid, "the store refuses no database, so it needs no recovery")
+                }
+                return .json(["done": done].encodedJSON)
+            }
             if query.needsStore, query.topic != .matches {
                 return try await UserActions(store: try store()).answer(query)
             }
@@ -98,8 +105,8 @@ struct LedgerAnswers {
                     try file.results(after: start, limit: count + 1)
                 }
             }
-            return try await store().readFile { file throws(LedgerFailure) in
-                try file.events(of: user, after: start, resultsOnly: true, limit: count + 1).map(
+            return try await store().readStore { reader throws(LedgerFailure) in
+                try reader.events(of: user, after: start, resultsOnly: true, limit: count + 1).map(
                     \.entry)
             }
         }

@@ -43,6 +43,10 @@ struct LedgerQueries: Sendable {
             let learners = queries.node.store?.status.learners ?? []
             return .json(["nodes": learners.map(queries.gossip.snapshot.name)].encodedJSON)
         }
+        // A former primary would take the database from the present one.
+        if query.topic == .recoverDatabase, !queries.gossip.snapshot.seesMajority {
+            return .refused(.unavailable, "\(queries.node.name) has no quorum")
+        }
         guard let ledger = queries.node.ledger else { return noLedger }
         return await LedgerAnswers(
             ledger: ledger, node: queries.node.name, loop: queries.gossip.eventLoop

@@ -4,7 +4,7 @@ import Ledger
 import Link
 import Platform
 import Scaler
-import Store
+import StoreFile
 import Synchronization
 
 /// Sums an amount in the `ref` of a ledger's results of the last seven days.
@@ -37,12 +37,7 @@ struct RevenueMeter: Sendable {
         var sum = ResultTotals()
         for start in stride(from: first * 60, through: now, by: Int(Self.secondsPerQuery)) {
             let counts = try await ledger.read { storage throws(LedgerFailure) in
-                try storage.read(
-                    """
-                    SELECT time / 60, count(*) FROM entries \
-                    WHERE event IS NOT NULL AND time >= ? AND time < ? GROUP BY 1
-                    """, [.integer(start), .integer(start + Self.secondsPerQuery)]
-                ) { ($0.integer(0), $0.integer(1)) }
+                try storage.eventCounts(in: start..<start + Self.secondsPerQuery)
             }
             for (minute, count) in counts {
                 if minutes[minute]?.entries != count {

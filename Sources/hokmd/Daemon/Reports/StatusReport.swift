@@ -34,6 +34,29 @@ struct StatusReport: Codable {
         var restoredToday: Int
         var dealtAnewToday: Int
         var lostToday: Int
+        /// Nil with the built-in store.
+        var database: Database?
+    }
+
+    /// The PostgreSQL server, as a node that can use it reports it.
+    struct Database: Codable {
+        var address: String
+        var tls: Bool
+        /// The nodes that can use it, and those that can't.
+        var connected: [String]
+        var failing: [String]
+
+        init?(_ reading: ClusterReading) {
+            let all = reading.statuses.compactMap { node in
+                node.status.figures?.database.map { (name: node.member.name, figures: $0) }
+            }
+            let usable = all.filter(\.figures.isUsable)
+            guard let first = (usable.first ?? all.first)?.figures else { return nil }
+            (address, tls) = (first.address, first.hasTLS && usable.allSatisfy(\.figures.hasTLS))
+            (connected, failing) = (
+                usable.map(\.name), all.filter { !$0.figures.isUsable }.map(\.name)
+            )
+        }
     }
 
     /// The addresses on which a node listens, with the actual ports; nil for ports that it does not
@@ -162,6 +185,6 @@ struct StatusReport: Codable {
             bytes: stores.map(\.bytes).max() ?? 0,
             writeP99Seconds: stores.compactMap(\.writeP99Seconds).max(),
             restoredToday: today[.roomsRestored], dealtAnewToday: today[.roomsDealtAnew],
-            lostToday: today[.roomsLost])
+            lostToday: today[.roomsLost], database: Database(reading))
     }
 }

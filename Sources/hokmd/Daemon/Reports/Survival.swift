@@ -7,7 +7,7 @@ import Rooms
 struct Survival: Codable, Equatable {
     /// What a cluster can't do without.
     enum Need: String, CaseIterable {
-        case quorum, servers, copies, balancers, disks, replicas
+        case quorum, servers, copies, balancers, disks, replicas, primaries
 
         var text: String {
             switch self {
@@ -17,6 +17,7 @@ struct Survival: Codable, Equatable {
             case .balancers: "all balancers"
             case .disks: "all stored data"
             case .replicas: "the second disk that a commit needs"
+            case .primaries: "all nodes that commit to PostgreSQL"
             }
         }
     }
@@ -40,14 +41,15 @@ struct Survival: Codable, Equatable {
     /// Returns nil without a quorum.
     ///
     /// - Parameter storing: the names of the nodes that report a store. A former keeper does too.
-    init?(_ snapshot: ClusterSnapshot, storing: [String]) {
+    init?(_ snapshot: ClusterSnapshot, storing: [String], hasDatabase: Bool = false) {
         guard let view = snapshot.view, snapshot.seesMajority else { return nil }
         let disks =
             view.usesStore
             ? snapshot.replicaNames
             : KeeperRoster(snapshot.members).keepers(in: view).map(snapshot.name).filter(
                 storing.contains)
-        let cluster = Dependencies(view: view, nodes: snapshot.participants, keepers: disks)
+        let cluster = Dependencies(
+            view: view, nodes: snapshot.participants, keepers: disks, hasDatabase: hasDatabase)
         judge("node", in: cluster, by: \.name)
         for domain in FailureDomain.allCases {
             judge(domain.rawValue, in: cluster) { domain.name(of: $0.metadata) }
@@ -97,8 +99,10 @@ private struct Dependencies {
     private let servers: [NodeID]
     private let balancers: [NodeID]
     private let disks: [NodeID]
+    private let hasDatabase: Bool
 
-    init(view: View, nodes: [ClusterMember], keepers: [String]) {
+    init(view: View, nodes: [ClusterMember], keepers: [String], hasDatabase: Bool) {
+        self.hasDatabase = hasDatabase
         (self.view, self.placement, self.nodes) = (view, Rendezvous(view), nodes)
         voters = nodes.map { VoterID(node: $0.id, disk: $0.metadata.disk) }
             .filter(view.voters.contains)
@@ -117,7 +121,8 @@ private struct Dependencies {
             case .servers: losesAll(servers)
             case .copies: !losesAll(servers) && placement.mayPlaceBothCopies(on: lost)
             case .balancers: losesAll(balancers)
-            case .disks: losesAll(disks)
+            case .disks: !hasDatabase && losesAll(disks)
+            case .primaries: hasDatabase && losesAll(disks)
             case .replicas: !losesAll(disks) && lacksReplicas(without: lost)
             }
         }

@@ -3,6 +3,7 @@ import ClusterStore
 internal import Core
 import Ledger
 import PlayerProtocol
+import StoreFile
 
 /// The answer to `GET /v1/backup`: some of the store's revocations and entries, in the order of their keys.
 ///
@@ -24,8 +25,8 @@ struct BackupPage: Codable {
         // Rooms are left out: in a restored cluster, one that has ended since would end again.
         let start = try cursor.map(Self.key) ?? .room(.max)
         let (page, total) = try await store.committed {
-            try await store.readFile { file throws(LedgerFailure) in
-                (try file.rows(after: start, bytesMax: Self.bytesMax), try file.usage().entries)
+            try await store.readStore { reader throws(LedgerFailure) in
+                (try reader.rows(after: start, bytesMax: Self.bytesMax), try reader.usage().entries)
             }
         }
         (rows, count, self.total) = (Self.text(page), page.count, total)

@@ -17,8 +17,7 @@ struct ReplicaCheck {
     /// - Returns: what was lost, if the file had to be repaired.
     func run() throws(Failure) -> String? {
         let name = ReplicaFile.name
-        let file = ReplicaFile(
-            folder: folder, sizeMax: settings.site.resultsSize.bytes, keyring: keyring)
+        let file = settings.replicaFile(in: folder, keyring: keyring)
         defer { file.close() }
         guard access("\(folder)/\(name)", F_OK) == 0 else {
             unlink(markerPath)

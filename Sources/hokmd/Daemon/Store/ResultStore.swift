@@ -1,5 +1,5 @@
 import Ledger
-import Store
+import StoreFile
 
 /// A node's results and events, as the admin port uses them.
 protocol ResultStore: Sendable {
@@ -20,18 +20,6 @@ protocol ResultStore: Sendable {
     func giveUp(_ keys: [String]) async throws -> Int
     /// Ends a pause that the site has asked for.
     func resumeDeliveries()
-}
-
-/// The queries of a file with results. Every method blocks.
-protocol ResultReader {
-    func hasResult(_ id: String) throws(LedgerFailure) -> Bool
-    func results(after: StoredLedger.Position, limit: Int) throws(LedgerFailure) -> [LedgerEntry]
-    func events(after: StoredLedger.Position, undeliveredOnly: Bool, limit: Int)
-        throws(LedgerFailure) -> [StoredLedger.Position]
-    func read<Value>(
-        _ text: String, _ values: [Database.Value],
-        _ decode: (Database.Row) throws(StoreProblem) -> Value
-    ) throws(LedgerFailure) -> [Value]
 }
 
 /// Where a node posts events, and which ones.

@@ -8,6 +8,7 @@ struct StoreCauses {
     let snapshot: ClusterSnapshot
     /// Nil without a state directory.
     let status: StoreStatus?
+    var hasDatabase = false
 
     private static let recovery =
         "Add a node with a state-dir or, if these disks have lost their data, run `hokmd recover --lost NODES`."
@@ -28,7 +29,12 @@ struct StoreCauses {
         guard !awaited.isEmpty || absent.isEmpty else { return nil }
         let away = awaited.filter { snapshot[$0]?.status.isPresent != true }
         var cause =
-            if awaited.isEmpty {
+            if hasDatabase {
+                AlarmTracker.Cause.advising(
+                    .resultsWaiting,
+                    "The store on \(snapshot.own.name) cannot commit to PostgreSQL.",
+                    todo: "The other alarms name the cause.")
+            } else if awaited.isEmpty {
                 cause(snapshot.replicas, "too few working disks with its data", todo: Self.recovery)
             } else if away.isEmpty {
                 cause(awaited, "slow or failing disk, or no link")

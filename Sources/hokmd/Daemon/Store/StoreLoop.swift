@@ -39,15 +39,17 @@ final class StoreLoop: LocalStore {
 
     init(hub: LinkHub, disk: StoreThread, gossip: GossipService, log: Logger) {
         (self.hub, self.disk, self.gossip, self.log) = (hub, disk, gossip, log)
-        node = Self.newNode(gossip.snapshot.own)
+        node = Self.newNode(gossip.snapshot.own, on: disk)
         // Gossip gets no hints: the other links of this node and of the server give enough.
         hub.onEvent = { [unowned self] in handle($0) }
         hub.onFrame = { [unowned self] type, payload, link, _ in receive(type, payload, on: link) }
     }
 
-    private static func newNode(_ own: ClusterMember) -> StoreNode {
-        StoreNode(
+    private static func newNode(_ own: ClusterMember, on disk: StoreThread) -> StoreNode {
+        var node = StoreNode(
             ServerInstance(id: own.id, instance: own.instance), stamp: .random(in: 1 ... .max))
+        if disk.meter.database != nil { node.useDatabase(mark: disk.formerMark) }
+        return node
     }
 
     private var loop: SocketLoop { hub.eventLoop }
@@ -74,7 +76,7 @@ final class StoreLoop: LocalStore {
 
     /// Starts again without data, because the cluster has gone back to the keepers.
     private func putFileAside() {
-        (file, node) = ((false, file.number + 1), Self.newNode(gossip.snapshot.own))
+        (file, node) = ((false, file.number + 1), Self.newNode(gossip.snapshot.own, on: disk))
         disk.close { [meter = disk.meter, log] in
             StoredFormat(folder: meter.results.folder).putStoreAside(log: log)
             meter.update { $0.failure = nil }

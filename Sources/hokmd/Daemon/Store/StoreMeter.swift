@@ -1,9 +1,11 @@
 import ClusterStore
 internal import Core
 import Ledger
+import Link
 import Logging
 import Rooms
 import Sockets
+import StoreFile
 import Synchronization
 
 /// Collects the metrics and the problems of a node's store from its threads, and logs their changes.
@@ -12,6 +14,8 @@ final class StoreMeter: Sendable {
         var status = StoreStatus()
         var results: LedgerTotals
         var rooms = 0
+        var database: NodeFigures.Database?
+        var hasLeftDatabase = false
         var slowWrite: (time: Duration, at: ContinuousClock.Instant)?
         var failedRequests = LogThrottle(interval: .seconds(60))
     }
@@ -35,6 +39,21 @@ final class StoreMeter: Sendable {
     }
 
     var status: StoreStatus { state.withLock { $0.status } }
+
+    /// Nil with the built-in store.
+    var database: NodeFigures.Database? {
+        state.withLock { state in
+            var database = state.database
+            if state.results.failure != nil { database?.isUsable = false }
+            return database
+        }
+    }
+
+    /// Whether the node has used PostgreSQL before this start, and its `store.db` has had no batch since.
+    var hasLeftDatabase: Bool {
+        get { state.withLock { $0.hasLeftDatabase } }
+        set { state.withLock { $0.hasLeftDatabase = newValue } }
+    }
 
     var results: LedgerTotals {
         var (totals, status) = (state.withLock { $0.results }, status)
@@ -86,7 +105,18 @@ final class StoreMeter: Sendable {
         update { ($0.discarded, $0.discardedAt) = (loss, .now) }
     }
 
-    func record(rooms: Int) { state.withLock { $0.rooms = rooms } }
+    func record(_ database: NodeFigures.Database) { state.withLock { $0.database = database } }
+
+    /// It blocks while it reads.
+    func measure(_ store: any StoreReader, bytes: Int) {
+        let usage = try? store.usage()
+        let backlog = !hasWebhook || usage?.undelivered == 0 ? nil : try? store.backlog()
+        if let usage { state.withLock { $0.rooms = usage.rooms } }
+        update {
+            ($0.bytes, $0.backlog) = (bytes, backlog)
+            $0.isTooLarge = usage?.excessBytes ?? 0 > 0 && bytes > $0.bytesMax
+        }
+    }
 
     /// - Parameter change: it must not block.
     func update(_ change: (inout LedgerTotals) -> Void) {

@@ -38,6 +38,7 @@ final class StoreService: ResultStore {
     }
 
     var site: SiteWebhook? { disk.site }
+    var meter: StoreMeter { disk.meter }
     var status: StoreStatus { disk.meter.status }
     var resultTotals: LedgerTotals { disk.meter.results }
 
@@ -75,13 +76,27 @@ final class StoreService: ResultStore {
     func read<Value: Sendable>(
         _ body: @escaping @Sendable (any ResultReader) throws(LedgerFailure) -> Value
     ) async throws -> Value {
-        try await readFile { file throws(LedgerFailure) in try body(file) }
+        try await readStore { reader throws(LedgerFailure) in try body(reader) }
     }
 
-    func readFile<Value: Sendable>(
-        _ body: @escaping @Sendable (ReplicaFile) throws(LedgerFailure) -> Value
+    func readStore<Value: Sendable>(
+        _ body: @escaping @Sendable (any StoreReader) throws(LedgerFailure) -> Value
     ) async throws -> Value {
-        try await wait(orFail: StoreThread.hanging) { [disk] in disk.read(body, into: $1) }
+        try await perform { backend throws(LedgerFailure) in try body(backend.reader) }
+    }
+
+    /// Returns nil if there is no database to which this node objects.
+    func recoverDatabase() async throws -> String? {
+        guard status.isPrimary else { throw Self.notServing }
+        return try await perform { backend throws(LedgerFailure) in
+            try (backend as? DatabaseBackend)?.recover()
+        }
+    }
+
+    private func perform<Value: Sendable>(
+        _ body: @escaping @Sendable (any StoreBackend) throws(LedgerFailure) -> Value
+    ) async throws -> Value {
+        try await wait(orFail: disk.hanging) { [disk] in disk.perform(body, into: $1) }
     }
 
     /// The primary's disk may be one batch ahead. That batch has committed before the barrier, unless

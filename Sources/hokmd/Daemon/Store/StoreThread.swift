@@ -4,47 +4,54 @@ internal import Core
 import Game
 import Gossip
 import Ledger
+import Link
 import Logging
 import NIOCore
+import Postgres
 import StoreFile
 import Synchronization
 
-/// Runs all work on a replica's file, in order and off the event loops. Its methods don't wait,
+/// Runs all work on a replica's file or database, in order and off the event loops. Its methods don't wait,
 /// except `retireFile`.
 final class StoreThread: Sendable {
-    private struct Open {
-        let file: ReplicaFile
-        var disk: StoreDisk
-        /// A full disk still reads, so only a write ends the failure of a write.
-        var hasWriteFailed = false
-        /// The latest loss that the file itself has reported.
-        var loss: String?
-    }
-
     let site: SiteWebhook?
     let meter: StoreMeter
+    /// The latest commit in PostgreSQL that an earlier process has recorded.
+    let formerMark: StorePosition?
     private let timeScale: TimeScale
     private let log: Logger
     private let queue = DispatchQueue(label: "store")
     private let timer: any DispatchSourceTimer
     /// Only `queue` uses it. Nil before `open` and after `close`.
-    private let state = Mutex<Open?>(nil)
-    private let makeFile: @Sendable () -> ReplicaFile
+    private let state = Mutex<(any StoreBackend)?>(nil)
+    private let makeBackend: @Sendable () -> any StoreBackend
 
-    static let hanging = LedgerFailure("the disk does not answer")
+    var hanging: LedgerFailure {
+        LedgerFailure("the \(meter.database == nil ? "disk" : "database") does not answer")
+    }
 
     /// Reads the webhook's secret file, which blocks.
     init(
-        folder: String, _ settings: Settings, keyring: Keyring, log: Logger,
+        folder: String, database: PostgresURL?, _ settings: Settings, keyring: Keyring, log: Logger,
         observeWrite: @escaping @Sendable (Duration) -> Void
     ) throws(Failure) {
         site = try settings.makeWebhook(log: log)
         let sizeMax = settings.site.resultsSize.bytes
         (timeScale, self.log) = (settings.timeScale, log)
-        makeFile = { ReplicaFile(folder: folder, sizeMax: sizeMax, keyring: keyring) }
         meter = StoreMeter(
             LedgerTotals(folder: folder, bytesMax: sizeMax), hasWebhook: site != nil, log: log,
             observeWrite: observeWrite)
+        formerMark = StoredFormat(folder: folder).databaseMark
+        meter.hasLeftDatabase = database == nil && formerMark != nil
+        if let database { meter.record(NodeFigures.Database(address: database.description)) }
+        makeBackend = { [meter, events = site?.events ?? []] in
+            guard let database else {
+                let file = settings.replicaFile(in: folder, keyring: keyring)
+                return FileBackend(file, events: events, meter: meter)
+            }
+            let store = settings.postgresStore(at: database, keyring: keyring)
+            return DatabaseBackend(store, events: events, meter: meter)
+        }
         timer = DispatchSource.makeTimerSource(queue: queue)
         timer.setEventHandler { [weak self] in
             self?.site?.sender.reloadSecrets()
@@ -59,14 +66,12 @@ final class StoreThread: Sendable {
     /// After a failure, each job tries to open the file again.
     func open(completion: @escaping @Sendable () -> Void) {
         queue.async { [self] in
-            state.withLock {
-                let file = makeFile()
-                $0 = Open(file: file, disk: StoreDisk(file, events: site?.events ?? []))
-            }
-            work { open in
+            state.withLock { $0 = makeBackend() }
+            work { backend in
                 let start = ContinuousClock.now
                 do throws(LedgerFailure) {
-                    let rooms = try open.file.usage().rooms
+                    try backend.open()
+                    let rooms = try backend.reader.usage().rooms
                     let time = Int((.now - start) / .milliseconds(1))
                     log.info(
                         "store opened", metadata: ["rooms": "\(rooms)", "milliseconds": "\(time)"])
@@ -80,83 +85,59 @@ final class StoreThread: Sendable {
     func close(completion: @escaping @Sendable () -> Void) {
         queue.async { [self] in
             timer.schedule(deadline: .distantFuture)
-            state.withLock { $0.take()?.file.close() }
+            state.withLock { $0.take()?.close() }
             log.info("store closed", metadata: ["rooms": "\(meter.rooms.rooms)"])
             completion()
         }
     }
 
     func run(_ job: DiskJob, completion: @escaping @Sendable (DiskResult) -> Void) {
-        submit { [self] open in
+        submit { [self] backend in
             let start = ContinuousClock.now
-            let result = open.disk.run(job, now: now)
+            let result = backend.run(job, now: now)
             completion(result)
-            if job.isWrite { open.hasWriteFailed = result.failure != nil }
             if job.isWrite, result.failure == nil { meter.record(write: .now - start) }
-            guard result.failure != nil || !open.hasWriteFailed else { return }
-            meter.update { $0.failure = result.failure?.reason }
         }
     }
 
-    func read<Value: Sendable>(
-        _ body: @escaping @Sendable (ReplicaFile) throws(LedgerFailure) -> Value,
+    func perform<Value: Sendable>(
+        _ body: @escaping @Sendable (any StoreBackend) throws(LedgerFailure) -> Value,
         into promise: EventLoopPromise<Value>
     ) {
         // Queries would pile up behind a disk that hangs.
         if let since = meter.results.busySince, .now - since > StoreMeter.slowWriteMin {
-            return promise.fail(Self.hanging)
+            return promise.fail(hanging)
         }
-        submit { open in promise.completeWith(Result { try body(open.file) }) }
+        submit { backend in promise.completeWith(Result { try body(backend) }) }
     }
 
-    func use(_ keyring: Keyring) { submit { $0.file.use(keyring) } }
+    func use(_ keyring: Keyring) { submit { $0.use(keyring) } }
 
     /// Keeps the file of another cluster for `ForeignResults`.
     func retireFileSoon(unlessOf lineage: UInt64) {
-        submit { _ = try? $0.file.retire(unlessOf: lineage) }
+        submit { _ = $0.retireFile(unlessOf: lineage) }
     }
 
     /// Blocks until `store.db` is not that of another cluster, or returns false.
     func retireFile(unlessOf lineage: UInt64) -> Bool {
         var isDone = false
-        queue.sync { work { isDone = (try? $0.file.retire(unlessOf: lineage)) ?? false } }
+        queue.sync { work { isDone = $0.retireFile(unlessOf: lineage) } }
         return isDone
     }
 
-    func resumeDeliveries() { submit { $0.disk.resumeDeliveries() } }
+    func resumeDeliveries() { submit { $0.resumeDeliveries() } }
 
-    private func submit(_ body: @escaping @Sendable (inout Open) -> Void) {
+    private func submit(_ body: @escaping @Sendable (any StoreBackend) -> Void) {
         queue.async { self.work(body) }
     }
 
-    private func work(_ body: (inout Open) -> Void) {
-        state.withLock { state in
-            guard var open = state.take() else { return }
+    private func work(_ body: (any StoreBackend) -> Void) {
+        state.withLock { backend in
+            guard let backend else { return }
             meter.update { $0.busySince = .now }
-            body(&open)
-            open.file.maintain()
-            if exchange(&open.loss, with: open.file.loss) != open.loss {
-                meter.record(loss: open.loss)
-            }
-            measure(open.file)
-            state = open
+            body(backend)
+            backend.maintain()
+            meter.update { ($0.busySince, $0.secretProblem) = (nil, site?.sender.secretProblem) }
         }
-    }
-
-    private func measure(_ file: ReplicaFile) {
-        let (usage, bytes) = (try? file.usage(), file.bytes)
-        let backlog = site == nil || usage?.undelivered == 0 ? nil : try? file.backlog()
-        if let usage { meter.record(rooms: usage.rooms) }
-        meter.update {
-            ($0.bytes, $0.backlog, $0.busySince) = (bytes, backlog, nil)
-            $0.isTooLarge = usage?.excessBytes ?? 0 > 0 && bytes > $0.bytesMax
-            $0.secretProblem = site?.sender.secretProblem
-        }
-    }
-}
-
-extension ReplicaFile: ResultReader {
-    func hasResult(_ id: String) throws(LedgerFailure) -> Bool {
-        try entry(id).map { $0.entry.isResult && !$0.entry.isPruned } ?? false
     }
 }

@@ -35,8 +35,8 @@ struct UserActions {
         guard store.status.servingView != nil else {
             throw LedgerFailure("the store does not serve")
         }
-        let page = try await store.readFile { file throws(LedgerFailure) in
-            try file.revocations(after: revocation, limit: Self.revocationsPerPage)
+        let page = try await store.readStore { reader throws(LedgerFailure) in
+            try reader.revocations(after: revocation, limit: Self.revocationsPerPage)
         }
         return .json(page.encodedJSON)
     }
@@ -46,8 +46,8 @@ struct UserActions {
         let start = StoredLedger.Position(
             time: parameters["time"].flatMap { UInt64($0) } ?? 0, key: parameters["key"] ?? "")
         let events = try await store.committed {
-            try await store.readFile { file throws(LedgerFailure) in
-                try file.events(
+            try await store.readStore { reader throws(LedgerFailure) in
+                try reader.events(
                     of: user, after: start, resultsOnly: false, limit: Self.eventsPerStep)
             }
         }.map(\.entry)

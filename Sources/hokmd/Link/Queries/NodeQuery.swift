@@ -47,6 +47,8 @@ package struct NodeQuery: Hashable, Sendable {
         case policyEdition = 23
         /// A page of the store's rows for a backup, from its primary.
         case backup = 24
+        /// Has the store's primary go on with a database that it has refused.
+        case recoverDatabase = 25
     }
 
     package var topic: Topic
@@ -67,7 +69,7 @@ package struct NodeQuery: Hashable, Sendable {
 
     /// Whether only the store can answer, and no ledger of release 0.3.0.
     package var needsStore: Bool {
-        [.revoke, .revocations, .erase, .backup].contains(topic)
+        [.revoke, .revocations, .erase, .backup, .recoverDatabase].contains(topic)
             || topic == .matches && parameters["user"] != nil
     }
 }

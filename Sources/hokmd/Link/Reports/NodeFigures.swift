@@ -30,6 +30,19 @@ public struct NodeFigures: Equatable, Sendable {
         }
     }
 
+    /// A node's connection to the site's database.
+    public struct Database: Equatable, Sendable {
+        /// The host, the port and the database's name.
+        public var address: String
+        public var isUsable = false
+        public var hasTLS = false
+
+        /// A host name, a port and a name fit.
+        public static let addressBytesMax = 400
+
+        public init(address: String) { self.address = address }
+    }
+
     /// The others are reported when these have been dealt with.
     private static let awaitedServersMax = 64
 
@@ -63,6 +76,8 @@ public struct NodeFigures: Equatable, Sendable {
     public var policy: PolicyStamp?
     /// A digest of each option that must agree in the cluster, or 0 if the node does not use it.
     public var settings: [UInt32] = []
+    /// Nil without `store-url-file`.
+    public var database: Database?
 
     public init(instance: UInt64, uptimeSeconds: Int, totals: ActivityCounts = ActivityCounts()) {
         self.instance = instance
@@ -85,7 +100,7 @@ public struct NodeFigures: Equatable, Sendable {
             writer.figure(traffic.read)
             writer.figure(traffic.written)
         }
-        let hasMore = downSeconds != nil || policy != nil || !settings.isEmpty
+        let hasMore = downSeconds != nil || policy != nil || !settings.isEmpty || database != nil
         guard store != nil || !awaitedServers.isEmpty || machine != nil || hasMore else { return }
         let awaited = awaitedServers.prefix(Self.awaitedServersMax)
         writer.count(awaited.count)
@@ -105,6 +120,10 @@ public struct NodeFigures: Equatable, Sendable {
         }
         writer.count(settings.count)
         for digest in settings { writer.count(Int(digest)) }
+        writer.byte(database == nil ? 0 : 1)
+        guard let database else { return }
+        writer.bytes(Array(database.address.utf8.prefix(Database.addressBytesMax)))
+        writer.flags([database.isUsable, database.hasTLS])
     }
 
     @_lifetime(reader: copy reader)
@@ -146,5 +165,11 @@ public struct NodeFigures: Equatable, Sendable {
         for _ in 0..<(try reader.count(max: Self.settingsMax)) {
             settings.append(UInt32(try reader.count(max: Int(UInt32.max))))
         }
+        guard reader.remaining > 0, try reader.count(max: 1) == 1 else { return }
+        let address = try reader.bytes(max: Database.addressBytesMax)
+        let flags = try reader.flags(count: 2)
+        database = Database(address: String(decoding: address, as: UTF8.self))
+        database?.isUsable = flags[0]
+        database?.hasTLS = flags[1]
     }
 }

@@ -22,7 +22,8 @@ struct RecordsSnapshot: Sendable {
         case .policies: .json(PoliciesAnswer(snapshot: snapshot).report.encodedJSON)
         case .scaling, .switchPolicy, .nodeHistory, .rollout, .changeRollout, .audit, .matches,
             .webhooks, .testWebhook, .resendWebhook, .giveUpWebhook, .runningMatches, .revoke,
-            .revocations, .revoked, .erase, .revenue, .challenge, .policyEdition, .backup:
+            .revocations, .revoked, .erase, .revenue, .challenge, .policyEdition, .backup,
+            .recoverDatabase:
             .refused(.unsupported, "the scaler's records do not answer this query")
         }
     }

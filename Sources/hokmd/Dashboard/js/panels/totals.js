@@ -41,13 +41,30 @@ const moveTotals = (totals) => [
 ];
 
 /**
+ * @param {{rooms: number, bytes: number}} storage
+ * @returns {string[][]} the rows that both kinds of store have
+ */
+const sizes = ({ rooms, bytes }) => [["Stored rooms", count(rooms)], ["Size", `${kilobytes(bytes)}\u00a0KB`]];
+
+/**
  * @param {{rooms: number, bytes: number, write_p99_seconds: ?number}} storage
  * @returns {object} the panel with the figures of the fullest and the slowest store
  */
 const storagePanel = (storage) => panel("storage", "On disk, now", null, pairs([
-  ["Stored rooms", count(storage.rooms)],
-  ["Size", `${kilobytes(storage.bytes)}\u00a0KB`],
+  ...sizes(storage),
   ["Time of a write, p99", latency(storage.write_p99_seconds)],
+]));
+
+/**
+ * @param {{rooms: number, bytes: number, write_p99_seconds: ?number,
+ *   database: {address: string, tls: boolean, connected: string[], failing: string[]}}} storage
+ * @returns {object} the same panel for a store in PostgreSQL
+ */
+const databasePanel = ({ database, ...storage }) => panel("storage", "In PostgreSQL, now", h("bdi.soft", database.address), pairs([
+  ["Connected nodes", `${count(database.connected.length)} of ${count(database.connected.length + database.failing.length)}`],
+  ["TLS", database.connected.length === 0 ? DASH : database.tls ? "yes" : "no"],
+  ...sizes(storage),
+  ["Time of a commit, p99", latency(storage.write_p99_seconds)],
 ]));
 
 export function totalsPanels() {
@@ -56,6 +73,6 @@ export function totalsPanels() {
   const storage = state.status?.storage;
   return [
     sums("players", "Players", playerTotals), sums("matches", "Matches", matchTotals), sums("moves", "Moves and failures", moveTotals),
-    storage && storagePanel(storage),
+    storage && (storage.database ? databasePanel : storagePanel)(storage),
   ];
 }

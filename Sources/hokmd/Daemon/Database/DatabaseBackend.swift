@@ -1,0 +1,64 @@
+import ClusterStore
+import Game
+import Gossip
+import Ledger
+import Link
+import Postgres
+import StoreFile
+
+/// Runs a node's store on PostgreSQL, and keeps its mark in the state directory.
+final class DatabaseBackend: StoreBackend {
+    private let store: PostgresStore
+    private let mark: MarkFile
+    private let meter: StoreMeter
+    private var worker: DatabaseWorker
+    private var measureAt = ContinuousClock.now
+
+    /// A measurement costs a query and a sync, so it can't follow each job. The timer must not just miss it.
+    private static let measureInterval = Duration.milliseconds(900)
+
+    init(_ store: PostgresStore, events: Set<WebhookEvent>, meter: StoreMeter) {
+        (self.store, self.meter, mark) = (store, meter, MarkFile(in: meter.results.folder))
+        worker = DatabaseWorker(store, events: events)
+    }
+
+    var reader: any StoreReader { PostgresReader(store) }
+
+    func open() throws(LedgerFailure) { _ = try store.inspect() }
+    func use(_ keyring: Keyring) { store.use(keyring) }
+    func resumeDeliveries() { worker.resumeDeliveries() }
+    /// `DatabaseStart` has done that.
+    func retireFile(unlessOf lineage: UInt64) -> Bool { true }
+
+    func close() {
+        mark.sync()
+        store.session.close()
+    }
+
+    func run(_ job: DiskJob, now: Milliseconds) -> DiskResult {
+        let result = worker.run(job, now: now)
+        mark.record(worker.mark)
+        // After an objection too, the operator may correct the URL or bring another host back.
+        if result.failure != nil, worker.failure != nil { store.session.close() }
+        meter.update { $0.failure = worker.failure?.reason }
+        return result
+    }
+
+    func maintain() {
+        // A failure ends the claim, and the next claim repeats this.
+        if worker.failure == nil { try? store.reseal() }
+        meter.record(store.session.figures)
+        guard measureAt <= .now else { return }
+        measureAt = .now + Self.measureInterval
+        mark.sync()
+        if worker.failure == nil { meter.measure(reader, bytes: store.bytes) }
+    }
+
+    /// Carries out `hokmd recover --database`. Returns nil if the node has no objection to the database.
+    func recover() throws(LedgerFailure) -> String? {
+        try worker.recover().map { objection, rooms in
+            "the store goes on with PostgreSQL at \(store.session.figures.address) as it is: "
+                + "\(objection.rawValue); \(Quantities.counted(rooms, "stored room")) given up"
+        }
+    }
+}

@@ -1,0 +1,62 @@
+import Admin
+import ClusterStore
+import Ledger
+import Link
+import Rooms
+
+/// Finds this node's problems with PostgreSQL. They have the names of a disk's alarms, so that the same alerts apply.
+struct DatabaseCauses {
+    let name: String
+    let meter: StoreMeter
+
+    var all: [AlarmTracker.Cause] {
+        guard let address = meter.database?.address else {
+            return meter.hasLeftDatabase ? left : []
+        }
+        let totals = meter.results
+        var causes: [AlarmTracker.Cause] = []
+        if let reason = totals.failure {
+            let todo = DatabaseObjection(rawValue: reason)?.remedy
+            causes.append(
+                .advising(
+                    .storeNotWritable, "\(name) cannot use PostgreSQL: \(reason).",
+                    todo: todo
+                        ?? "Remove the cause at \(address). The node then continues by itself.",
+                    about: [name]))
+        }
+        let time = max(totals.busySince.map { .now - $0 } ?? .zero, meter.rooms.slowWrite ?? .zero)
+        if time > StoreMeter.slowWriteMin {
+            causes.append(
+                .advising(
+                    .diskSlow,
+                    "PostgreSQL at \(address) takes \(Int(time / .milliseconds(1))) ms to answer \(name).",
+                    todo: "Check its load, its locks and its synchronous standby.", about: [name]))
+        }
+        return causes
+    }
+
+    private var left: [AlarmTracker.Cause] {
+        guard .milliseconds(meter.status.stalledFor) >= StoreMeter.slowWriteMin else { return [] }
+        return [
+            .advising(
+                .resultsWaiting, "\(name) has no store-url-file, but its data was in PostgreSQL.",
+                todo:
+                    "Set that option again, or start the node on which `hokmd store export` has run.",
+                about: [name])
+        ]
+    }
+}
+
+extension DatabaseObjection {
+    var remedy: String {
+        let recover = "or go on with it by `hokmd recover --database`."
+        return switch self {
+        case .keepers: "Remove store-url-file until all nodes are upgraded."
+        case .otherCluster: "Name another database in store-url-file, \(recover)"
+        case .empty: "Correct store-url-file, run `hokmd store import`, \(recover)"
+        case .rolledBack: "Bring back the server that has them, \(recover)"
+        case .superseded: "If this lasts, stop the copy of this cluster, \(recover)"
+        case .otherKey: "Put the former key back into key-file, \(recover)"
+        }
+    }
+}

@@ -1,0 +1,67 @@
+import ClusterStore
+internal import Core
+import Game
+import Gossip
+import Ledger
+import Postgres
+import StoreFile
+
+/// Where a node's store keeps its rows: in `store.db`, or in PostgreSQL. It reports to a `StoreMeter`. Only the
+/// store's thread uses it, and every method may block.
+protocol StoreBackend: AnyObject {
+    var reader: any StoreReader { get }
+
+    func open() throws(LedgerFailure)
+    func run(_ job: DiskJob, now: Milliseconds) -> DiskResult
+    /// Call it after jobs, and each second.
+    func maintain()
+    func use(_ keyring: Keyring)
+    func resumeDeliveries()
+    /// Whether `store.db` is not, or no longer, that of another cluster.
+    func retireFile(unlessOf lineage: UInt64) -> Bool
+    func close()
+}
+
+final class FileBackend: StoreBackend {
+    private let file: ReplicaFile
+    private let meter: StoreMeter
+    private var disk: StoreDisk
+    /// A full disk still reads, so only a write ends the failure of a write.
+    private var hasWriteFailed = false
+    /// The latest loss that the file itself has reported.
+    private var loss: String?
+
+    init(_ file: ReplicaFile, events: Set<WebhookEvent>, meter: StoreMeter) {
+        (self.file, self.meter, disk) = (file, meter, StoreDisk(file, events: events))
+    }
+
+    var reader: any StoreReader { file }
+
+    func open() throws(LedgerFailure) { _ = try file.usage() }
+    func use(_ keyring: Keyring) { file.use(keyring) }
+    func resumeDeliveries() { disk.resumeDeliveries() }
+    func close() { file.close() }
+
+    func retireFile(unlessOf lineage: UInt64) -> Bool {
+        (try? file.retire(unlessOf: lineage)) ?? false
+    }
+
+    func run(_ job: DiskJob, now: Milliseconds) -> DiskResult {
+        let result = disk.run(job, now: now)
+        if job.isWrite { hasWriteFailed = result.failure != nil }
+        if result.failure != nil || !hasWriteFailed {
+            meter.update { $0.failure = result.failure?.reason }
+        }
+        if job.isWrite, !hasWriteFailed, meter.hasLeftDatabase {
+            MarkFile(in: meter.results.folder).remove()
+            meter.hasLeftDatabase = false
+        }
+        return result
+    }
+
+    func maintain() {
+        file.maintain()
+        if exchange(&loss, with: file.loss) != loss { meter.record(loss: loss) }
+        meter.measure(file, bytes: file.bytes)
+    }
+}

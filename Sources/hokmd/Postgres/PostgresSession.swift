@@ -1,0 +1,63 @@
+package import Ledger
+package import Link
+
+/// Runs statements on the schema `hokmd`. Every method blocks, and connects if necessary.
+///
+/// Any failure closes the connection, so that libpq searches the URL's hosts again. No statement is repeated.
+package final class PostgresSession {
+    private var url: PostgresURL
+    private let timeLimit: Duration
+    private var connection: PostgresConnection?
+    private var refusal: (failure: LedgerFailure, until: ContinuousClock.Instant)?
+
+    /// A node gives a server up after this time, and tries the URL's other hosts.
+    package static let nodeTimeLimit = Duration.seconds(5)
+    /// The jobs that have queued up behind a failed attempt to connect share its failure.
+    private static let refusedFor = Duration.milliseconds(200)
+
+    /// - Parameter timeLimit: for each statement.
+    package init(_ url: PostgresURL, timeLimit: Duration = nodeTimeLimit) {
+        (self.url, self.timeLimit) = (url, timeLimit)
+    }
+
+    package var figures: NodeFigures.Database {
+        var figures = NodeFigures.Database(address: connection?.address ?? url.description)
+        (figures.isUsable, figures.hasTLS) = (connection != nil, connection?.hasTLS ?? false)
+        return figures
+    }
+
+    /// It rolls an open transaction back.
+    package func close() { connection = nil }
+
+    package func execute(_ script: String) throws(LedgerFailure) {
+        let open = try takeConnection()
+        try open.execute(script)
+        connection = open
+    }
+
+    @discardableResult
+    func query(_ statement: String, _ values: [PostgresValue] = []) throws(LedgerFailure)
+        -> [PostgresRow]
+    {
+        let open = try takeConnection()
+        let rows = try open.query(statement, values)
+        connection = open
+        return rows
+    }
+
+    private func takeConnection() throws(LedgerFailure) -> PostgresConnection {
+        if let open = connection.take() { return open }
+        if let refusal, .now < refusal.until { throw refusal.failure }
+        do {
+            url = url.renewed
+            let new = try PostgresConnection(url, timeLimit: timeLimit)
+            try new.execute(PostgresSchema.begin)
+            try PostgresSchema.migrate(on: new)
+            try new.execute("COMMIT")
+            return new
+        } catch {
+            refusal = (error, .now + Self.refusedFor)
+            throw error
+        }
+    }
+}

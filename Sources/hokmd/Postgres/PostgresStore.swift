@@ -1,0 +1,293 @@
+package import ClusterStore
+package import Game
+package import Gossip
+package import Ledger
+internal import StoreFile
+
+/// The store in PostgreSQL, as its primary uses it. Every method blocks.
+package final class PostgresStore: SharedStorage {
+    package let session: PostgresSession
+    /// The size of all tables and indexes at the latest `inspect`.
+    package private(set) var bytes = 0
+    /// As it was last read or written.
+    private(set) var record = StoreRecord()
+    private(set) var seals = RoomSeals()
+    private var isClaimed = false
+    private var cache = RowCache()
+    /// Whether a room may be sealed with another key than the primary one.
+    private var needsReseal = true
+    private let sizeMax: Int
+
+    /// More than `Deliveries` asks for, so that one read serves all its limits.
+    private static let scheduleReadMin = 32
+    /// About a batch.
+    private static let roomsPerReseal = 200
+
+    /// - Parameter sizeMax: in bytes, for the entries.
+    package init(_ session: PostgresSession, sizeMax: Int, keyring: Keyring) {
+        (self.session, self.sizeMax) = (session, sizeMax)
+        seals.use(keyring)
+    }
+
+    // MARK: The claim
+
+    package var claimed: DatabaseState? { isClaimed ? record.state : nil }
+    /// Whether a `store.db` had the same rows, and no node has committed since.
+    package var isCopy: Bool { record.summary.isCopy }
+
+    package func inspect() throws(LedgerFailure) -> DatabaseState {
+        let rows = try session.query(
+            """
+            SELECT \(StoreRecord.columns), hokmd.size(), current_setting('transaction_read_only')
+            FROM hokmd.store WHERE id
+            """)
+        let found = try StoreRecord(rows)
+        (isClaimed, record) = (isClaimed && found.token == record.token, found)
+        bytes = Int(rows[0].integer(5))
+        guard rows[0].text(6) == "off" else {
+            session.close()
+            throw LedgerFailure("it is read-only")
+        }
+        return record.state
+    }
+
+    package func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(LedgerFailure)
+        -> DatabaseState
+    {
+        (isClaimed, cache, needsReseal) = (false, RowCache(), true)
+        let numbers = [
+            former.lineage, former.view, owner.lineage, owner.view, .random(in: 1..<1 << 62),
+        ]
+        record = try StoreRecord(
+            session.query(
+                "SELECT \(StoreRecord.columns) FROM hokmd.claim($1, $2, $3, $4, $5)",
+                numbers.map(PostgresValue.bits)))
+        isClaimed = true
+        return record.state
+    }
+
+    package func confirm() throws(LedgerFailure) { try fenced("SELECT hokmd.holds($1)") }
+
+    /// Runs a statement whose first parameter is the token. Its failure ends the claim.
+    @discardableResult
+    private func fenced(_ statement: String, _ values: [PostgresValue] = []) throws(LedgerFailure)
+        -> [PostgresRow]
+    {
+        try requireClaim()
+        isClaimed = false
+        let rows = try session.query(statement, [.integer(record.token)] + values)
+        isClaimed = true
+        return rows
+    }
+
+    private func requireClaim() throws(LedgerFailure) {
+        guard isClaimed else { throw LedgerFailure("this node has not claimed it") }
+    }
+
+    // MARK: Reading
+
+    package func header() -> StoreHeader { record.summary.header }
+
+    package func usage() -> StoreUsage {
+        var usage = record.summary.usage
+        usage.excessBytes -= sizeMax
+        return usage
+    }
+
+    package func prefetch(_ keys: [StoreRow.Key]) throws(LedgerFailure) {
+        try requireClaim()
+        cache.trim()
+        var (codes, texts, found) = ([Int64](), [String](), [StoreRow.Key: RowCache.Value]())
+        for key in keys where cache[key] == nil {
+            switch key {
+            case .room(let code): codes.append(Int64(code))
+            case .entry(let text): texts.append(text)
+            case .header, .revocation: continue
+            }
+            found[key] = .absent
+        }
+        guard !found.isEmpty else { return }
+        for row in try fenced(
+            "SELECT * FROM hokmd.read($1, $2, $3)", [.array(codes), .array(texts)])
+        {
+            if row.bytes(4).isEmpty {
+                found[.entry(row.text(0))] = .entry(try StoredEntry(row))
+            } else {
+                found[.room(UInt32(clamping: row.bits(4)))] = .room(sealed: row.bytes(2))
+            }
+        }
+        for (key, value) in found { cache.put(value, for: key) }
+    }
+
+    private func value(_ key: StoreRow.Key) throws(LedgerFailure) -> RowCache.Value? {
+        if isClaimed, let known = cache[key] { return known }
+        try prefetch([key])
+        return cache[key]
+    }
+
+    package func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? {
+        guard case .room(let sealed)? = try value(.room(code.number)) else { return nil }
+        return try seals.open(sealed, of: code)
+    }
+
+    package func entry(_ key: String) throws(LedgerFailure) -> StoredEntry? {
+        if case .entry(let stored)? = try value(.entry(key)) { stored } else { nil }
+    }
+
+    package func roomCodes() throws(LedgerFailure) -> [RoomCode] {
+        try fenced("SELECT code FROM hokmd.rooms WHERE hokmd.holds($1) ORDER BY code")
+            .map(RoomCode.init(_:))
+    }
+
+    package func revocation(of user: UInt64) throws(LedgerFailure) -> Revocation? {
+        try fenced(
+            "SELECT value FROM hokmd.revocations WHERE hokmd.holds($1) AND id = $2",
+            [.integer(user)]
+        ).first.map(Revocation.init(_:))
+    }
+
+    /// The caller reads their rooms next.
+    package func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
+        let orders = try entries(
+            "stage = 0 AND key > $2 ORDER BY key LIMIT $3", [.text(key), .integer(limit)]
+        ).map(\.entry)
+        try prefetch(orders.compactMap { $0.room.map { .room($0.number) } })
+        return orders
+    }
+
+    package func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)] {
+        if isClaimed, let known = cache.schedule, limit <= known.limit {
+            return Array(known.items.prefix(limit))
+        }
+        let count = max(limit, Self.scheduleReadMin)
+        let items = try fenced(
+            """
+            SELECT key, due FROM hokmd.entries WHERE hokmd.holds($1) AND due IS NOT NULL
+            ORDER BY due, key LIMIT $2
+            """, [.integer(count)]
+        ).map { (key: $0.text(0), due: $0.integer(1)) }
+        cache.schedule = (items, count)
+        try prefetch(items.map { .entry($0.key) })
+        return Array(items.prefix(limit))
+    }
+
+    package func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int)
+        throws(LedgerFailure) -> [StoredEntry]
+    {
+        try entries(
+            "stage = $2 AND stored_at < $3 ORDER BY stored_at, key LIMIT $4",
+            [.integer(stage.rawValue), .integer(before), .integer(limit)])
+    }
+
+    private func entries(_ clauses: String, _ values: [PostgresValue]) throws(LedgerFailure)
+        -> [StoredEntry]
+    {
+        try fenced(
+            "SELECT \(StoredEntry.columns) FROM hokmd.entries WHERE hokmd.holds($1) AND \(clauses)",
+            values
+        ).map(StoredEntry.init(_:))
+    }
+
+    // MARK: Writing
+
+    package func write(_ batch: StoreBatch) throws(LedgerFailure) {
+        try DiskState(position: record.summary.position).requireBase(of: [batch])
+        try write(batch.rows, at: batch.position, isCopy: false)
+    }
+
+    package func write(_ rows: [StoreRow], at position: StorePosition?, isCopy: Bool)
+        throws(LedgerFailure)
+    {
+        var (summary, changes) = (record.summary, RowChanges())
+        var (written, changesSchedule) = ([StoreRow.Key: RowCache.Value](), false)
+        (summary.position, summary.isCopy) = (position, isCopy)
+        let last = Dictionary(zip(rows.map(\.key), rows.indices)) { $1 }
+        try prefetch(Array(last.keys))
+        for row in last.values.sorted().map({ rows[$0] }) {
+            switch row {
+            case .header(let header): summary.header = header
+            case .revocation(let revocation): changes.put(revocation)
+            case .room(let code, let room):
+                let sealed = try room.map { room throws(LedgerFailure) in
+                    try seals.seal(room, of: code)
+                }
+                if case .room? = try value(row.key) { summary.usage.rooms -= 1 }
+                if room != nil { summary.usage.rooms += 1 }
+                changes.put(room: code.number, sealed: sealed)
+                written[row.key] = sealed.map { .room(sealed: $0) } ?? .absent
+            case .entry(let key, let new):
+                let former = try entry(key)
+                if let former { summary.usage.count(former, times: -1) }
+                if let new { summary.usage.count(new, times: 1) }
+                changes.replace(former, by: new)
+                changesSchedule = changesSchedule || former?.due != nil || new?.due != nil
+                written[row.key] = new.map { .entry($0) } ?? .absent
+            }
+        }
+        let arguments = [.bytes(summary.checkedBytes)] + changes.arguments
+        let numbers = (0...arguments.count).map { "$\($0 + 1)" }.joined(separator: ",")
+        try fenced("SELECT hokmd.write(\(numbers))", arguments)
+        (record.token, record.summary) = (record.token + 1, summary)
+        for (key, value) in written { cache.put(value, for: key) }
+        if changesSchedule { cache.schedule = nil }
+    }
+
+    /// Replaces all rows in one transaction, which commits only if `fill` returns. The caller has a claim.
+    package func replaceAll(by fill: () throws -> Void) throws {
+        defer {
+            session.close()
+            isClaimed = false
+        }
+        try session.execute(
+            """
+            BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = 0;
+            SET LOCAL lock_timeout = '10s'
+            """)
+        (record.summary, cache) = (PostgresSummary(), RowCache())
+        // From this write on, the transaction holds the fence's lock.
+        try write([], at: nil, isCopy: true)
+        try session.execute("TRUNCATE \(PostgresSchema1.dataTables)")
+        try fill()
+        try confirm()
+        try session.execute("ANALYZE \(PostgresSchema1.dataTables); COMMIT")
+    }
+
+    // MARK: Keys
+
+    package func use(_ keyring: Keyring) {
+        seals.use(keyring)
+        needsReseal = true
+    }
+
+    package func unreadableRooms() throws(LedgerFailure) -> [RoomCode] {
+        try rooms(notSealedWith: seals.prefixes)
+    }
+
+    /// Seals all rooms with the primary key, if this node has the claim.
+    package func reseal() throws(LedgerFailure) {
+        guard needsReseal, isClaimed else { return }
+        var codes = try rooms(notSealedWith: Array(seals.prefixes.prefix(1)))[...]
+        while case let page = codes.prefix(Self.roomsPerReseal), !page.isEmpty {
+            try prefetch(page.map { .room($0.number) })
+            let rows = try page.map { code throws(LedgerFailure) in
+                StoreRow.room(code, try room(code))
+            }
+            try write(rows, at: record.summary.position, isCopy: isCopy)
+            codes.removeFirst(page.count)
+        }
+        needsReseal = false
+    }
+
+    private func rooms(notSealedWith prefixes: [[UInt8]]) throws(LedgerFailure) -> [RoomCode] {
+        try fenced(
+            "SELECT code FROM hokmd.rooms WHERE hokmd.holds($1) AND substr(sealed, 1, 4) <> ALL ($2)",
+            [.array(prefixes)]
+        ).map(RoomCode.init(_:))
+    }
+}
+
+extension Revocation {
+    init(_ row: PostgresRow) throws(LedgerFailure) {
+        try self.init(row.bytes(0), in: "revocations")
+    }
+}

@@ -1,0 +1,49 @@
+internal import ClusterStore
+internal import Game
+internal import Gossip
+internal import Ledger
+internal import Store
+internal import StoreFile
+
+/// Seals and opens the rooms of a database.
+///
+/// It keeps each key that the process has had, because a key may leave the keyring while the database is down.
+struct RoomSeals {
+    /// That of the primary key is the first.
+    private var seals: [RecordSeal] = []
+
+    /// What the records of each key begin with, in the same order.
+    var prefixes: [[UInt8]] { seals.map(\.prefix) }
+
+    mutating func use(_ keyring: Keyring) {
+        for seal in (keyring.keys + [keyring.primary]).compactMap({ try? RecordSeal($0) }) {
+            seals = [seal] + seals.filter { $0.keyID != seal.keyID }
+        }
+    }
+
+    mutating func seal(_ room: SavedRoom, of code: RoomCode) throws(LedgerFailure) -> [UInt8] {
+        guard !seals.isEmpty else { throw DatabaseObjection.otherKey.failure }
+        return seals[0].seal(room.plainBytes, row: Int64(code.number))
+    }
+
+    func open(_ sealed: [UInt8], of code: RoomCode) throws(LedgerFailure) -> SavedRoom {
+        guard let seal = seals.first(where: { sealed.starts(with: $0.prefix) }) else {
+            throw DatabaseObjection.otherKey.failure
+        }
+        let room = sealed.withUnsafeBytes {
+            try? SavedRoom(plain: seal.open($0, row: Int64(code.number)))
+        }
+        guard let room else { throw .damaged("rooms", "\(code.number)") }
+        return room
+    }
+}
+
+extension RoomCode {
+    /// Decodes the first column.
+    init(_ row: PostgresRow) throws(LedgerFailure) {
+        guard let code = UInt32(exactly: row.bits(0)).flatMap(RoomCode.init(number:)) else {
+            throw .damaged("rooms", "\(row.integer(0))")
+        }
+        self = code
+    }
+}

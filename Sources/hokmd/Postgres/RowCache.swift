@@ -1,0 +1,39 @@
+internal import ClusterStore
+internal import Game
+internal import Ledger
+
+/// The rows that a primary has lately read or written under one claim. No other process writes meanwhile.
+struct RowCache {
+    enum Value {
+        case absent
+        case room(sealed: [UInt8])
+        case entry(StoredEntry)
+    }
+
+    /// The beginning of the schedule, and the limit with which it was read.
+    var schedule: (items: [(key: String, due: Milliseconds)], limit: Int)?
+    /// Two generations: the older one is dropped when the newer one is full.
+    private var newer: [StoreRow.Key: Value] = [:]
+    private var older: [StoreRow.Key: Value] = [:]
+    private var bytes = 0
+
+    /// A generation holds a result from its commit to its delivery, at a thousand results a second.
+    private static let bytesMax = 2 << 20
+
+    subscript(key: StoreRow.Key) -> Value? { newer[key] ?? older[key] }
+
+    mutating func put(_ value: Value, for key: StoreRow.Key) {
+        newer[key] = value
+        bytes += MemoryLayout<(StoreRow.Key, Value)>.stride
+        switch value {
+        case .absent: break
+        case .room(let sealed): bytes += sealed.count
+        case .entry(let stored): bytes += stored.entry.data.count + stored.entry.ref.count
+        }
+    }
+
+    /// Only this removes rows, so those of one read stay until the next.
+    mutating func trim() {
+        if bytes > Self.bytesMax { (older, newer, bytes) = (newer, [:], 0) }
+    }
+}

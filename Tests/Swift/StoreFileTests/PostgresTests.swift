@@ -1,0 +1,111 @@
+import ClusterStore
+import Game
+import Gossip
+import Ledger
+import Platform
+import Postgres
+import TestSupport
+import Testing
+
+@Suite struct PostgresTests {
+    private let code = RoomCode(number: 9)!
+
+    @Test func `a former primary can neither write nor read`() throws {
+        let database = try TestDatabase()
+        let batch = StoreBatch(base: nil, position: .at(1), rows: [])
+        let attempts: [(PostgresStore) throws -> Void] = [
+            { try $0.write(batch) }, { try $0.confirm() }, { _ = try $0.entry("a") },
+            { _ = try $0.roomCodes() }, { _ = try $0.schedule(limit: 1) },
+            { _ = try $0.orders(after: "", limit: 1) }, { _ = try $0.revocation(of: 1) },
+            { _ = try $0.claim(for: DatabaseOwner(lineage: 1, view: 1), from: DatabaseOwner()) },
+        ]
+        for attempt in attempts {
+            let (former, present) = try (database.open(), database.open())
+            let failure = #expect(throws: LedgerFailure.self) { try attempt(former) }
+            #expect(failure?.reason.hasPrefix("another primary") == true && former.claimed == nil)
+            try present.confirm()
+        }
+        #expect(try database.open().claimed?.position == nil)
+    }
+
+    @Test func `rooms are sealed, and follow a change of the key`() throws {
+        let database = try TestDatabase()
+        let store = try database.open()
+        try Subject(store, in: database).append((0..<450).map { .room($0) })
+        #expect(
+            try database.sql("SELECT count(*) FROM hokmd.rooms WHERE sealed LIKE '%RRRRRR%'") == "0"
+        )
+        #expect(try database.open(Disk.otherKey).unreadableRooms().count == 450)
+        store.use(Keyring(primary: Disk.otherKey))
+        try store.claimAgain()
+        try store.reseal()
+        let next = try database.open(Disk.otherKey)
+        #expect(try next.unreadableRooms() == [] && next.usage().rooms == 450)
+        #expect(try .room(code, next.room(code)) == StoreRow.room(9))
+    }
+
+    @Test func `an edited row is named, and never returned`() throws {
+        let database = try TestDatabase()
+        try Subject(database.open(), in: database).append(StoreRow.sample)
+        try database.sql(
+            "UPDATE hokmd.entries SET data = '3'; UPDATE hokmd.rooms SET sealed = sealed || '3'")
+        #expect(throws: LedgerFailure("the row b of hokmd.entries was edited or is damaged")) {
+            try database.open().entry("b")
+        }
+        #expect(throws: LedgerFailure("the row 9 of hokmd.rooms was edited or is damaged")) {
+            try database.open().room(code)
+        }
+    }
+
+    @Test func `a replacement that fails leaves all rows`() throws {
+        let database = try TestDatabase()
+        let store = try database.open()
+        try Subject(store, in: database).append(StoreRow.sample)
+        #expect(throws: LedgerFailure.noDraft) {
+            try store.replaceAll {
+                try store.write([.room(1)], at: .at(7), isCopy: true)
+                throw LedgerFailure.noDraft
+            }
+        }
+        #expect(try Subject(database.open(), in: database).all == StoreRow.sample)
+    }
+
+    @Test func `schema 1 opens whole, and takes writes`() throws {
+        let database = try TestDatabase()
+        try database.load("\(Checkout.fixtures)/Formats/postgres-1.sql")
+        let subject = Subject(try database.open(), in: database)
+        #expect(try subject.all == StoreRow.sample && subject.position() == .at(1))
+        try subject.append([.room(3), .entry("a", .scheduled)])
+        #expect(try subject.contents.schedule(limit: 9).count == 3)
+    }
+
+    @Test func `the mark outlasts its process, and a damaged one counts as none`() throws {
+        let disk = try Disk()
+        let file = MarkFile(in: disk.folder)
+        for mark in [StorePosition.at(1 << 40), .at(1, view: 4)] {
+            file.record(mark)
+            #expect(MarkFile(in: disk.folder).stored == mark)
+        }
+        try AtomicFile.put([UInt8](repeating: 20, count: 30), in: "\(disk.folder)/database-commit")
+        #expect(MarkFile(in: disk.folder).stored == nil)
+    }
+
+    @Test(
+        arguments: [
+            ("postgresql://u:SECRET@a:1,[::1]:2,[::2]/db?sslmode=require", "a:1,[::1]:2,[::2]/db"),
+            ("\u{FEFF}# ours\r\n postgres://a/db?password=SECRET \r\n", "a/db"),
+            ("postgresql://u:SECRET%40%2F@a", "a"), ("postgresql://u:x@SECRET@a/db", nil),
+            ("postgresql://u:1/SECRET@a/db", nil), ("postgresql://u:SECRET%zz@a/db", nil),
+            ("postgresql://u:SECRET/db", nil), ("postgresql://a/db&password=SECRET", nil),
+            ("postgresql://a?password=x@SECRET", nil), ("postgresql://a/db?password=x&SECRET", nil),
+            ("postgresql://u:x SECRET@a/db", nil), ("mysql://u:SECRET@a/db", nil), ("", nil),
+        ] as [(String, String?)])
+    func `neither a URL's description nor its error has the password`(text: String, place: String?)
+        throws
+    {
+        let disk = try Disk()
+        try PrivateFile.create(disk.path, Array(text.utf8))
+        let outcome = Result { try PostgresURL(file: disk.path).description }
+        #expect((try? outcome.get()) == place && !"\(outcome)".contains("SECRET"))
+    }
+}

@@ -130,6 +130,13 @@ example: dependencies
 store-soak: test-dependencies $(if $(BINARY),,debug) FORCE
 	Tests/System/BadDays/soak $(or $(MATCHES),5000) $(FROM)
 
+# The store in PostgreSQL, on servers that the tests start.
+POSTGRES := postgres/matches bad-days/postgres_faults bad-days/postgres_use
+postgres-tests: build-tests FORCE
+	@$(MAKE) $(AT_ONCE) $(POSTGRES)
+postgres/matches: FORCE
+	$(STEP) --own-network env MATCHES=2000 $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/SiteResults/.*PostgreSQL'
+
 # Runs the commands of the documents.
 check-docs: test-dependencies debug
 	Tests/System/Docs/run
@@ -196,7 +203,7 @@ ci-debug:
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 ci-optimised: released-packages
 	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 -o released-packages SIMULATE_SECONDS=0 \
-		package/bookworm simulation/clusters simulation/gossip $(UPGRADES) browser/releases \
+		package/bookworm simulation/clusters simulation/gossip $(POSTGRES) $(UPGRADES) browser/releases \
 		end-to-end/Partitions cost/budgets crowd/overload end-to-end/Failover
 crowd/overload: FORCE
 	$(STEP) --own-network Tests/System/Crowd/run $(PROGRAM)

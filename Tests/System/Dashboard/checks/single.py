@@ -1,4 +1,4 @@
-"""A single node with a site, through a restart. The check starts a node of its own."""
+"""A single node with a site, through a restart and with PostgreSQL. Each check starts a node of its own."""
 
 import asyncio
 import sys
@@ -10,6 +10,7 @@ from tab import Tab
 
 sys.path.append(str(ROOT / "Tests" / "System" / "BadDays"))
 
+from databases import run_one
 from rooms import connect, open_rooms
 from world import SiteNode, new_world
 
@@ -48,4 +49,20 @@ def a_single_node_is_green_and_shows_its_downtime_deliveries_and_reports(_: Clus
             tab.check_access()
 
 
-CHECKS = [a_single_node_is_green_and_shows_its_downtime_deliveries_and_reports]
+def postgresql_shows_its_connection_its_commits_and_its_failure(_: Cluster, driver: Chrome) -> None:
+    with new_world() as world:
+        database, node = run_one(world)
+        with Tab(driver, f"http://{node.admin_address}") as tab:
+            tab.has("#storage")
+            open_rooms(node, 1)
+            tab.shows("#storage", rf"127.0.0.1:{database.port}/site Connected nodes 1 of 1 .* a commit, p99 [\d.]+ ms")
+            database.crash()
+            tab.shows("#storage", "Connected nodes 0 of 1")
+            tab.shows("main", "a1 cannot use PostgreSQL: Connection refused")
+            tab.shot("postgresql")
+            tab.check_fit()
+            tab.check_access()
+
+
+CHECKS = [a_single_node_is_green_and_shows_its_downtime_deliveries_and_reports,
+          postgresql_shows_its_connection_its_commits_and_its_failure]

@@ -1,0 +1,235 @@
+"""Each fault of PostgreSQL gets an alarm that names it, and costs no order and no result."""
+
+import contextlib
+import select
+import socket
+import socketserver
+import subprocess
+import threading
+from collections.abc import Iterator
+
+from databases import command, disconnect, expect_no_password, run_one, run_three, set_url, stored_results
+from matches import Matches
+from replicas import add_node, wait_for_replicas
+from rooms import expect_exact, open_rooms
+from support.postgres import Postgres, hand_over
+from support.waiting import wait
+from world import SiteNode, World, require_namespaces
+
+
+def expect_wait(node: SiteNode, cause: str, prefix: str = "refused") -> None:
+    """The refused order may still be stored later, so a site repeats it."""
+    assert node.order(f"{prefix}-000")[0] == 503
+    node.wait_for_alarm(cause)
+    wait("the metric shows it", lambda: "hokmd_store_database_up 0" in node.read("/metrics"))
+
+
+def expect_results(world: World, database: Postgres, matches: list[str]) -> None:
+    world.site.wait_for(matches)
+    assert stored_results(database) == set(matches) == world.site.events.keys()
+    assert all(len(each) == 1 for each in world.site.events.values())
+
+
+def test_the_node_names_each_cause_and_continues_when_it_is_gone(world: World) -> None:
+    database, node = run_one(world)
+    rooms, paid = open_rooms(node, 2), node.finish("first", 2)
+
+    @contextlib.contextmanager
+    def changed(change: str, undo: str) -> Iterator[None]:
+        database.sql(change)
+        disconnect(database)
+        yield
+        database.sql(undo)
+
+    @contextlib.contextmanager
+    def down() -> Iterator[None]:
+        database.crash()
+        # Gossip and votes don't need the database.
+        node.kill()
+        node.run()
+        yield
+        database.start()
+
+    faults = {
+        "Connection refused": down(), "timeout expired": database.frozen(),
+        "read-only": changed("ALTER ROLE games SET default_transaction_read_only = on", "ALTER ROLE games RESET ALL"),
+        "password authentication failed": changed("ALTER ROLE games PASSWORD 'other'",
+                                                  f"ALTER ROLE games PASSWORD '{database.password}'"),
+        "permission denied for table entries": changed("REVOKE ALL ON hokmd.entries FROM games",
+                                                       "GRANT ALL ON hokmd.entries TO games"),
+        "version 99 of a newer release": changed("UPDATE hokmd.store SET version = 99",
+                                                 "UPDATE hokmd.store SET version = 1")}
+    for number, (cause, fault) in enumerate(faults.items()):
+        with fault:
+            expect_wait(node, cause, f"after-{number}")
+            assert cause in (report := command(node, "check", fails=True)) and database.password not in report
+            expect_no_password(world, database)
+        paid += node.finish(f"after-{number}", 1)
+    expect_results(world, database, paid)
+    node.kill()
+    expect_exact(node.run(), rooms)
+
+
+def test_a_full_database_stops_orders_until_it_has_space(world: World) -> None:
+    require_namespaces()
+    database = Postgres(world.cleanup)
+    (disk := database.folder / "small").mkdir()
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=4m,mode=700", "tmpfs", disk], check=True)
+    world.cleanup.callback(subprocess.run, ["umount", "--lazy", disk], check=True)
+    hand_over(disk)
+    database.sql(f"CREATE TABLESPACE small OWNER games LOCATION '{disk}'")
+    database.sql("ALTER ROLE games SET default_tablespace = small")
+    node = set_url(add_node(world), database.url()).run()
+    node.results()
+    with contextlib.suppress(OSError):
+        (disk / "ballast").write_bytes(bytes(4 << 20))
+    expect_wait(node, "No space left on device")
+    (disk / "ballast").unlink()
+    expect_results(world, database, node.finish("refused", 3))
+
+
+def test_a_slow_database_raises_an_alarm_and_still_commits(world: World) -> None:
+    database, node = run_one(world)
+    database.sql("""CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql
+                    AS 'BEGIN PERFORM pg_sleep(1.2); RETURN NULL; END';
+                    CREATE TRIGGER slow AFTER INSERT ON hokmd.entries EXECUTE FUNCTION slow()""")
+    paid = node.finish("slow", 1)
+    node.wait_for_alarm(f"PostgreSQL at 127.0.0.1:{database.port}/site takes")
+    expect_results(world, database, paid)
+
+
+class LossyLink(socketserver.ThreadingTCPServer):
+    """Forwards to the database. It breaks the connection at every third write of an entry: in turns after the
+    commit, and before it. In that case the write arrives late, just before the next one."""
+
+    daemon_threads = True
+
+    class Handler(socketserver.BaseRequestHandler):
+        def handle(self) -> None:
+            link, database = self.server, socket.create_connection(("127.0.0.1", self.server.target))
+            with contextlib.suppress(ConnectionError):
+                while data := (source := select.select([self.request, database], [], [])[0][0]).recv(1 << 20):
+                    if b"SELECT hokmd.write" in data and b"match-" in data:
+                        link.writes += 1
+                        if link.held:
+                            link.late_answers.append(link.deliver(*link.held.pop()))
+                        if link.writes % 6 == 3:
+                            link.lost_answers.append(link.deliver(database, data))
+                        if link.writes % 6 == 0:
+                            link.held.append((database, data))
+                        if link.writes % 3 == 0:
+                            return
+                    (database if source is self.request else self.request).sendall(data)
+
+    def __init__(self, target: int) -> None:
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.target, self.writes, self.held, self.lost_answers, self.late_answers = target, 0, [], [], []
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    @staticmethod
+    def deliver(database: socket.socket, data: bytes) -> bytes:
+        with database:
+            database.sendall(data)
+            return database.recv(1 << 16)
+
+
+def test_a_commit_whose_answer_was_lost_is_settled_and_a_late_one_is_fenced(world: World) -> None:
+    database = Postgres(world.cleanup)
+    link = world.cleanup.enter_context(LossyLink(database.port))
+    world.cleanup.callback(link.shutdown)
+    node = set_url(add_node(world), database.url(link.server_address[1])).run()
+    expect_results(world, database, node.finish("match", 6))
+    node.wait_for_backlog(0)
+    assert link.lost_answers and all(b"SELECT 1" in answer for answer in link.lost_answers)
+    assert link.late_answers and all(b"another primary" in answer for answer in link.late_answers)
+    assert database.process.text().count("ERROR:") == len(link.late_answers), "a write was repeated blindly"
+
+
+def test_no_order_is_answered_before_the_synchronous_standby_has_it(world: World) -> None:
+    database = Postgres(world.cleanup)
+    database.sql("ALTER ROLE games SET synchronous_commit = off")
+    standby = database.add_synchronous_standby()
+    node = set_url(add_node(world), database.url(database.port, standby.port)).run()
+    paid = node.finish("paid", 2)
+    node.wait_for_backlog(0)
+    standby.crash()
+    # A cancelled wait leaves a commit that only this server has.
+    (ordering := threading.Thread(target=node.order, args=["refused-000"])).start()
+    wait("a commit waits", lambda: database.sql(
+        "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"))
+    ordering.join()
+    expect_wait(node, "waits for a synchronous standby")
+    database.crash()
+    standby.start()
+    standby.promote()
+    standby.set("synchronous_standby_names", "")
+    expect_results(world, standby, paid + node.finish("refused", 1))
+
+
+def test_a_database_that_has_gone_back_in_time_waits_for_the_operator(world: World) -> None:
+    database = Postgres(world.cleanup)
+    primary, second, _ = nodes = run_three(world, database.url())
+    kept = primary.finish("kept", 2)
+    assert "needs no recovery" in command(second, "recover", "--database", fails=True)
+    old = Postgres(world.cleanup, database)
+    old.promote()
+    lost = primary.finish("lost", 2)
+    primary.wait_for_backlog(0)
+    before = old.sql("TABLE hokmd.store")
+    for node in nodes:
+        set_url(node, database.url(database.port, old.port))
+    # The machine of both primaries fails, and then all other nodes restart.
+    primary.kill()
+    database.crash()
+    expect_wait(second, "lacks commits of this cluster")
+    for node in nodes:
+        node.kill()
+    world.run_cluster()
+    expect_wait(second, "lacks commits of this cluster")
+    assert old.sql("TABLE hokmd.store") == before
+    database.start()
+    assert second.results() == {*kept, *lost}
+    database.crash()
+    expect_wait(second, "lacks commits of this cluster", "later")
+    assert "goes on with PostgreSQL" in command(second, "recover", "--database")
+    assert {*kept, *second.finish("later", 2), *second.finish("refused", 1)} == second.results() == stored_results(old)
+
+
+def test_another_cluster_leaves_the_data_alone_until_the_operator_decides(world: World) -> None:
+    database, first = run_one(world)
+    paid, rooms = first.finish("paid", 2), open_rooms(first, 1)
+    other = set_url(add_node(world), database.url())
+    other.start(other.program)
+    expect_wait(other, "the data of another cluster")
+    paid += first.finish("more", 1)
+    expect_exact(first, rooms)
+    assert "not written" not in first.text()
+    first.kill()
+    command(other, "recover", "--database")
+    assert other.results() == set(paid) and other.order(paid[0])[0] == 200
+
+
+def test_a_primary_with_a_wrong_url_passes_its_role_on(world: World) -> None:
+    database = Postgres(world.cleanup)
+    database.sql("CREATE DATABASE other OWNER games")
+    primary, second, _ = nodes = run_three(world, database.url())
+    paid = primary.finish("paid", 1)
+    set_url(primary, database.url(database="other"))
+    disconnect(database)
+    expect_results(world, database, paid + second.finish("more", 2))
+    assert wait_for_replicas(nodes)[0] is not primary
+    second.wait_for_alarm(f"{primary.name} cannot use PostgreSQL: it is empty")
+    wait("the status shows it", lambda: f"failing: {primary.name}" in command(second, "status"))
+    set_url(primary, database.url())
+    wait("the corrected URL applies", lambda: primary.metric("hokmd_store_database_up "))
+
+
+def test_matches_go_on_through_pgbouncer_and_the_death_of_the_primary(world: World) -> None:
+    database = Postgres(world.cleanup)
+    primary, *others = run_three(world, database.url(database.add_bouncer()))
+    matches = Matches(world, others, at_once=4)
+    matches.play([f"match-{number}" for number in range(16)])
+    wait("some have ended", lambda: matches.ended() >= 4)
+    primary.kill()
+    matches.expect_one_result_each()
+    assert stored_results(database) == matches.seen.keys()

@@ -164,7 +164,8 @@ enum PostgresSchema1 {
             END IF;
             IF new_mentions IS NOT NULL THEN
                 INSERT INTO hokmd.mentions
-                    SELECT * FROM json_populate_recordset(NULL::hokmd.mentions, new_mentions);
+                    SELECT * FROM json_populate_recordset(NULL::hokmd.mentions, new_mentions)
+                    ON CONFLICT DO NOTHING;
             END IF;
         END $$;
         """

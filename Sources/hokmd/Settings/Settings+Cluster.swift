@@ -26,6 +26,8 @@ extension Settings {
         return options
     }
 
+    var isLaunched: Bool { mode == .server && LaunchedServer.isName(nodeName) }
+
     var machineName: String { (machine ?? .current).announced }
 
     var location: NodeLocation {

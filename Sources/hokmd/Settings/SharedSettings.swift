@@ -121,8 +121,7 @@ struct SharedSettings: Sendable {
 
     /// Launched servers and the further ones of a machine have a player port and a disk only for themselves.
     private func isAmong(_ users: Users) -> Bool {
-        let isLaunched = settings.mode == .server && LaunchedServer.isName(settings.nodeName)
-        let isFurther = isLaunched || MainNode.isBeside
+        let isFurther = settings.isLaunched || MainNode.isBeside
         return switch users {
         case .servers: settings.mode.hasRooms
         case .balancers: settings.playersAddress != nil && !isFurther

@@ -10,6 +10,7 @@ from databases import command, expect_no_password, run_one, run_three, set_url, 
 from matches import Matches
 from replicas import add_node, wait_for_replicas
 from rooms import ask, expect_exact, open_rooms
+from support.keys import make_cluster_key
 from support.paths import ROOT
 from support.postgres import Postgres
 from support.waiting import wait
@@ -134,6 +135,9 @@ def test_tls_is_verified_and_shown_and_a_prepared_schema_is_enough(world: World)
     url = f"{database.url(database='shared')}?sslmode=verify-full&sslrootcert="
     certificate = database.require_tls()
     node = set_url(add_node(world), url + "/etc/ssl/certs/ca-certificates.crt")
+    # It stands for the home of another user, and is out of reach even for root.
+    (home := world.folder / "loop").symlink_to("loop")
+    node.environment["HOME"] = str(home)
     assert "certificate verify failed" in command(node, "check", fails=True)
     assert "permission denied for database" in command(set_url(node, f"{url}{certificate}"), "check", fails=True)
     database.sql("CREATE SCHEMA hokmd AUTHORIZATION games", "shared")
@@ -160,6 +164,31 @@ def test_an_invitation_brings_the_url_and_a_launched_server_gets_nothing(world: 
     assert "2 orders and events" in second.backup() and stored_results(database) == set(paid)
     wait("both are connected", lambda: first.get("/v1/status")["storage"]["database"]["connected"] == ["a1", "a2"])
     expect_no_password(world, database)
+
+
+def test_a_launched_server_with_its_scalers_configuration_does_not_read_the_url(world: World) -> None:
+    _, node = run_one(world)
+    settings = {"name": "auto-9", "mode": "server", "join": node.address("gossip"), "store-url-file": "missing"}
+    assert add_node(world, settings).run().finish("paid", 1) == list(node.results())
+
+
+def test_stored_rooms_follow_a_change_of_the_key(world: World) -> None:
+    database, node = run_one(world)
+    rooms, keys = open_rooms(node, 2), "SELECT DISTINCT substr(sealed, 1, 4) FROM hokmd.rooms"
+    before, file = database.sql(keys), world.folder / "cluster.key"
+    old = file.read_text()
+    node.stop()
+    make_cluster_key(node.program, world.folder)
+    new = file.read_text()
+    node.run().wait_for_alarm("a key that this node lacks")
+    node.kill()
+    file.write_text(new + old)
+    node.run()
+    wait("the rooms have the new seal", lambda: before not in database.sql(keys))
+    node.stop()
+    file.write_text(new)
+    node.run()
+    assert all(room.position(node) == room.expected for room in rooms)
 
 
 def test_a_lost_machine_returns_from_its_backup_with_the_newer_results_of_the_database(world: World) -> None:

@@ -14,7 +14,7 @@ struct DatabaseCheck {
         let url: PostgresURL?
         do { url = try settings.storeURL() } catch { return [finding(.error, error.reason)] }
         guard let url, let folder = settings.stateDirectory?.text else {
-            return [finding(.ok, "not needed: only nodes with a state-dir connect to it")]
+            return [finding(.ok, "not needed: this node has no state-dir, or is a launched server")]
         }
         // A running node's mark would overtake a state that was read before it.
         let stored = StoredFormat(folder: folder)

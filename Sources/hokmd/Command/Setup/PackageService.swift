@@ -110,6 +110,8 @@ enum PackageService {
     static func assumeUser() throws(Failure) {
         chdir(stateFolder)
         guard geteuid() == 0, let entry = getpwnam(user)?.pointee else { return }
+        // libpq looks there for certificates, and must find those that the service finds.
+        setenv("HOME", entry.pw_dir, 1)
         guard initgroups(user, entry.pw_gid) == 0, setgid(entry.pw_gid) == 0,
             setuid(entry.pw_uid) == 0
         else { throw Failure(.failed, "cannot become the user \(user): \(SystemError.last)") }

@@ -83,9 +83,12 @@ struct DatabaseStart {
 }
 
 extension Settings {
-    /// Nil without the option, and on a node without a state directory. It reads the file, which blocks.
+    /// Nil without the option, and on a node that can't be a replica. Under systemd, a launched server has a state
+    /// directory and its scaler's configuration. It reads the file, which blocks.
     func storeURL() throws(Failure) -> PostgresURL? {
-        guard let path = site.storeURLFile?.text, stateDirectory != nil else { return nil }
+        guard let path = site.storeURLFile?.text, stateDirectory != nil, !isLaunched else {
+            return nil
+        }
         do { return try PostgresURL(file: path) } catch {
             throw Failure(.badConfiguration, "store-url-file \(path): \(error.reason)")
         }

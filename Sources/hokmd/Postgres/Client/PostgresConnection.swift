@@ -16,10 +16,19 @@ final class PostgresConnection {
         ("fallback_application_name", "hokmd"),
     ]
 
+    /// A process that has given up root may still have root's `HOME`. libpq's search for a client certificate then
+    /// fails, and it goes on without TLS if the URL allows that. A file that does not exist is no failure.
+    private static var certificateDefault: [(String, String)] {
+        guard let home = getenv("HOME"), access(home, X_OK) != 0, getenv("PGSSLCERT") == nil
+        else { return [] }
+        return [("sslcert", "/dev/null/none")]
+    }
+
     /// - Parameter timeLimit: for each statement.
     init(_ url: PostgresURL, timeLimit: Duration) throws(LedgerFailure) {
         let library = try LibPQ.shared.get()
-        let options = Self.defaults + [("dbname", url.secret), ("client_encoding", "UTF8")]
+        let fixed = [("dbname", url.secret), ("client_encoding", "UTF8")]
+        let options = Self.defaults + Self.certificateDefault + fixed
         let (names, values) = (options.map { strdup($0.0) }, options.map { strdup($0.1) })
         defer { for text in names + values { free(text) } }
         guard

@@ -19,8 +19,12 @@ x-image: &image
 x-node: &node
   <<: [*restricted, *image]
   stop_grace_period: 75s
+  depends_on: &prerequisites
+    setup: {condition: service_completed_successfully}
+    database: {condition: service_healthy, required: false}
   environment:
     HOKMD_CONFIG: /etc/hokmd/hokmd.yaml
+    HOKMD_STORE_URL_FILE: ${STORE_URL_FILE:-}
 
 services:
   # Creates the secrets that are missing, and ends.
@@ -34,19 +38,32 @@ services:
     entrypoint: [/bin/sh, /compose/setup]
     healthcheck: {disable: true}
     tmpfs: [/var/lib/hokmd]
-    volumes: [".:/compose:ro", "secrets:/secrets"]
+    volumes: [".:/compose:ro", "secrets:/secrets", "database-secrets:/database"]
+
+  # Its password has a volume of its own, which the servers don't get.
+  database:
+    <<: *restricted
+    profiles: [database]
+    image: postgres:17-bookworm
+    user: "999:999"
+    environment:
+      POSTGRES_USER: hokmd
+      POSTGRES_PASSWORD_FILE: /database/password
+    healthcheck: {test: [CMD, pg_isready, --host, 127.0.0.1, --username, hokmd], interval: 2s, retries: 60}
+    tmpfs: ["/tmp:mode=1777", "/var/run/postgresql:uid=999"]
+    volumes: ["database-secrets:/database:ro", "database:/var/lib/postgresql/data"]
 
   balancer-1:
     <<: *node
     command: [--mode, balancer, --name, balancer-1]
     ports: ["${BALANCER_1}:8080"]
-    volumes: ["./config:/etc/hokmd:ro", "secrets:/secrets", "balancer-1:/var/lib/hokmd"]
+    volumes: ["./config:/etc/hokmd:ro", "secrets:/secrets", "database-secrets:/database:ro", "balancer-1:/var/lib/hokmd"]
 
   balancer-2:
     <<: *node
     command: [--mode, balancer, --name, balancer-2]
     ports: ["${BALANCER_2}:8080"]
-    volumes: ["./config:/etc/hokmd:ro", "secrets:/secrets", "balancer-2:/var/lib/hokmd"]
+    volumes: ["./config:/etc/hokmd:ro", "secrets:/secrets", "database-secrets:/database:ro", "balancer-2:/var/lib/hokmd"]
 
   # The group of Docker's socket differs between machines. So the container starts as root, and
   # becomes the user hokmd with that group.
@@ -57,7 +74,7 @@ services:
     working_dir: /
     # The scaler stops before the servers, so that it does not replace them.
     depends_on:
-      setup: {condition: service_completed_successfully}
+      <<: *prerequisites
       server: {condition: service_started}
     entrypoint:
       - /bin/sh
@@ -68,6 +85,7 @@ services:
     volumes:
       - ./config:/etc/hokmd:ro
       - secrets:/secrets
+      - database-secrets:/database:ro
       - scaler:/var/lib/hokmd
       - ${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock
 
@@ -108,6 +126,8 @@ services:
 
 volumes:
   secrets:
+  database-secrets:
+  database:
   balancer-1:
   balancer-2:
   scaler:

@@ -20,8 +20,10 @@ Parameters:
   MaxServers: {Type: Number, Default: 20, MinValue: 2, MaxValue: 100}
   SpotPercent: {Type: Number, Default: 50, MinValue: 0, MaxValue: 100, Description: Servers on Fargate Spot}
   AlarmEmail: {Type: String, Default: "", Description: An address that receives the alarms}
+  StoreUrlSecret: {Type: String, Default: "", Description: The full ARN of a secret with the URL of a PostgreSQL database}
 
 Conditions:
+  HasDatabase: !Not [!Equals [!Ref StoreUrlSecret, ""]]
   HasCertificate: !Not [!Equals [!Ref Certificate, ""]]
   HasEmail: !Not [!Equals [!Ref AlarmEmail, ""]]
 
@@ -38,7 +40,11 @@ Mappings:
         mkdir /dev/shm/keys
         echo "$CLUSTER_KEY" >"$HOKMD_KEY_FILE"
         chmod 500 /dev/shm/keys
-        unset CLUSTER_KEY
+        if [ -n "${STORE_URL-}" ]; then
+          export HOKMD_STORE_URL_FILE=/dev/shm/store.url
+          printf %s "$STORE_URL" >"$HOKMD_STORE_URL_FILE"
+        fi
+        unset CLUSTER_KEY STORE_URL
     # A voter must return with its name and its state, so each task locks one of SLOTS folders.
     # Descriptor 9 holds the lock until hokmd ends.
     ClaimSlot:
@@ -170,7 +176,10 @@ Resources:
         - PolicyName: key
           PolicyDocument:
             Version: "2012-10-17"
-            Statement: [{Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref ClusterKey}]
+            Statement:
+              - Effect: Allow
+                Action: "secretsmanager:GetSecretValue"
+                Resource: [!Ref ClusterKey, !If [HasDatabase, !Ref StoreUrlSecret, !Ref AWS::NoValue]]
   ScalerRole:
     Type: AWS::IAM::Role
     Properties:
@@ -248,7 +257,9 @@ Resources:
             - {Name: HOKMD_JOIN, Value: !Sub "balancers.${AWS::StackName}.internal:7946"}
             - {Name: HOKMD_PROXY_PROTOCOL, Value: never}
             - {Name: HOKMD_PROXY_PROTOCOL_FROM, Value: !Ref VpcCidr}
-          Secrets: [{Name: CLUSTER_KEY, ValueFrom: !Ref ClusterKey}]
+          Secrets:
+            - {Name: CLUSTER_KEY, ValueFrom: !Ref ClusterKey}
+            - !If [HasDatabase, {Name: STORE_URL, ValueFrom: !Ref StoreUrlSecret}, !Ref AWS::NoValue]
           PortMappings: [{ContainerPort: 8080}]
           MountPoints: [{SourceVolume: state, ContainerPath: /var/lib/hokmd}]
           StopTimeout: 120
@@ -321,7 +332,9 @@ Resources:
                   publicAddress: true
                   spotPercent: ${SpotPercent}
                   join: balancers.${AWS::StackName}.internal:7946
-          Secrets: [{Name: CLUSTER_KEY, ValueFrom: !Ref ClusterKey}]
+          Secrets:
+            - {Name: CLUSTER_KEY, ValueFrom: !Ref ClusterKey}
+            - !If [HasDatabase, {Name: STORE_URL, ValueFrom: !Ref StoreUrlSecret}, !Ref AWS::NoValue]
           MountPoints: [{SourceVolume: state, ContainerPath: /var/lib/hokmd}]
           # Without --ready: at the first start, the balancers wait until this check passes.
           HealthCheck: {Command: [CMD, hokmd, status], StartPeriod: 300}

@@ -43,6 +43,16 @@ site:
   # of its pods, name that port here. For a URL without a port, this list replaces the scheme's port.
   webhookPorts: []
 
+# A PostgreSQL database instead of the built-in store (docs/postgresql.md).
+database:
+  # A Secret with the libpq URL. Balancers and scalers mount it at /etc/hokmd/database, so the URL can
+  # name a certificate in it.
+  secret: ""
+  # The URL's key in that Secret.
+  key: url
+  # The ports of the database's pods or hosts, for the NetworkPolicy.
+  ports: [5432]
+
 # What sets the number of servers: hokmd (the scaler), hpa or keda. With the last two the scaler only
 # publishes the number as a metric. They need `monitoring`, and remove any server, not the emptiest.
 # They ignore changes of up to 10 % before Kubernetes 1.35, unless HPAConfigurableTolerance is enabled.

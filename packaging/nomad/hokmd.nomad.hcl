@@ -37,6 +37,14 @@ locals {
     key-file: /secrets/keys/cluster.key
     state-dir: /var/lib/hokmd
     audit-log: /var/lib/hokmd/audit.log
+    {{ if nomadVarExists "nomad/jobs/hokmd" }}{{ with nomadVar "nomad/jobs/hokmd" }}{{ if .store_url.Value }}
+    store-url-file: /secrets/store.url
+    {{ end }}{{ end }}{{ end }}
+  EOT
+
+  # The servers' job can't read this variable. hokmd reads the file anew for each connection.
+  store_url = <<-EOT
+    {{ if nomadVarExists "nomad/jobs/hokmd" }}{{ with nomadVar "nomad/jobs/hokmd" }}{{ .store_url }}{{ end }}{{ end }}
   EOT
 
   # config/policy.yaml explains the keys.
@@ -159,6 +167,15 @@ job "hokmd" {
         change_signal = "SIGHUP"
       }
 
+      template {
+        data        = local.store_url
+        destination = "secrets/store.url"
+        perms       = "400"
+        uid         = 10001
+        gid         = 10001
+        change_mode = "noop"
+      }
+
       resources {
         cpu    = 250
         memory = 256
@@ -247,6 +264,15 @@ job "hokmd" {
         gid           = 10001
         change_mode   = "signal"
         change_signal = "SIGHUP"
+      }
+
+      template {
+        data        = local.store_url
+        destination = "secrets/store.url"
+        perms       = "400"
+        uid         = 10001
+        gid         = 10001
+        change_mode = "noop"
       }
 
       resources {

@@ -9,3 +9,6 @@ keda: {exactSteps: false}
 balancer: {maxReplicas: 0, cpuPercent: 75}
 gateway: {timeouts: {request: 0s}}
 monitoring: {alerts: false}
+
+# Added in 0.4.0.
+database: {secret: "", key: url, ports: [5432]}

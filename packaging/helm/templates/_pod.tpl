@@ -41,6 +41,7 @@ securityContext:
 {{- $name := include "hokmd.name" $ -}}
 {{- $acts := eq $.Values.scaledBy "hokmd" -}}
 {{- $siteSecret := and (ne $mode "server") $.Values.site.secret -}}
+{{- $database := and (ne $mode "server") $.Values.database.secret -}}
 {{- $brand := and (eq $mode "balancer") $.Values.site.brand -}}
 metadata:
   labels:
@@ -110,6 +111,9 @@ spec:
     - {{ printf "--%s=%s" $option (join "," $value) | quote }}
     {{- end }}
     {{- end }}
+    {{- if $database }}
+    - --store-url-file=/etc/hokmd/database/{{ $.Values.database.key }}
+    {{- end }}
     {{- if $brand }}
     - --brand-dir=/etc/hokmd/brand
     {{- end }}
@@ -166,6 +170,9 @@ spec:
     - {name: config, mountPath: /etc/hokmd/config, readOnly: true}
     - {name: secret, mountPath: /etc/hokmd/secret, readOnly: true}
     - {name: state, mountPath: /var/lib/hokmd}
+    {{- if $database }}
+    - {name: database, mountPath: /etc/hokmd/database, readOnly: true}
+    {{- end }}
     {{- if $siteSecret }}
     - {name: site, mountPath: /etc/hokmd/site, readOnly: true}
     {{- end }}
@@ -181,6 +188,9 @@ spec:
   - {name: config, configMap: {name: {{ $name }}-config}}
   # 288 is the mode 0440.
   - {name: secret, secret: {secretName: {{ include "hokmd.secret" $ }}, defaultMode: 288}}
+  {{- if $database }}
+  - {name: database, secret: {secretName: {{ quote $database }}, defaultMode: 288}}
+  {{- end }}
   {{- if $siteSecret }}
   - {name: site, secret: {secretName: {{ quote $siteSecret }}, defaultMode: 288}}
   {{- end }}

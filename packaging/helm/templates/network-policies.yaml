@@ -62,9 +62,9 @@ spec:
   {{- include "hokmd.egress" (list (include "hokmd.port" .)) | nindent 2 }}
   {{- end }}
 {{- $webhook := get .Values.site.config "webhook-url" | default (get $config "webhook-url") }}
-{{- if or $webhook .Values.site.namespace }}
+{{- if or $webhook .Values.database.secret .Values.site.namespace }}
 ---
-# The site orders matches at the admin ports, and the nodes with volumes post the results.
+# The site orders matches at the admin ports, and the nodes with volumes store and post the results.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 {{ include "hokmd.metadata" (list . "-site") }}
@@ -81,8 +81,13 @@ spec:
     - namespaceSelector:
         matchLabels: {kubernetes.io/metadata.name: {{ quote . }}}
   {{- end }}
-  {{- if $webhook }}
+  {{- if or $webhook .Values.database.secret }}
   egress:
+  {{- end }}
+  {{- if .Values.database.secret }}
+  {{- include "hokmd.egress" .Values.database.ports | nindent 2 }}
+  {{- end }}
+  {{- if $webhook }}
   {{- include "hokmd.webhookEgress" (list . $webhook) | nindent 2 }}
   {{- end }}
 {{- end }}

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from canary import run_canaries
+from database import move_to_database
 from project import (
     crash, documented, edit, is_settled, logs, prepare, prometheus, servers, shell, status, wait_until)
 from rollouts import switch_and_go_back
@@ -176,6 +177,8 @@ def main(work: Path, archive: str, tools: str, *flags: str) -> None:
         restart_and_restore(image)
     else:
         down_and_up(image, is_brief=True)
+    with players(image, closed_max=4 * PLAYERS):
+        move_to_database(image)
     stop()
     print("compose: ok")
 

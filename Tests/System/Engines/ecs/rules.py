@@ -1,5 +1,8 @@
 """Checks the template against rules of ECS that neither cfn-lint nor moto has."""
 
+import subprocess
+import tempfile
+
 from template import Template
 
 
@@ -25,6 +28,21 @@ def check_exec(template: Template) -> None:
     assert any(needed <= set(each["Action"]) for each in statements), f"the scaler's role needs {needed}"
 
 
+def check_database(url: str) -> None:
+    """Only balancers and scaler get the URL, and hokmd gets it in a private file instead of a variable."""
+    template = Template(StoreUrlSecret=url)
+    assert url in str(template.properties("ExecutionRole"))
+    for task in "BalancerTask", "ScalerTask", "ServerTask":
+        secrets = {each["Name"]: each["ValueFrom"] for each in template.container(task)["Secrets"]}
+        with tempfile.TemporaryDirectory() as folder:
+            script = template.document["Mappings"]["Scripts"]["WriteKey"]["Text"].replace("/dev/shm", folder)
+            script += 'printf %s "${STORE_URL-}"; find "${HOKMD_STORE_URL_FILE-/dev/null}" -perm 600 -exec cat {} +'
+            found = subprocess.check_output(["sh", "-euc", script], env=secrets | {"PATH": "/usr/bin"}, text=True)
+        assert found == ("" if task == "ServerTask" else url), (task, found)
+
+
 if __name__ == "__main__":
     for check in check_architecture, check_health_check, check_exec:
         check(Template())
+    for secret in "", "postgresql://u:a%40$b@db/site?a=1&b=2":
+        check_database(secret)

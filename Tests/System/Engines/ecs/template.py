@@ -38,10 +38,16 @@ class Template:
                 return separator.join(self.evaluate(parts))
             case {"Fn::FindInMap": [name, first, second]}:
                 return self.document["Mappings"][name][first][second]
+            case {"Fn::If": [condition, yes, no]}:
+                return self.evaluate(yes if self.evaluate(self.document["Conditions"][condition]) else no)
+            case {"Fn::Not": [condition]}:
+                return not self.evaluate(condition)
+            case {"Fn::Equals": [one, other]}:
+                return self.evaluate(one) == self.evaluate(other)
             case dict():
                 return {key: self.evaluate(value) for key, value in node.items()}
             case list():
-                return [self.evaluate(each) for each in node]
+                return [value for value in map(self.evaluate, node) if value != "AWS::NoValue"]
         return node
 
 

@@ -115,6 +115,16 @@ def check_site(folder: Path) -> Objects:
     return objects
 
 
+def check_database() -> Objects:
+    objects = helm("hokmd", "--set", "database.secret=of-postgres,database.key=uri,database.ports={6432}")
+    parts = ["--store-url-file=/etc/hokmd/database/uri", '"/etc/hokmd/database"', "of-postgres"]
+    for mode, pod in pods(objects).items():
+        assert all((part in json.dumps(pod)) == (mode in ("balancer", "scaler")) for part in parts), pod
+    assert objects["NetworkPolicy/hokmd-site"]["spec"]["egress"] == [{"ports": [{"port": 6432}]}]
+    passed("only the nodes with volumes get the database's secret and port")
+    return objects
+
+
 def check_other_clusters(objects: Objects) -> None:
     config = yaml.safe_load(without_hashes(objects)["ConfigMap/hokmd-config"]["data"]["hokmd.yaml"])
     assert all(config[port].startswith("[::]:") for port in ("gossip", "link", "admin")), config
@@ -198,6 +208,7 @@ def main(folder: Path) -> None:
         sys.exit("usage: check [--checkov]")
     check_sources(folder)
     renderings = [check_variant(variant, folder) for variant in VARIANTS] + [check_values(folder), check_site(folder)]
+    renderings.append(check_database())
     check_other_clusters(renderings[0])
     check_plain_words(folder)
     check_ways_in(renderings[1], renderings[3])

@@ -12,6 +12,7 @@ from typing import Any
 
 from lifecycle import Lifecycle, load_image, run, wait
 from operations import Operations
+from support.postgres import Postgres
 
 FILES = Path("packaging/nomad")
 ADDRESS = "127.0.0.1:4646"
@@ -87,8 +88,20 @@ class Nomad:
         return [(each["Address"], each["Port"]) for each in get("/v1/service/hokmd")]
 
 
+def check_database(engine: Nomad) -> None:
+    with contextlib.ExitStack() as cleanup:
+        database = Postgres(cleanup)
+        nomad(f"var put -out none nomad/jobs/hokmd store_url={database.url()}")
+        engine.deploy(2)
+        wait("three nodes use PostgreSQL", lambda: "connected: balancer-0 balancer-1 scaler" in nomad(
+            "alloc exec -i=false -job hokmd hokmd status"))
+        wait("a commit", lambda: database.sql("SELECT summary IS NOT NULL FROM hokmd.store") == "t")
+
+
 if __name__ == "__main__":
     IMAGE = load_image(sys.argv[1])
     WORK = Path(sys.argv[2])
+    if sys.argv[3:] == ["--database"]:
+        sys.exit(check_database(Nomad(IMAGE, WORK)))
     CLUSTER = Lifecycle(Nomad(IMAGE, WORK), IMAGE)
     CLUSTER.check(lambda: Operations(CLUSTER, get, WORK).steps())

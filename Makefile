@@ -135,6 +135,11 @@ bench-site: bench release
 bench-backup: test-dependencies release
 	Tools/bench/cluster/backup $(PROGRAM) $(FLAGS)
 
+# The store in PostgreSQL beside the built-in one, and with three million results.
+.PHONY: bench-postgres
+bench-postgres: test-dependencies release
+	Tools/bench/cluster/postgres $(PROGRAM) $(FLAGS)
+
 # The CPU time of a new wss connection, without a token and with one of each algorithm.
 bench-tokens: bench-dependencies release
 	Tools/bench/cluster/tokens $(PROGRAM) $(FLAGS)
@@ -172,8 +177,12 @@ check-engines: $(ENGINE_CHECKS)
 $(ENGINE_CHECKS): export BINARY = $(abspath $(PROGRAM))
 $(ENGINE_CHECKS): engines-dependencies image
 
-check-image check-compose check-docker check-nomad:
+check-image check-compose check-docker:
 	Tests/System/Engines/$(@:check-%=%)/run $(IMAGE)
+
+check-nomad:
+	Tests/System/Engines/nomad/run $(IMAGE)
+	Tests/System/Engines/nomad/run $(IMAGE) --database
 
 check-image-reproducible:
 	OUTPUT=.build/again/artifacts packaging/make-image $(ARTIFACT).deb

@@ -52,13 +52,15 @@ import Testing
 
     @Test func `fields and counts of a newer version are skipped`() throws {
         let newer = Self.golden(
-            storage: [0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0],
+            storage: [0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 100, 2],
             steering: [3, 97, 99, 116, 1, 112, 1, 114, 1, 115], author: [0], adding: [9, 9])
         var report = Self.report
         report.status.cluster?.steering = .init(
             mode: "act", fallback: .init(policy: "p", reason: "r"))
         report.status.cluster?.steering?.seatsReason = "s"
         report.status.figures?.machine = 7
+        report.status.figures?.database = .init(address: "d")
+        report.status.figures?.database?.hasTLS = true
         let encoded = report.encode()
         #expect(try NodeReport(decoding: encoded.span.bytes) == report)
         #expect(try NodeReport(decoding: newer.span.bytes) == report)

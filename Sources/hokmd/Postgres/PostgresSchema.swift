@@ -4,6 +4,8 @@ internal import Ledger
 enum PostgresSchema {
     /// Each script leads from the version of its index to the next one. Never change that of a release.
     private static let migrations = [PostgresSchema1.script]
+    /// PostgreSQL syncs each new index by itself. On a slow disk, a script would never end within a commit's limit.
+    private static let scriptTimeMax = Duration.seconds(120)
     /// The first with `plan_cache_mode`.
     private static let serverVersionMin = 12
     /// "hokmd" in ASCII.
@@ -30,7 +32,9 @@ enum PostgresSchema {
         if try connection.query("SELECT FROM pg_namespace WHERE nspname = 'hokmd'").isEmpty {
             try connection.execute("CREATE SCHEMA hokmd")
         }
-        for script in migrations[try version(on: connection)...] { try connection.execute(script) }
+        for script in migrations[try version(on: connection)...] {
+            try connection.execute(script, within: scriptTimeMax)
+        }
         try connection.query("UPDATE hokmd.store SET version = $1", [.integer(migrations.count)])
     }
 

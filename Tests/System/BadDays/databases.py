@@ -19,7 +19,9 @@ def set_url(node: SiteNode, url: str | None) -> SiteNode:
 
 def run_one(world: World) -> tuple[Postgres, SiteNode]:
     database = Postgres(world.cleanup)
-    return database, set_url(add_node(world), database.url()).run()
+    node = set_url(add_node(world), database.url()).run()
+    assert not node.results()
+    return database, node
 
 
 def run_three(world: World, url: str | None) -> list[SiteNode]:

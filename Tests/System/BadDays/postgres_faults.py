@@ -1,6 +1,7 @@
 """Each fault of PostgreSQL gets an alarm that names it, and costs no order and no result."""
 
 import contextlib
+import re
 import select
 import socket
 import socketserver
@@ -89,7 +90,13 @@ def test_a_full_database_stops_orders_until_it_has_space(world: World) -> None:
 
 
 def test_a_slow_database_raises_an_alarm_and_still_commits(world: World) -> None:
-    database, node = run_one(world)
+    database = Postgres(world.cleanup)
+    # The schema's two views alone take longer than a commit may.
+    database.sql("""CREATE FUNCTION pause() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(3); END';
+                    CREATE EVENT TRIGGER pause ON ddl_command_end WHEN TAG IN ('CREATE VIEW')
+                    EXECUTE FUNCTION pause()""")
+    node = set_url(add_node(world), database.url()).run()
+    node.results()
     database.sql("""CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql
                     AS 'BEGIN PERFORM pg_sleep(1.2); RETURN NULL; END';
                     CREATE TRIGGER slow AFTER INSERT ON hokmd.entries EXECUTE FUNCTION slow()""")
@@ -197,15 +204,18 @@ def test_a_database_that_has_gone_back_in_time_waits_for_the_operator(world: Wor
 
 def test_another_cluster_leaves_the_data_alone_until_the_operator_decides(world: World) -> None:
     database, first = run_one(world)
-    paid, rooms = first.finish("paid", 2), open_rooms(first, 1)
+    paid = first.finish("paid", 2)
     other = set_url(add_node(world), database.url())
+    first.wait_for_backlog(0)
+    wait("the rooms have ended", lambda: not database.sql("SELECT code FROM hokmd.rooms"))
+    before = database.sql("TABLE hokmd.store")
     other.start(other.program)
     expect_wait(other, "the data of another cluster")
+    assert database.sql("TABLE hokmd.store") == before
     paid += first.finish("more", 1)
-    expect_exact(first, rooms)
-    assert "not written" not in first.text()
+    open_rooms(first, 1)
     first.kill()
-    command(other, "recover", "--database")
+    assert re.search(r"[1-9] stored rooms? given up", command(other, "recover", "--database"))
     assert other.results() == set(paid) and other.order(paid[0])[0] == 200
 
 

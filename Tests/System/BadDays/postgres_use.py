@@ -63,8 +63,10 @@ def test_an_import_replaces_no_data_and_an_outdated_one_is_refused(world: World)
     paid, node = owner.finish("paid", 1), add_node(world).run()
     own = node.finish("own", 2)
     node.stop()
+    owner.stop()
+    before = database.sql("TABLE hokmd.store")
     assert "another cluster" in command(set_url(node, database.url()), "store", "import", fails=True)
-    assert stored_results(database) == set(paid) and "not written" not in owner.text()
+    assert stored_results(database) == set(paid) and database.sql("TABLE hokmd.store") == before
     database.sql("CREATE DATABASE second OWNER games")
     url = database.url(database="second")
     assert "hokmd store import" in command(set_url(node, url), "check", fails=True)
@@ -145,7 +147,8 @@ def test_tls_is_verified_and_shown_and_a_prepared_schema_is_enough(world: World)
     assert not database.sql("SELECT tablename FROM pg_tables WHERE schemaname = 'hokmd'", "shared")
     node.run().finish("paid", 2)
     shown = rf"in PostgreSQL, .* p99 [\d.]+ ms.*\ndatabase 127.0.0.1:{database.port}/shared, with TLS, connected: a1\n"
-    wait("the status shows it", lambda: re.search(shown, command(node, "status")))
+    # The status has only the commits of the last seconds.
+    wait("the status shows it", lambda: node.order(time.time_ns()) and re.search(shown, command(node, "status")))
     assert node.metric("hokmd_store_database_up ") == 1 and node.metric("hokmd_store_write_seconds_count") >= 4
 
 

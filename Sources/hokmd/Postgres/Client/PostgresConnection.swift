@@ -56,9 +56,11 @@ final class PostgresConnection {
     var majorVersion: Int { Int(library.serverVersion(handle)) / 10_000 }
 
     /// Runs statements that have no parameters.
-    func execute(_ script: String) throws(LedgerFailure) {
+    ///
+    /// - Parameter time: a longer limit than that of the connection.
+    func execute(_ script: String, within time: Duration = .zero) throws(LedgerFailure) {
         guard library.sendQuery(handle, script) == 1 else { throw failure }
-        _ = try receive()
+        _ = try receive(within: max(time, timeLimit))
     }
 
     @discardableResult
@@ -79,19 +81,19 @@ final class PostgresConnection {
                 LibPQ.binaryFormat) == 1
         }
         guard isSent else { throw failure }
-        return try receive()
+        return try receive(within: timeLimit)
     }
 
     /// The server commits after it has sent a statement's rows. So this reads on until the server is idle.
-    private func receive() throws(LedgerFailure) -> [PostgresRow] {
-        let deadline = ContinuousClock.now + timeLimit
+    private func receive(within time: Duration) throws(LedgerFailure) -> [PostgresRow] {
+        let start = ContinuousClock.now
         while case let unsent = library.flush(handle), unsent != 0 {
             guard unsent == 1 else { throw failure }
-            try wait(for: POLLIN | POLLOUT, until: deadline)
+            try wait(for: POLLIN | POLLOUT, within: time, of: start)
         }
         var rows: [PostgresRow] = []
         while true {
-            while library.isBusy(handle) == 1 { try wait(for: POLLIN, until: deadline) }
+            while library.isBusy(handle) == 1 { try wait(for: POLLIN, within: time, of: start) }
             guard let result = library.getResult(handle) else { break }
             defer { library.clear(result) }
             guard LibPQ.resultOK.contains(library.resultStatus(result)) else {
@@ -115,13 +117,13 @@ final class PostgresConnection {
             })
     }
 
-    private func wait(for events: CInt, until deadline: ContinuousClock.Instant)
+    private func wait(for events: CInt, within time: Duration, of start: ContinuousClock.Instant)
         throws(LedgerFailure)
     {
         var socket = pollfd(fd: library.socket(handle), events: Int16(events), revents: 0)
-        let left = CInt(max(0, (deadline - .now) / .milliseconds(1)))
+        let left = CInt(max(0, ((start + time) - .now) / .milliseconds(1)))
         guard socket.fd < 0 || poll(&socket, 1, left) != 0 else {
-            throw LedgerFailure("no answer within \(timeLimit.components.seconds) s")
+            throw LedgerFailure("no answer within \(time.components.seconds) s")
         }
         guard library.consumeInput(handle) == 1 else { throw failure }
     }

@@ -93,6 +93,14 @@ Status:
         restored_today: {type: integer}
         dealt_anew_today: {type: integer}
         lost_today: {type: integer}
+        database:
+          description: The PostgreSQL server, and the nodes that can and can't use it. It is null with the built-in store.
+          type: [object, "null"]
+          properties:
+            address: {type: string}
+            tls: {type: boolean}
+            connected: {$ref: "#/Names"}
+            failing: {$ref: "#/Names"}
     migration:
       description: It is null unless the cluster stores its data as release 0.3.0 does, or migrates.
       type: [object, "null"]
@@ -119,7 +127,7 @@ Status:
               kind: {type: string}
               name: {type: string}
               loses:
-                description: Any of quorum, servers, copies, balancers, disks and replicas.
+                description: Any of quorum, servers, copies, balancers, disks, replicas and primaries.
                 type: array
                 items: {type: string}
     addresses:

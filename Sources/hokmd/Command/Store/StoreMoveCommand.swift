@@ -2,40 +2,44 @@ import ArgumentParser
 
 /// `hokmd store`: moves a stopped cluster's data between its disks and PostgreSQL.
 struct StoreMoveCommand: ParsableCommand {
+    private static let steps = """
+        Stop all nodes, and run it for the one that has stopped last, with that node's flags and \
+        store-url-file. Under sudo and without flags, it uses the package's configuration. It \
+        compares both sides, keeps the source, and can be repeated.
+        """
+
     static let configuration = CommandConfiguration(
         commandName: "store",
         abstract: "Moves a stopped cluster's rooms and results to PostgreSQL, or back.",
-        discussion: """
-            Stop all nodes, and run it for the one that has stopped last, with that node's flags and \
-            store-url-file. Under sudo and without flags, it uses the package's configuration. It \
-            compares both sides, keeps the source, and can be repeated.
-            """,
+        discussion: steps,
         subcommands: [Import.self, Export.self])
 
     struct Import: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "import", abstract: "Copies this node's store.db to PostgreSQL.",
-            usage: "hokmd store import [--config FILE] [flags]")
+            usage: "hokmd store import [--config FILE] [flags]", discussion: steps)
 
         @OptionGroup var arguments: SettingsArguments
 
-        func run() throws { print(try StoreMove(settings(arguments)).toDatabase()) }
+        func run() throws { print(try StoreMove(settings(arguments, of: self)).toDatabase()) }
     }
 
     struct Export: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "export",
             abstract: "Copies the data in PostgreSQL to this node's store.db.",
-            usage: "hokmd store export [--config FILE] [flags]")
+            usage: "hokmd store export [--config FILE] [flags]", discussion: steps)
 
         @OptionGroup var arguments: SettingsArguments
 
-        func run() throws { print(try StoreMove(settings(arguments)).toFile()) }
+        func run() throws { print(try StoreMove(settings(arguments, of: self)).toFile()) }
     }
 
-    private static func settings(_ arguments: SettingsArguments) throws -> Settings {
+    private static func settings(_ arguments: SettingsArguments, of command: some ParsableCommand)
+        throws -> Settings
+    {
         var arguments = arguments
-        if arguments.asksForHelp { throw CleanExit.helpRequest(Self.self) }
+        if arguments.asksForHelp { throw CleanExit.helpRequest(command) }
         try arguments.assumeService()
         return try arguments.settings()
     }

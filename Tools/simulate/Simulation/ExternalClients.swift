@@ -36,6 +36,8 @@ package protocol ExternalClients: AnyObject {
     func faultsEnded(now: Instant) -> [ClientEffect]
     /// How long it takes until every loss has been detected; nil if nothing was lost.
     var lossDetectionTime: Duration? { get }
+    /// By when the players of the room that was restored last must be back in it.
+    var rejoinDeadline: Instant { get }
     /// Describes the first problem that remains after the faults have ended; nil if there is none.
     func remainingProblem(in world: World) -> String?
 }

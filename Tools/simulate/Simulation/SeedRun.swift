@@ -132,6 +132,12 @@ package struct SeedRun: FaultRun {
         injector.killSomeForGood(in: &world)
         guard let second = agree() else { return nil }
         world.run(for: SeedRun.restAfter)
+        // The agreement does not wait for a room without holders, so its restore may have come just now.
+        if let end = world.externalClients?.rejoinDeadline, world.now < end,
+            world.remainingProblem != nil
+        {
+            world.run(for: world.now.duration(to: end))
+        }
         if let text = world.remainingProblem { world.fail((.agreement, "no longer: \(text)")) }
         if let lossDetectionTime = world.externalClients?.lossDetectionTime {
             world.run(for: lossDetectionTime)

@@ -48,7 +48,7 @@ final class PlayerActor {
     /// How long a client waits for a connection.
     private static let connectMax = Duration.seconds(3)
     /// The longest time for an answer after the faults have ended.
-    private static let answerMax = Duration.seconds(5)
+    static let answerMax = Duration.seconds(5)
 
     init(viewer: Int, table: PlayerTable, isSpectator: Bool, at start: Instant) {
         self.viewer = viewer

@@ -289,6 +289,8 @@ package final class SimulatedPlayers: ExternalClients {
         tables.filter(\.waitsForMissingRoom).compactMap(\.roomCode).first(where: isStored)
     }
 
+    package var rejoinDeadline: Instant { store.rooms.rejoinDeadline }
+
     package var lossDetectionTime: Duration? {
         guard canServe else { return nil }
         if tables.contains(where: { $0.mayBeLost || $0.waitsForMissingRoom }) {

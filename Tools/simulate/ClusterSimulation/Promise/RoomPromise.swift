@@ -44,6 +44,7 @@ final class RoomPromise {
 
     private unowned let run: StoreRun
     private var rooms: [UInt64: Room] = [:]
+    private(set) var rejoinDeadline = Instant.origin
     private var clients: SimulatedPlayers { run.clients }
     private var durability: Durability {
         clients.storage.hasDisks ? clients.storage.durability : .off
@@ -123,6 +124,7 @@ final class RoomPromise {
 
     func restored(_ status: RoomStatus, as state: TableState, in view: View?) {
         clients.storage.happened(.restore)
+        rejoinDeadline = clients.now.advanced(by: PlayerActor.answerMax)
         run.trace("\(status.code) is restored at version \(status.version)")
         // A server that was paused may restore in an outdated view. It can show nothing then.
         guard var room = rooms[status.instance],

@@ -134,6 +134,7 @@ final class SimulatedSite: ExternalClients {
     var nextDeadline: Instant { min(deadline, players.nextDeadline) }
     var fault: (Violation.Invariant, String)? { players.fault }
     var lossDetectionTime: Duration? { players.lossDetectionTime }
+    var rejoinDeadline: Instant { players.rejoinDeadline }
 
     func wake(now: Instant) -> [ClientEffect] {
         players.wake(now: now) + takeEffects(after: { if deadline <= now { advance() } }, at: now)

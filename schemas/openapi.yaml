@@ -562,6 +562,9 @@ paths:
                   type: [boolean, "null"]
                   description: Instead, go on with a PostgreSQL database that the store has refused.
                 by: {$ref: "#/components/schemas/By"}
+              anyOf:
+                - properties: {lost: {type: "null"}}
+                - properties: {database: {enum: [false, null]}}
       responses:
         "200": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Refusal"}

@@ -62,7 +62,7 @@ struct LedgerAnswers {
             if query.topic == .recoverDatabase {
                 guard let done = try await store().recoverDatabase() else {
                     return .refused(
-                        .invalid, "the store refuses no database, so it needs no recovery")
+                        .conflict, "the store refuses no database, so it needs no recovery")
                 }
                 return .json(["done": done].encodedJSON)
             }

@@ -1,7 +1,9 @@
 """A site moves its store to PostgreSQL and back, and reads its results with SQL."""
 
 import json
+import os
 import re
+import signal
 import time
 from pathlib import Path
 
@@ -95,6 +97,22 @@ def test_nodes_that_lack_the_option_wait_instead_of_starting_empty(world: World)
             assert second.order(paid[0])[0] == 503
             second.wait_for_alarm("its data was in PostgreSQL")
     assert second.results() == set(paid) == stored_results(database)
+
+
+def test_a_primary_that_lacks_the_option_yields_to_a_node_that_has_it(world: World) -> None:
+    database = Postgres(world.cleanup)
+    primary, *others = nodes = run_three(world, database.url())
+    paid = primary.finish("paid", 1)
+    # After a restart of all nodes, the voters have no reason to prefer another replica.
+    for node in nodes:
+        os.kill(node.process.pid, signal.SIGSTOP)
+    for node in nodes:
+        node.kill()
+    set_url(primary, None)
+    world.run_cluster()
+    paid += primary.finish("more", 1)
+    wait_for_replicas(others)
+    assert primary.results() == set(paid) == stored_results(database)
 
 
 def test_the_views_have_each_result_unchanged_until_its_user_is_erased(world: World) -> None:

@@ -33,6 +33,11 @@ extension StoreTurn {
             isUsable: !database.hasFailed && now < database.reachedAt + DatabaseWatch.freshFor)
         for node in nodes where node != own.id { send(.report(report), to: node, attempt: attempt) }
     }
+
+    mutating func receive(_ report: DatabaseReport, from node: NodeID) {
+        database.reports[node] = (report, now)
+        if let mark = report.mark, mark.isRelated(to: lineage) { database.mark.advance(to: mark) }
+    }
 }
 
 /// Probes the database each second, and exchanges reports with the primary. So a node's wrong password shows before
@@ -71,12 +76,5 @@ struct DatabaseWatch {
         if result.ticket == probe { probe = nil }
         turn.database.hasFailed = result.failure != nil
         if case .reached = result.value { turn.database.reachedAt = turn.now }
-    }
-
-    func receive(_ report: DatabaseReport, from node: NodeID, in turn: inout StoreTurn) {
-        turn.database.reports[node] = (report, turn.now)
-        if let mark = report.mark, mark.isRelated(to: turn.lineage) {
-            turn.database.mark.advance(to: mark)
-        }
     }
 }

@@ -63,7 +63,7 @@ public struct DatabaseWorker {
         -> DiskResult.Value
     {
         switch work {
-        case .serve, .read: throw LedgerFailure("the store's primary has no store-url-file")
+        case .serve, .read: preconditionFailure("a node with a database takes no calls")
         case .database(.probe, _): return .reached(try accepted(storage.inspect()).position)
         case .database(.claim, _): return .reached(try claim())
         case .database(.commit(let batch), _):

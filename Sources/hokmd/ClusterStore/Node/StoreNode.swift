@@ -194,12 +194,15 @@ public struct StoreNode {
 
     private mutating func handle(_ message: ReplicaMessage, from node: NodeID, on link: LinkID?) {
         switch message {
-        case .call(let call): backup.receive(.init(call: call, node: node, link: link), in: &turn)
+        case .call(let call):
+            // A node with a database confirms no batch of the built-in store.
+            guard database == nil else { return }
+            backup.receive(.init(call: call, node: node, link: link), in: &turn)
         case .answer(let ticket, let instance, let progress):
             primary?.answered(
                 ticket, by: ServerInstance(id: node, instance: instance), with: progress, in: &turn)
         case .report(let report):
-            database?.receive(report, from: node, in: &turn)
+            turn.receive(report, from: node)
             primary?.requestReview()
         case .closed: if stop.isLast { stop = .over }
         }

@@ -71,7 +71,10 @@ struct ReplicaSet: CommitTarget {
 
     mutating func settle(after waited: Milliseconds, in turn: inout StoreTurn) -> DiskState? {
         guard !hasFoundRollback, let newest = settlement(turn.roster).newest(after: waited) else {
-            if Follower.patience <= waited { distrustBrokenDisks(in: &turn) }
+            if Follower.patience <= waited {
+                yieldToDatabase(in: &turn)
+                distrustBrokenDisks(in: &turn)
+            }
             return nil
         }
         let base = answers[newest]?.position
@@ -193,6 +196,17 @@ struct ReplicaSet: CommitTarget {
         }
         next.promote(node)
         request(next, in: &turn)
+    }
+
+    /// Yields if no disk reaches the floor, but the database of another replica does. The voters choose a primary
+    /// without regard to `store-url-file`.
+    private mutating func yieldToDatabase(in turn: inout StoreTurn) {
+        let heir = list.replicas.map(\.node).first {
+            guard let report = turn.database.reports[$0]?.report else { return false }
+            return report.isUsable && report.view == view.number && turn.roster.isPresent($0)
+                && !turn.roster.isExcluded($0, from: view)
+        }
+        if let heir, settlement(turn.roster).isFloorMissing { self.yield(to: heir, in: &turn) }
     }
 
     /// Asks for a view in which no replica that has lost data is `current`. The voters would refuse

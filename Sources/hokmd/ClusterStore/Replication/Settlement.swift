@@ -93,6 +93,12 @@ struct Settlement {
         return StoreView.Floor(view: best.view, number: best.number + 1)
     }
 
+    /// Whether the floor is a batch that neither the primary's disk nor any other that has answered has.
+    var isFloorMissing: Bool {
+        list.floor.number > 0 && answers[list.replicas[0].node] != nil
+            && answers.keys.allSatisfy { position(of: $0) == nil }
+    }
+
     private var proof: Proof {
         if list.replicas.allSatisfy({ $0.state == .founding }) { return .founding }
         if intact.contains(where: { $0.state == .current }) { return .current }

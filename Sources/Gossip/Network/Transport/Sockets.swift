@@ -24,6 +24,9 @@ final class Sockets: @unchecked Sendable {
     private static let triesMax = 32
 
     /// Binds both sockets. Port 0 chooses a port that is free for both.
+    ///
+    /// TCP chooses it, because Linux gives odd ports to listeners and even ones to outgoing connections. So
+    /// no connection takes the port while the node restarts.
     init(_ requested: Address, inheriting old: GossipInheritance? = nil) throws(GossipError) {
         if let old {
             datagrams = BoundSocket(adopting: old.descriptors[0])
@@ -34,17 +37,17 @@ final class Sockets: @unchecked Sendable {
         }
         var tries = 0
         while true {
-            let datagrams = try Sockets.bound(.datagram, requested)
-            let address = Address(boundTo: datagrams.descriptor) ?? requested
+            let streams = try Sockets.bound(.stream, requested)
+            let address = Address(boundTo: streams.descriptor) ?? requested
             do throws(GossipError) {
-                streams = try Sockets.bound(.stream, address)
+                datagrams = try Sockets.bound(.datagram, address)
             } catch {
-                close(datagrams.descriptor)
+                close(streams.descriptor)
                 tries += 1
                 guard requested.port == 0, tries < Sockets.triesMax else { throw error }
                 continue
             }
-            self.datagrams = datagrams
+            self.streams = streams
             self.address = address
             sender = fcntl(datagrams.descriptor, F_DUPFD_CLOEXEC, 0)
             return

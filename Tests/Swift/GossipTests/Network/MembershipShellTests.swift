@@ -134,6 +134,17 @@ import Testing
         }
     }
 
+    @Test func `free ports are all from the half that Linux keeps for listeners`() async throws {
+        try await TestCluster.run { cluster in
+            var parities: Set<Bool> = []
+            for number in 0..<10 {
+                let node = try await cluster.start("n\(number)")
+                parities.insert(node.boundAddress.port.isMultiple(of: 2))
+            }
+            #expect(parities.count == 1)
+        }
+    }
+
     @Test func `each other node receives an announcement once`() async throws {
         try await TestCluster.run { cluster in
             let nodes = try await cluster.start(count: 3)

@@ -9,6 +9,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from replicas import add_node, wait_for_replicas
 from support.keys import write_secret
+from support.nodes import agree
 from support.paths import BINARY
 from support.player import Player
 from support.tokens import Signer
@@ -66,6 +67,22 @@ def test_a_removed_user_leaves_all_tables_and_stays_out_after_restarts(world: Wo
     world.run_cluster()
     expect_refusals(nodes)
     expect_refusals([add_node(world, {"state-dir": None, "join": nodes[0].address("gossip")}).run()])
+
+
+def test_a_node_that_starts_long_before_the_others_admits_no_removed_user(world: World) -> None:
+    early, *others = nodes = [add_node(world) for _ in range(3)]
+    world.run_cluster()
+    wait_for_replicas(nodes)
+    assert early.request("/v1/users/remove", {"user": "cheat"})[0] == 200
+    for node in nodes:
+        node.kill()
+    early.start(early.program)
+    wait("it has waited longer than for a store that is down", lambda: early.get("/v1/status")["uptime_seconds"] > 5)
+    for node in others:
+        node.spawn(node.program)
+    wait("all nodes are ready", lambda: agree(nodes))
+    # A third of the rooms are on that node.
+    assert {outcome(early, auth=world.signer.token("cheat")) for _ in range(12)} <= {"auth_revoked", "removed"}
 
 
 def test_a_second_device_gets_the_running_match_of_its_pool_which_the_site_can_find_and_cancel(world: World) -> None:

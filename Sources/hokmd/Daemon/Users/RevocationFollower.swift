@@ -24,9 +24,12 @@ final class RevocationFollower: Sendable {
     private let state = Mutex(State())
 
     private static let interval = Duration.seconds(5)
-    private static let firstInterval = TimeAmount.milliseconds(50)
-    /// After this time, users may play although the store does not answer. No match with a stake begins then,
-    /// and a user who was removed loses the seat as soon as the store is back.
+    /// Before the first answer: the short pause holds while users wait for it, and the long one afterwards.
+    private static let retryAfter = (
+        short: TimeAmount.milliseconds(50), long: TimeAmount.milliseconds(250)
+    )
+    /// So long after the server has entered a view, users may play although the store does not answer. No match
+    /// with a stake begins then, and a user who was removed loses the seat as soon as the store is back.
     private static let loadingMax = Duration.seconds(5)
 
     func attach(_ rooms: RoomsService) async { await update { $0.rooms = rooms } }
@@ -42,11 +45,18 @@ final class RevocationFollower: Sendable {
     }
 
     func run(_ queries: NodeQueries) async {
-        let (gossip, end) = (queries.gossip, ContinuousClock.now + Self.loadingMax)
+        let gossip = queries.gossip
+        var (end, hasAnswer) = (ContinuousClock.now + Self.loadingMax, false)
         var last = Revocation(user: 0, time: 0, storedAt: -1)
         var source: UInt64?
         while !Task.isCancelled {
             let snapshot = gossip.snapshot
+            let own = snapshot.own
+            if own.metadata.modes.contains(.server),
+                snapshot.view?.server(own.id)?.instance != own.instance
+            {
+                end = .now + Self.loadingMax
+            }
             var isComplete =
                 snapshot.view != nil
                 && (snapshot.view?.usesStore != true || snapshot.replicas.isEmpty)
@@ -59,9 +69,9 @@ final class RevocationFollower: Sendable {
             }
             let wasLoaded = state.withLock { $0.isLoaded }
             if !wasLoaded, isComplete || end <= .now { await update { $0.isLoaded = true } }
-            let pause =
-                isComplete || wasLoaded
-                ? gossip.timeScale.amount(Self.interval) : Self.firstInterval
+            hasAnswer = hasAnswer || isComplete
+            let retry = wasLoaded ? Self.retryAfter.long : Self.retryAfter.short
+            let pause = hasAnswer ? gossip.timeScale.amount(Self.interval) : retry
             try? await gossip.eventLoop.scheduleTask(in: pause) {}.futureResult.get()
         }
     }

@@ -45,7 +45,8 @@ def display() -> Iterator[str]:
 
 @contextlib.contextmanager
 def webkit() -> Iterator[WebDriver]:
-    with tempfile.TemporaryDirectory(prefix="hokmd-webkit-") as home, display() as name:
+    # The browser's processes outlive the driver for a moment, and may still write to their caches.
+    with tempfile.TemporaryDirectory(prefix="hokmd-webkit-", ignore_cleanup_errors=True) as home, display() as name:
         write(Path(home, "gtk-3.0", "gtk.css"), NARROW_GTK)
         write(Path(home, "gtk-3.0", "settings.ini"), "[Settings]\ngtk-enable-animations=false\n")
         os.environ.update(DISPLAY=name, XDG_CONFIG_HOME=home, XDG_CACHE_HOME=home, XDG_DATA_HOME=home, NO_AT_BRIDGE="1")

@@ -1,12 +1,14 @@
 #define _GNU_SOURCE
 #include "CEpoll.h"
 
+#include <errno.h>
 #include <stddef.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/timerfd.h>
+#include <time.h>
 
 int hokmd_epoll_create(void) {
     return epoll_create1(EPOLL_CLOEXEC);
@@ -45,6 +47,11 @@ int hokmd_timerfd(void) {
 int hokmd_timerfd_set(int timer, unsigned long long nanoseconds) {
     const struct itimerspec time = {.it_value = {nanoseconds / 1000000000, nanoseconds % 1000000000}};
     return timerfd_settime(timer, TFD_TIMER_ABSTIME, &time, NULL);
+}
+
+void hokmd_sleep_until(unsigned long long nanoseconds) {
+    const struct timespec time = {nanoseconds / 1000000000, nanoseconds % 1000000000};
+    while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &time, NULL) == EINTR) continue;
 }
 
 int hokmd_accept(int listener, void *peer) {

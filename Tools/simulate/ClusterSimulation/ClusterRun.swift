@@ -55,7 +55,7 @@ package struct ClusterRun: FaultRun {
         seed: UInt64, minutes: Double = 1, interval: Duration? = nil,
         durability: Durability? = nil, scales: Bool = false,
         hasFriends: Bool = false, hasSite: Bool = false, hasCipher: Bool = false,
-        hasDatabase: Bool = false,
+        hasDatabase: Bool = false, isBatching: Bool = false,
         bug: InjectedClusterBug = .none,
         variesPlacement: Bool = false, regions: Regions? = nil, reader: ((String) -> Void)? = nil
     ) {
@@ -95,7 +95,7 @@ package struct ClusterRun: FaultRun {
                 if seed % 2 == 1 { Machines(seed: seed).apply(to: &world) }
             }
             world.attach(clients, site: site, hasCipher: hasCipher)
-            world.hasDurableDisks = hasDisks
+            (world.hasDurableDisks, world.isBatching) = (hasDisks, isBatching)
             clients.store.apply(
                 to: &world, sharesMachines: !variesPlacement && regions == nil, cloud: cloud)
         }

@@ -59,7 +59,7 @@ package struct PowerRun: FaultRun {
     package init(
         seed: UInt64, minutes: Double = 1, durability: Durability? = nil, hasFriends: Bool = false,
         hasSite: Bool = false, hasDatabase: Bool = false, startsOnKeepers: Bool = false,
-        bug: InjectedClusterBug = .none, reader: ((String) -> Void)? = nil
+        isBatching: Bool = false, bug: InjectedClusterBug = .none, reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
         let hasSite = hasSite || bug.isOfSite
@@ -75,7 +75,7 @@ package struct PowerRun: FaultRun {
         clients.storage.syncTime = syncTime / 4...syncTime
         (self.seed, self.clients) = (seed, clients)
         world = World(seed: random.next())
-        world.trace.reader = reader
+        (world.trace.reader, world.isBatching) = (reader, isBatching)
         // Without other faults, the oracle can demand more of the outages.
         let faults = random.chance(0.4) && !startsOnKeepers ? DiskFaults.Kind.ofOneDisk : []
         clients.store = StoreRun(clients, seed: seed, faults: faults, hasDatabase: hasDatabase)

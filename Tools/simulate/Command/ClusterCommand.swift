@@ -19,6 +19,7 @@ struct ClusterCommand {
     let hasSite: Bool
     let hasCipher: Bool
     let hasDatabase: Bool
+    let isBatching: Bool
     let migrates: Bool
     let variesPlacement: Bool
     let bug: InjectedClusterBug
@@ -88,13 +89,14 @@ struct ClusterCommand {
         if cutsPower {
             var run = PowerRun(
                 seed: seed, minutes: minutes, durability: durability, hasFriends: hasFriends,
-                hasSite: hasSite, hasDatabase: hasDatabase, bug: bug, reader: reader)
+                hasSite: hasSite, hasDatabase: hasDatabase, isBatching: isBatching, bug: bug,
+                reader: reader)
             return run.simulate()
         }
         var run = ClusterRun(
             seed: seed, minutes: minutes, interval: interval, durability: durability,
             scales: scales, hasFriends: hasFriends, hasSite: hasSite, hasCipher: hasCipher,
-            hasDatabase: hasDatabase,
+            hasDatabase: hasDatabase, isBatching: isBatching,
             bug: bug, variesPlacement: variesPlacement, regions: regions, reader: reader)
         return run.simulate()
     }

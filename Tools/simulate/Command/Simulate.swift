@@ -78,6 +78,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: the store is in a database, as with store-url-file.")
     var database = false
 
+    @Flag(help: "With --cluster: the event loops gather messages, as they do with many players.")
+    var batching = false
+
     @Flag(
         name: [.long, .customLong("mistakes")],
         help: "Inject each bug of clusters with rooms, and run seeds until one finds it.")
@@ -101,9 +104,9 @@ struct Simulate: ParsableCommand {
         guard !(site || migration) || durability != Durability.off.rawValue else {
             throw ValidationError("a site needs stored rooms; omit --durability off")
         }
-        guard !migration || cluster && !power && !database else {
+        guard !migration || cluster && !power && !database && !batching else {
             throw ValidationError(
-                "--migration needs --cluster, and excludes --power and --database")
+                "--migration needs --cluster, and excludes --power, --database and --batching")
         }
         guard !placement || roundTrip == nil else {
             throw ValidationError("--placement draws regions of its own; omit --round-trip")
@@ -133,7 +136,7 @@ struct Simulate: ParsableCommand {
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
                 cutsPower: power, durability: durability.flatMap(Durability.init), scales: scaling,
                 hasFriends: friends, hasSite: site,
-                hasCipher: cipher, hasDatabase: database, migrates: migration,
+                hasCipher: cipher, hasDatabase: database, isBatching: batching, migrates: migration,
                 variesPlacement: placement,
                 bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace, regions: regions
             ).run(findsBugs: findBugs)

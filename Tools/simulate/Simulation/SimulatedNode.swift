@@ -66,6 +66,7 @@ package final class SimulatedNode {
     /// The events that wait in the sockets of a paused node, and their total size in bytes.
     var inbox: [WorldEvent] = []
     var inboxBytes = 0
+    var loop = SimulatedLoop()
     /// How many successive wake-ups left a deadline in the past.
     var spins = 0
     /// The members that this node informed when it left, and the number of their start at that

@@ -65,6 +65,8 @@ package struct World {
     package var announcesBrokenLinks = true
     /// How late the event loops run their timers, in nanoseconds.
     package var lateness: ClosedRange<Int64> = 20_000...500_000
+    /// Whether the event loops pause as they do with many players.
+    package var isBatching = false
     package var timing = Timing()
     /// Replaces the cipher for packets; see `Checksum`.
     package var sum: PacketSum?
@@ -234,6 +236,7 @@ package struct World {
         case .link(let step): handle(step)
         case .silence: breakSilent()
         case .socket(let step): handle(step)
+        case .turn(let index): beginTurn(index)
         case .inject: inject()
         case .control: control()
         }
@@ -249,7 +252,8 @@ package struct World {
         _ body: (inout World, Instant) -> Void
     ) {
         guard !isPast(index, startNumber) else { return }
-        guard nodes[index].isUp else {
+        let isPaced = isBatching && worldEvent.isOfSocketLoop
+        guard nodes[index].isUp, !isPaced || nodes[index].loop.state != .pausing else {
             guard nodes[index].inboxBytes + byteCount <= SimulatedNode.inboxBytesMax else { return }
             nodes[index].inbox.append(worldEvent)
             nodes[index].inboxBytes += byteCount
@@ -258,6 +262,7 @@ package struct World {
         hasActorChanges = !isForActorsOnly
         body(&self, local(index))
         if hasActorChanges { runUntilIdle(index) } else if nodes[index].isUp { scheduleWake(index) }
+        if isPaced { endTurn(index) }
     }
 
     private func describe(_ worldEvent: WorldEvent) -> String {

@@ -6,6 +6,8 @@ internal import Gossip
 enum WorldEvent {
     case wake(Int, startNumber: Int)
     case resume(Int, startNumber: Int)
+    /// The pause of a node's `SimulatedLoop` ends.
+    case turn(Int)
     case datagram([UInt8], from: Address, to: Address)
     case request([UInt8], id: UInt32, from: Int, startNumber: Int, to: Address)
     case reply([UInt8], id: UInt32, to: Int, startNumber: Int)
@@ -46,6 +48,15 @@ enum WorldEvent {
         case .silence: (14, 0)
         case .socket: (15, 0)
         case .control: (16, 0)
+        case .turn(let node): (17, node)
+        }
+    }
+
+    /// Whether the product handles the event on a `SocketLoop`. Gossip has another thread.
+    var isOfSocketLoop: Bool {
+        switch self {
+        case .link, .socket: true
+        default: false
         }
     }
 

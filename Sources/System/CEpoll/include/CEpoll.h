@@ -25,6 +25,9 @@ int hokmd_timerfd(void);
 /* The descriptor becomes readable at this time of the monotonic clock, which must not be 0. */
 int hokmd_timerfd_set(int timer, unsigned long long nanoseconds);
 
+/* Blocks until CLOCK_MONOTONIC has this time. */
+void hokmd_sleep_until(unsigned long long nanoseconds);
+
 /* `peer` is a sockaddr_storage. */
 int hokmd_accept(int listener, void *peer);
 

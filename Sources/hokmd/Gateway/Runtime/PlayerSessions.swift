@@ -75,6 +75,7 @@ public final class PlayerSessions: SessionSource, Flushable {
 extension PlayerSessions {
     func open(_ session: PlayerSession, now: Instant) {
         sockets[session.id] = session
+        loop.eventLoop.pacer.players += 1
         gateway.sessions.open(session.id, now: now)
         performEffects()
     }
@@ -116,8 +117,12 @@ extension PlayerSessions {
 
     func closed(_ id: SessionID) {
         gateway.sessions.closed(id)
-        sockets[id] = nil
+        removeSocket(id)
         performEffects()
+    }
+
+    private func removeSocket(_ id: SessionID) {
+        if sockets.removeValue(forKey: id) is PlayerSession { loop.eventLoop.pacer.players -= 1 }
     }
 }
 
@@ -129,7 +134,7 @@ extension PlayerSessions {
     func saved(_ id: SessionID) -> SavedSession? { gateway.sessions.saved(id) }
 
     func suspend(_ id: SessionID) {
-        sockets[id] = nil
+        removeSocket(id)
         gateway.sessions.suspend(id)
         performEffects()
     }

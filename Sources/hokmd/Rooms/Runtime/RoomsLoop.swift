@@ -125,7 +125,6 @@ final class RoomsLoop {
     var instance: ServerInstance { server.instance }
 
     var listing: [RoomListing] { server.manager.listing }
-
     func listing(of room: RoomCode) -> RoomListing? { server.manager.listing(of: room) }
 
     // MARK: Events
@@ -240,6 +239,7 @@ final class RoomsLoop {
         refreshOwnReport()
         clock.setTimeOfDay(in: &server)
         server.setDelay(loop.delay, now: clock.now)
+        loop.pacer.players = server.manager.counters.players
         run { $0.reportLoad(now: $1) }
         logRestoredRooms()
         let isMigrating = server.manager.map.view?.isMigrating == true

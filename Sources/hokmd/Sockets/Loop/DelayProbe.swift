@@ -17,6 +17,8 @@ final class DelayProbe: DescriptorOwner {
     var hasBacklog = false
     /// Since when every turn has done so.
     private var backlogSince: NIODeadline?
+    /// The end of the loop's latest pause. A loop that can afford a pause is not overloaded by it.
+    var pausedUntil = NIODeadline.distantPast
 
     private static let interval = TimeAmount.milliseconds(20)
     /// A loop without delay is measured after so many turns, so an idle one is hardly woken.
@@ -34,7 +36,8 @@ final class DelayProbe: DescriptorOwner {
     func handle(_ readiness: Readiness) {
         let now = NIODeadline.now()
         if let dueAt {
-            estimate.record(nanoseconds: (now - min(dueAt, backlogSince ?? now)).nanoseconds)
+            let since = min(max(dueAt, pausedUntil), backlogSince ?? now)
+            estimate.record(nanoseconds: (now - since).nanoseconds)
         }
         schedule(at: estimate.isNegligible ? nil : now + Self.interval)
     }

@@ -38,7 +38,7 @@ final class LoopTimers: DescriptorOwner {
     private(set) var isDue = false
     private var entries = Heap<Entry>()
     private var lastNumber: UInt64 = 0
-    private var wakesAt = NIODeadline.distantFuture
+    private(set) var wakesAt = NIODeadline.distantFuture
     private var isClosed = false
 
     deinit { Glibc.close(descriptor) }

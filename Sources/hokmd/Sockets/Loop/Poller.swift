@@ -52,6 +52,8 @@ package final class Poller {
     package var isFair = true
     /// Whether the last turn used up its time.
     private var isCrowded = false
+    /// Whether the last turn may have left ready descriptors out.
+    private(set) var isBehind = false
     /// Reads the clocks by which turns end and sockets are charged.
     var readClock: (CInt) -> Int64 = SystemClock.nanoseconds(of:)
 
@@ -118,6 +120,7 @@ package final class Poller {
         }
         if count == HOKMD_EPOLL_EVENTS_MAX { serveUrgent() }
         isCrowded = !waiting.isEmpty && serveWaiting()
+        isBehind = isCrowded || count == HOKMD_EPOLL_EVENTS_MAX
     }
 
     /// epoll reports ready descriptors in rotation. Behind thousands of clients, a link or a timer

@@ -1,4 +1,5 @@
 internal import CEpoll
+package import Core
 public import Dispatch
 internal import Glibc
 internal import Gossip
@@ -14,7 +15,8 @@ package protocol Flushable: AnyObject {
 /// (docs/decisions/event-loop.md).
 ///
 /// A turn reads the sockets that are ready, runs timers and tasks, and writes what they produced.
-/// So a single message leaves at once, and the messages of a busy turn leave together.
+/// So a single message leaves at once, and the messages of a busy turn leave together. With many
+/// players, a `TurnPacer` makes the turns fewer and busier.
 ///
 /// NIO's futures and timers work on it. NIO's bootstraps do not.
 public final class SocketLoop: EventLoop, @unchecked Sendable {
@@ -25,6 +27,7 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
     private let tasks = LoopTasks()
     private let timers = LoopTimers()
     let probe = DelayProbe()
+    package var pacer = TurnPacer()
     /// The TLS handshakes that wait for their `HandshakeBudget`.
     package internal(set) var waitingHandshakes = 0
     private let thread = Atomic<pthread_t>(0)
@@ -58,6 +61,7 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
             if timers.isDue { timers.run() }
             if !tasks.isEmpty { tasks.run() }
             flush()
+            if pacer.isActive { pauseUnlessBehind() }
             probe.countTurn()
         }
         repeat {
@@ -68,6 +72,15 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
         // A later thread may get the same ID.
         thread.store(0, ordering: .relaxed)
         for callback in whenEnded { callback() }
+    }
+
+    private func pauseUnlessBehind() {
+        let now = now
+        guard !poller.isBehind, !probe.hasBacklog, tasks.isEmpty, timers.wakesAt > now,
+            let end = pacer.pause(at: Instant(nanoseconds: Int64(now.uptimeNanoseconds)))
+        else { return }
+        probe.pausedUntil = .uptimeNanoseconds(UInt64(end.nanoseconds))
+        hokmd_sleep_until(probe.pausedUntil.uptimeNanoseconds)
     }
 
     /// How long a message has lately waited for this loop.

@@ -1,3 +1,4 @@
+import Core
 import Link
 import NIOCore
 import Sockets
@@ -22,6 +23,22 @@ import Testing
         try await timers[0].futureResult.get()
         #expect(order.withLock { $0 } == [0, 10, 30])
         await #expect(throws: EventLoopError.cancelled) { try await timers[2].futureResult.get() }
+        try await loop.shutdownGracefully()
+    }
+
+    @Test func `a loop with many players gathers its timers`() async throws {
+        let loop = SocketLoop()
+        try await loop.submit { loop.pacer.players = TurnPacer.playersMin }.get()
+        // After a pause, the next turn is due 5 ms later. A timer of 1 ms has to wait for it.
+        var waits: [TimeAmount] = []
+        for _ in 0..<20 {
+            let wait = loop.flatScheduleTask(in: .milliseconds(1)) {
+                let start = loop.now
+                return loop.scheduleTask(in: .milliseconds(1)) { loop.now - start }.futureResult
+            }
+            waits.append(try await wait.futureResult.get())
+        }
+        #expect(waits.count { $0 > .milliseconds(3) } >= 3, "\(waits)")
         try await loop.shutdownGracefully()
     }
 

@@ -1,0 +1,25 @@
+import Core
+import Testing
+
+@Suite struct TurnPacerTests {
+    /// The end of the pause after each turn, in milliseconds.
+    private func pauses(players: Int, after turns: [Int64]) -> [Int64?] {
+        var pacer = TurnPacer()
+        pacer.players = players
+        return turns.map {
+            pacer.pause(at: Instant(nanoseconds: $0 * 1_000_000)).map { $0.nanoseconds / 1_000_000 }
+        }
+    }
+
+    @Test func `few players are answered at once, however fast they are`() {
+        #expect(pauses(players: 999, after: [100, 101, 102]) == [nil, nil, nil])
+    }
+
+    @Test func `many players get a turn every 5 ms`() {
+        #expect(pauses(players: 1_000, after: [100, 101, 106, 114]) == [nil, 105, 110, 115])
+    }
+
+    @Test func `no pause follows a long turn or a quiet time`() {
+        #expect(pauses(players: 1_000, after: [100, 101, 111, 900]) == [nil, 105, nil, nil])
+    }
+}

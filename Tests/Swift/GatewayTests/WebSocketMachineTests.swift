@@ -1,7 +1,8 @@
 import Core
-import Gateway
 import Gossip
 import Testing
+
+@testable import Gateway
 
 @Suite struct WebSocketMachineTests {
     private static let timing = WebSocketMachine.Timing(
@@ -80,6 +81,11 @@ import Testing
         #expect(machine.deadline == at(34))
         _ = machine.close(.normal, now: at(33))
         #expect(machine.pingEarly(now: at(33)) == .nothing)
+    }
+
+    @Test mutating func `a ping of the session replaces the regular one`() {
+        #expect(machine.ping(now: at(12)) == .ping)
+        #expect(machine.pingEarly(now: at(20)) == .nothing && machine.deadline == at(32))
     }
 
     @Test mutating func `silence for 60 seconds ends it and any byte puts that off`() {

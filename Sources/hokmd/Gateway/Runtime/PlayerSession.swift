@@ -9,7 +9,6 @@ public final class PlayerSession: WebSocketSession {
     let id: SessionID
     private let sessions: PlayerSessions
     private var connection: WebSocketConnection?
-    private var presence: PresenceProbe?
     /// Nil until the connection is open.
     private var answers: AnswerWatch?
     var monitor: SessionMonitor
@@ -45,12 +44,12 @@ public final class PlayerSession: WebSocketSession {
         answers?.tick(now: now)
         wake(at: answers?.deadline ?? .never)
         guard let connection, let activity = connection.lastActivity else { return }
-        switch presence?.tick(activity: activity, now: now) {
-        case .ping: connection.ping()
+        switch connection.presence?.tick(activity: activity, now: now) {
+        case .ping: connection.ping(now: now)
         case .report: sessions.clientIsSilent(id)
         case .wait, nil: break
         }
-        if let presence { wake(at: presence.deadline) }
+        if let presence = connection.presence { wake(at: presence.deadline) }
     }
 
     public func closed(_ ending: WebSocketMachine.Ending, now: Instant) {
@@ -91,7 +90,7 @@ extension PlayerSession: SessionSocket {
             guard let loop = connection?.loop else { return }
             let probe = PresenceProbe(
                 interval: loop.limits.presenceInterval / loop.timeScale.factor, now: loop.now)
-            presence = probe
+            connection?.presence = probe
             wake(at: probe.deadline)
         case .pauseReading: connection?.pauseReading()
         case .resumeReading: connection?.resumeReading()

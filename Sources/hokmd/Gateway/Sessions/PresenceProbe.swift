@@ -2,6 +2,9 @@ internal import Core
 
 /// Notices a client that has vanished without closing its socket, such as a laptop that was shut.
 /// The other players should not wait until the socket times out.
+///
+/// A Ping that leaves with another frame costs no packet. So with intervals of 2 s, it may leave after 3 s of
+/// silence, and must after 5 s. The report follows after 10 s.
 struct PresenceProbe {
     enum Step {
         case wait
@@ -10,32 +13,54 @@ struct PresenceProbe {
         case report
     }
 
-    private let interval: Duration
-    private var lastActivity: Instant
-    /// The intervals since `lastActivity`. Counting them, not the time, gives the client a chance to
-    /// answer after the gateway itself was stalled.
-    private var silentIntervals = 0
-    private(set) var deadline: Instant
+    private enum State {
+        case listening
+        case pinged
+        /// The last interval has a deadline of its own. So a gateway that was stalled reads the answer first.
+        case overdue
+    }
 
-    private static let pingAfterIntervals = 2
-    private static let reportAfterIntervals = 5
+    /// In nanoseconds.
+    private let halfInterval: Int64
+    private var state = State.listening
+    private var lastActivity: Instant
+    private(set) var deadline = Instant.never
 
     init(interval: Duration, now: Instant) {
-        self.interval = interval
-        lastActivity = now
-        deadline = now.advanced(by: interval)
+        (halfInterval, lastActivity) = (interval.nanoseconds / 2, now)
+        deadline = time(5, after: now)
+    }
+
+    /// Returns whether a frame that is written now must take a Ping along.
+    mutating func pingsEarly(activity: Instant, now: Instant) -> Bool {
+        record(activity)
+        guard state == .listening, now >= time(3, after: lastActivity) else { return false }
+        awaitAnswer(now: now)
+        return true
     }
 
     /// - Parameter activity: when the latest bytes of the client arrived.
     mutating func tick(activity: Instant, now: Instant) -> Step {
+        record(activity)
         guard deadline <= now else { return .wait }
-        guard activity <= lastActivity else {
-            self = PresenceProbe(interval: interval, now: activity)
-            return .wait
+        guard state != .listening else {
+            awaitAnswer(now: now)
+            return .ping
         }
-        silentIntervals += 1
-        deadline = now.advanced(by: interval)
-        if silentIntervals >= Self.reportAfterIntervals { return .report }
-        return silentIntervals == Self.pingAfterIntervals ? .ping : .wait
+        deadline = time(2, after: now)
+        return exchange(&state, with: .overdue) == .overdue ? .report : .wait
+    }
+
+    private mutating func record(_ activity: Instant) {
+        guard activity > lastActivity else { return }
+        (state, lastActivity, deadline) = (.listening, activity, time(5, after: activity))
+    }
+
+    private mutating func awaitAnswer(now: Instant) {
+        (state, deadline) = (.pinged, max(time(8, after: lastActivity), time(3, after: now)))
+    }
+
+    private func time(_ halfIntervals: Int64, after start: Instant) -> Instant {
+        Instant(nanoseconds: start.nanoseconds + halfIntervals * halfInterval)
     }
 }

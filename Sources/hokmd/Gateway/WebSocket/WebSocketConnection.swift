@@ -35,10 +35,12 @@ public final class WebSocketConnection {
     private var wakeAt = Instant.never
     private var departure: (code: WebSocketCloseCode, at: Instant)?
     var loopIndex = -1
+    /// Set and advanced by the session, if its room must learn of a silent client.
+    var presence: PresenceProbe?
 
     /// The size of the outbound buffer that a connection keeps from one burst to the next, in
-    /// bytes.
-    private static let retainedBytesMax = 4096
+    /// bytes. The frames of a move fit; those of a deal are too rare to keep memory for.
+    private static let retainedBytesMax = 512
 
     init(loop: ConnectionLoop, peer: Peer, slowReaderPolicy: SlowReaderPolicy, now: Instant) {
         self.loop = loop
@@ -68,8 +70,9 @@ extension WebSocketConnection {
 
     var lastActivity: Instant? { machine.lastActivity }
 
-    func ping() {
-        send(.ping, RawSpan())
+    func ping(now: Instant) {
+        perform(machine.ping(now: now), payload: RawSpan())
+        flushSoon()
     }
 
     /// Sends a text message. The bytes must be valid UTF-8.
@@ -183,8 +186,11 @@ extension WebSocketConnection: Flushable {
     package func flush() {
         willFlush = false
         guard let socket else { return }
-        if outbound.readableBytes > 0 {
-            perform(machine.pingEarly(now: loop.now), payload: RawSpan())
+        if outbound.readableBytes > 0, let activity = machine.lastActivity {
+            let now = loop.now
+            let probes = presence?.pingsEarly(activity: activity, now: now) == true
+            perform(
+                probes ? machine.ping(now: now) : machine.pingEarly(now: now), payload: RawSpan())
         }
         socket.write(outbound)
         outbound.empty(keepingAtMost: Self.retainedBytesMax)

@@ -146,10 +146,7 @@ public struct WebSocketMachine: Equatable {
                 state = .closed(.silent)
                 return .drop
             }
-            guard now >= nextPing else { return .nothing }
-            state = .open(
-                nextPing: now.advanced(by: timing.pingInterval), lastActivity: lastActivity)
-            return .ping
+            return now >= nextPing ? ping(now: now) : .nothing
         case .closing(let ending, let until), .draining(let ending, let until):
             guard now >= until else { return .nothing }
             state = .closed(ending)
@@ -162,7 +159,12 @@ public struct WebSocketMachine: Equatable {
     /// Returns a Ping that is almost due, for a caller that writes anyway. It saves a packet.
     public mutating func pingEarly(now: Instant) -> Effect {
         let interval = timing.pingInterval.nanoseconds
-        guard nextPing.nanoseconds <= now.nanoseconds + interval / 3 else { return .nothing }
+        return nextPing.nanoseconds <= now.nanoseconds + interval / 3 ? ping(now: now) : .nothing
+    }
+
+    /// Returns a Ping, which takes the place of the next regular one.
+    mutating func ping(now: Instant) -> Effect {
+        guard isOpen else { return .nothing }
         nextPing = now.advanced(by: timing.pingInterval)
         return .ping
     }

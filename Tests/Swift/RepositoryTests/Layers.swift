@@ -46,7 +46,7 @@ enum Layers {
             "Link", "Sources/hokmd/Link",
             [
                 "Game", "Requests", "PlayerProtocol", "Gossip", "Core", "CSodium", "Sockets",
-                "Platform",
+                "Platform", "CLZ4",
             ],
             isShell: true),
         Row(
@@ -76,7 +76,7 @@ enum Layers {
             [
                 "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
                 "CSodium",
-                "CLZ4", "Store", "Ledger", "ClusterStore", "Requests",
+                "Store", "Ledger", "ClusterStore", "Requests",
             ],
             isShell: true),
         Row(
@@ -118,7 +118,7 @@ enum Layers {
         // nodes.
         Row(
             "Load", "Sources/hokmd/Load",
-            ["Core", "HTTPClient", "JSON", "Platform", "Referee", "SVG", "Sockets"],
+            ["Core", "CSodium", "HTTPClient", "JSON", "Platform", "Referee", "SVG", "Sockets"],
             isShell: true),
         Row(
             "hokmd", "Sources/hokmd",

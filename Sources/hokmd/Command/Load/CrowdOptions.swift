@@ -30,6 +30,7 @@ struct CrowdOptions: ParsableArguments {
     var worker: Int?
 
     @OptionGroup var play: PlayOptions
+    @OptionGroup var visitors: VisitorOptions
     @OptionGroup var report: ReportOptions
 
     /// Descriptors that a process needs besides its players' sockets.
@@ -52,6 +53,7 @@ struct CrowdOptions: ParsableArguments {
         title: String
     ) async throws {
         var options = play.options(think: target.think)
+        try visitors.apply(to: &options)
         options.sources = sources
         options.fallbacks = try await endpoints(fallbacks)
         var run = LoadRun(

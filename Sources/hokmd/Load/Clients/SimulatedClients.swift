@@ -19,6 +19,10 @@ package final class SimulatedClients: Sendable {
         /// Whether a new match follows one that was played to its end.
         package var playsAgain = true
         package var houseRules: [HouseRule] = []
+        /// The page that the players imitate, with its level and its pings. They also come and go then.
+        package var page: PageRelease?
+        /// Nil for guests.
+        package var signer: UserSigner?
         package var seed: UInt64 = 1
         /// How long connecting may take.
         package var connectTimeMax = TimeAmount.seconds(1)
@@ -30,6 +34,9 @@ package final class SimulatedClients: Sendable {
         package var share = TableShare()
 
         package init() {}
+
+        /// Whether the rooms have level 2, and a host who starts the match.
+        var isHosted: Bool { page != nil || !houseRules.isEmpty }
     }
 
     /// How much later one player may get a frame than another.

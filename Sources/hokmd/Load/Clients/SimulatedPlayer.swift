@@ -47,6 +47,8 @@ final class SimulatedPlayer: CustomStringConvertible {
     private var receivedChat: Set<String> = []
     /// The latest turn whose move was acknowledged.
     private var acknowledgedTurn = Turn(hand: 0, ply: -1)
+    /// Nil unless the player imitates the page.
+    private var pings: PagePings?
 
     struct Turn: Comparable {
         let hand: Int
@@ -60,6 +62,7 @@ final class SimulatedPlayer: CustomStringConvertible {
     init(viewer: Int, table: SimulatedTable) {
         self.viewer = viewer
         self.table = table
+        pings = table.pool.options.page.map(PagePings.init)
     }
 
     /// Whether the player has a seat, and neither a reply nor a move is pending.
@@ -143,6 +146,7 @@ final class SimulatedPlayer: CustomStringConvertible {
     /// Makes a move now, if it is the player's turn.
     func makeMove() {
         guard isFree, let chosen = table.choose(for: self) else { return }
+        if pings != nil, table.draw(oneOf: SimulatedTable.movesPerVisit) { return rejoin() }
         let message = chosen.message(id: nextID)
         let turn =
             if case .play(_, let hand, let ply) = chosen {
@@ -158,6 +162,17 @@ final class SimulatedPlayer: CustomStringConvertible {
         // Each chat line has another text, so that a repeated event is noticed.
         chatCount += 1
         request(["type": "say", "text": .string("\(table.index) \(viewer) \(chatCount)")])
+    }
+
+    /// Goes on until the connection ends.
+    private func pingIfDue() {
+        guard isJoined, !table.pool.isOver,
+            let step = pings?.tick(isUrgent: table.isTurnNear(self), now: .now())
+        else { return }
+        if step.pings { request(["type": "ping"]) }
+        table.pool.schedule(in: step.next) { [weak self, present = connection] in
+            if self?.connection == present { self?.pingIfDue() }
+        }
     }
 
     // MARK: Incoming messages
@@ -181,18 +196,20 @@ final class SimulatedPlayer: CustomStringConvertible {
         table.referee.connected(viewer)
         began = .now()
         guard let token = table.referee.token(of: viewer) else {
-            return request(table.completing(table.joinRequest(of: self)))
+            return request(table.completing(table.joinRequest(of: self), of: self))
         }
         minimumVersion = table.acknowledgedVersion
         let version = wantsState ? 0 : table.referee.version(of: viewer)
         request(
-            table.completing([
-                "type": "resume", "token": .string(token), "version": .int(Int64(version)),
-            ]))
+            table.completing(
+                [
+                    "type": "resume", "token": .string(token), "version": .int(Int64(version)),
+                ], of: self))
     }
 
     private func handle(_ message: JSONValue) {
         table.received(message, by: viewer)
+        pings?.lastFrame = .now()
         if let re = message["re"]?.int { unanswered.remove(re) }
         switch message["type"]?.string {
         case "joined":
@@ -208,6 +225,7 @@ final class SimulatedPlayer: CustomStringConvertible {
             let hasState = message["resumed"]?.bool == false
             table.joined(
                 self, at: message["version"]?.int ?? 0, minimum: hasState ? minimumVersion : 0)
+            pingIfDue()
         case "ok": acknowledged(message)
         case "error": refused(message)
         case "events": check(message["events"]?.array ?? [])
@@ -216,6 +234,9 @@ final class SimulatedPlayer: CustomStringConvertible {
         case "notice" where message["code"]?.string == "room_lost":
             table.ended("notice: \(message["text"]?.string ?? "")")
         case "notice", "running", "pong": break
+        // The frames of `extras` need no answer.
+        case "countdown", "table", "claimable", "people":
+            if pings == nil { table.reportUnexpected("\(message)") }
         default: table.reportUnexpected("\(message)")
         }
         table.scheduleMove(of: self)
@@ -253,7 +274,8 @@ final class SimulatedPlayer: CustomStringConvertible {
         if isOfMove { move = nil }
         switch code {
         // Fast players chat more than a site's match allows.
-        case "rate_limited" where isJoined && !isOfMove && table.isOrdered: break
+        case "rate_limited"
+        where isJoined && !isOfMove && (table.isOrdered || table.pool.options.signer != nil): break
         // These are unexpected, since the player moves only when the referee has seen its turn.
         case "not_your_turn" where isJoined, "stale" where isJoined:
             table.reportUnexpected("\(message)")

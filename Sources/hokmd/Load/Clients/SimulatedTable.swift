@@ -22,8 +22,15 @@ final class SimulatedTable: CustomStringConvertible {
     private var movesSent: [(move: SeatMove, at: NIODeadline)] = []
     private static let movesSentMax = 12
     private var generator: SplitMix64
+    /// Numbers the players as persons. It ignores the seed, since the users of two runs must differ.
+    private let firstKey = Int64.random(in: 1..<1 << 52)
     private(set) var isConcluded = false
     private var acknowledgedMoves = 0
+    /// Whether the players leave before the end of the match.
+    private var isLeaving = false
+    /// After so many moves on average, the players of a page leave, and as often one reloads it. At a move every
+    /// 3 s, that is 20 minutes.
+    static let movesPerVisit = 400
     /// nil if the first player creates the room.
     private var order: (table: OrderedTable, done: EventLoopPromise<OrderedTable>)?
     var isOrdered: Bool { order != nil }
@@ -136,9 +143,18 @@ final class SimulatedTable: CustomStringConvertible {
         return ["type": "join", "room": .string(code), "name": name]
     }
 
-    /// Adds the level and the house rules to a request for a seat.
-    func completing(_ request: JSONValue) -> JSONValue {
+    /// Adds the level, the house rules and the user to a request for a seat.
+    func completing(_ request: JSONValue, of player: SimulatedPlayer) -> JSONValue {
         var request = pool.options.houseRules.adding(to: request)
+        let key = firstKey + Int64(player.viewer)
+        if pool.options.page != nil {
+            (request["level"], request["extras"], request["key"]) = (2, true, .int(key))
+            request["options"]?["hosted"] = true
+            request["options"]?["stand_in"] = true
+        }
+        if let signer = pool.options.signer, let name = request["name"]?.string {
+            request["auth"] = .string(signer.token(of: "load-\(key)", name: name))
+        }
         if let order { request["level"] = .int(Int64(order.table.level)) }
         return request
     }
@@ -154,8 +170,10 @@ final class SimulatedTable: CustomStringConvertible {
         }
         guard code == nil else { return }
         code = referee.room(of: player.viewer)
-        guard pool.options.houseRules.isEmpty || referee.chart(of: player.viewer).isHosted else {
-            reportUnexpected("the server does not support house rules")
+        guard !pool.options.isHosted || referee.chart(of: player.viewer).isHosted else {
+            reportUnexpected(
+                "the server does not support \(pool.options.page == nil ? "house rules" : "level 2")"
+            )
             return abandon()
         }
         guard players.count > 1 else { return player.request(["type": "bots"]) }
@@ -207,6 +225,7 @@ final class SimulatedTable: CustomStringConvertible {
     func answered(sent: NIODeadline, version: Int) {
         pool.statistics.moves += 1
         acknowledgedMoves += 1
+        if pool.options.page != nil, draw(oneOf: Self.movesPerVisit) { isLeaving = true }
         lastAnswered = .now()
         acknowledgedVersion = max(acknowledgedVersion, version)
         guard lastAnswered - sent > ClientStatistics.slow,
@@ -253,12 +272,12 @@ final class SimulatedTable: CustomStringConvertible {
     /// turn may have changed. After the match, starts the next one.
     func scheduleMove(of player: SimulatedPlayer) {
         guard !pool.isOver else { return }
-        guard !referee.isOver else {
+        guard !referee.isOver, !isLeaving else {
             // The players do not get the last frame at the same time.
             if players.allSatisfy(\.isIdle), referee.isShownToAll, !isConcluded { replace() }
             return
         }
-        if !pool.options.houseRules.isEmpty { startIfFull() }
+        if pool.options.isHosted { startIfFull() }
         guard player.isFree, !pool.isHeld, referee.canMove(player.viewer) else { return }
         let bounds = pool.options.think
         let time = Int64.random(
@@ -266,8 +285,16 @@ final class SimulatedTable: CustomStringConvertible {
         player.scheduleMove(in: .nanoseconds(time))
     }
 
-    /// A table with house rules has a host, who must start the match.
+    /// Whether it is the turn of this player, or of the one before.
+    func isTurnNear(_ player: SimulatedPlayer) -> Bool {
+        guard let turn = referee.turn(of: player.viewer)?.seat else { return false }
+        return [turn, (turn + 1) % pool.options.houseRules.seats].contains(
+            referee.seat(of: player.viewer))
+    }
+
+    /// The host must start the match.
     private func startIfFull() {
+        guard acknowledgedMoves == 0 else { return }
         for player in players where player.isIdle {
             let chart = referee.chart(of: player.viewer)
             guard chart.phase == .waiting, !chart.seats.contains(nil),

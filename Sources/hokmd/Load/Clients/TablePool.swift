@@ -62,9 +62,9 @@ final class TablePool {
         schedule(in: .zero) { withExtendedLifetime(table) {} }
     }
 
-    /// Starts a new match after one was played to its end.
+    /// Starts a new match in place of one that has ended, or whose players have left.
     func replace(_ table: SimulatedTable) {
-        statistics.matches += 1
+        if table.referee.isOver { statistics.matches += 1 }
         guard options.playsAgain, let place = tables.firstIndex(where: { $0 === table }) else {
             return
         }

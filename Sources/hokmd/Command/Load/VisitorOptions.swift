@@ -1,0 +1,49 @@
+import ArgumentParser
+import JSON
+import Load
+
+/// Options that make simulated players resemble the visitors of a site.
+struct VisitorOptions: ParsableArguments {
+    @Flag(help: "Behave like the web page: use its level and its pings, and come and go.")
+    var page = false
+
+    @Option(help: ArgumentHelp("With --page: the release of the page.", valueName: "release"))
+    var pageRelease: PageRelease?
+
+    @Option(
+        help: ArgumentHelp(
+            "Play as users whose IDs begin with load-, signed by this JWKS file's first HS256 key.",
+            valueName: "FILE"))
+    var authKeysFile: String?
+
+    @Option(help: ArgumentHelp("The iss of the users' tokens.", valueName: "text"))
+    var authIssuer: String?
+
+    @Option(help: ArgumentHelp("The aud of the users' tokens.", valueName: "text"))
+    var authAudience: String?
+
+    func validate() throws {
+        guard page || pageRelease == nil else {
+            throw ValidationError("--page-release needs --page")
+        }
+        guard authKeysFile != nil || authIssuer == nil && authAudience == nil else {
+            throw ValidationError("--auth-issuer and --auth-audience need --auth-keys-file")
+        }
+    }
+
+    func apply(to options: inout SimulatedClients.Options) throws(Failure) {
+        options.page = page ? pageRelease ?? .current : nil
+        guard let path = authKeysFile else { return }
+        do throws(SettingsError) {
+            let bytes = try TextFile.read(path)
+            guard var signer = (try? JSONValue(written: bytes)).flatMap(UserSigner.init(keys:))
+            else {
+                throw .unreadable(file: path, reason: "this is no JWKS with a secret for HS256")
+            }
+            (signer.issuer, signer.audience) = (authIssuer, authAudience)
+            options.signer = signer
+        } catch { throw Failure(error) }
+    }
+}
+
+extension PageRelease: ExpressibleByArgument {}

@@ -1,0 +1,54 @@
+internal import CSodium
+package import JSON
+internal import Platform
+
+/// Signs the tokens of simulated users with HS256, as a site does.
+package struct UserSigner: Sendable {
+    package var issuer: String?
+    package var audience: String?
+    private let secret: [UInt8]
+    private let header: String
+
+    private static let variant = sodium_base64_VARIANT_URLSAFE_NO_PADDING
+    private static let lifetimeSeconds: Int64 = 3_600
+
+    /// Takes the first secret for HS256 from a key set, or from a single key (RFC 7517). Nil if there is none.
+    package init?(keys: JSONValue) {
+        let key = (keys["keys"]?.array ?? [keys]).first {
+            $0["kty"] == "oct" && $0["alg"]?.string ?? "HS256" == "HS256"
+        }
+        guard let written = key?["k"]?.string else { return nil }
+        let text = String(written.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 })
+        var (bytes, count) = ([UInt8](repeating: 0, count: text.utf8.count), 0)
+        guard
+            sodium_base642bin(
+                &bytes, bytes.count, text, text.utf8.count, "=", &count, nil, Self.variant) == 0
+        else { return nil }
+        var header: JSONValue = ["alg": "HS256"]
+        header["kid"] = key?["kid"]
+        (secret, self.header) = (Array(bytes.prefix(count)), Self.encode(header.bytes))
+    }
+
+    package func token(of user: String, name: String) -> String {
+        let now = SystemClock.seconds
+        var claims: JSONValue = [
+            "sub": .string(user), "name": .string(name), "iat": .int(now),
+            "exp": .int(now + Self.lifetimeSeconds),
+        ]
+        claims["iss"] = issuer.map(JSONValue.string)
+        claims["aud"] = audience.map(JSONValue.string)
+        let content = "\(header).\(Self.encode(claims.bytes))"
+        var state = crypto_auth_hmacsha256_state()
+        var code = [UInt8](repeating: 0, count: crypto_auth_hmacsha256_bytes())
+        crypto_auth_hmacsha256_init(&state, secret, secret.count)
+        crypto_auth_hmacsha256_update(&state, content, UInt64(content.utf8.count))
+        crypto_auth_hmacsha256_final(&state, &code)
+        return "\(content).\(Self.encode(code))"
+    }
+
+    private static func encode(_ bytes: [UInt8]) -> String {
+        var text = [UInt8](repeating: 0, count: sodium_base64_encoded_len(bytes.count, variant))
+        sodium_bin2base64(&text, text.count, bytes, bytes.count, variant)
+        return String(decoding: text.dropLast(), as: UTF8.self)
+    }
+}

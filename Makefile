@@ -112,11 +112,15 @@ bench-peers: bench-dependencies release
 bench-moves: bench-dependencies release
 	Tools/bench/cluster/moves $(PROGRAM) $(FLAGS)
 
-# Large crowds, large clusters and overload. Beside a release: make bench-crowd FLAGS='--baseline /usr/bin/hokmd'
-.PHONY: bench-crowd bench-soak
+# The workload of a real site. Beside a release: make bench-crowd FLAGS='--baseline /usr/bin/hokmd'
+.PHONY: bench-crowd bench-capacity bench-soak
 bench-crowd: bench-dependencies release
 	Tools/bench/crowd/run $(PROGRAM) $(FLAGS)
 	Tools/bench/cluster/budgets $(PROGRAM)
+
+# `capacity: auto` and the scaler, with servers in control groups. It needs root.
+bench-capacity: bench-dependencies release
+	Tools/bench/crowd/capacity $(PROGRAM) $(FLAGS)
 
 # Half an hour with 20 servers, scaling, kills and a rollout.
 bench-soak: bench-dependencies release

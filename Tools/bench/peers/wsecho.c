@@ -1,5 +1,5 @@
 // The backend of HAProxy and nginx: a WebSocket echo server with one read and one write per event.
-// Its standard input is the listening socket. wsuring.c replaces its I/O.
+// Its standard input is the listening socket. wsuring.c and wsfloor.c replace its I/O.
 #define _GNU_SOURCE
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -18,7 +18,7 @@ struct connection {
     struct input input;
 };
 
-#ifndef WITH_URING
+#ifndef WITH_OWN_IO
 static void watch(int poller, int socket, struct connection *connection) {
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = connection};
     if (epoll_ctl(poller, EPOLL_CTL_ADD, socket, &event)) err(1, "epoll_ctl");
@@ -56,7 +56,7 @@ static bool upgrade(struct connection *connection) {
     return send_all(connection, response, count);
 }
 
-static bool echo(struct connection *connection) {
+static inline bool echo(struct connection *connection) {
     char output[sizeof connection->input.bytes];
     size_t count = 0;
     bool is_open = true;
@@ -67,7 +67,7 @@ static bool echo(struct connection *connection) {
     return send_all(connection, output, count) && is_open;
 }
 
-#ifndef WITH_URING
+#ifndef WITH_OWN_IO
 static bool receive(struct connection *connection) {
     struct input *input = &connection->input;
     ssize_t count = read(connection->socket, input->bytes + input->length, sizeof input->bytes - input->length);

@@ -19,7 +19,7 @@
 
 #include "websocket.h"
 
-#define USAGE "usage: wsload ws|wss PORT idle|rate|busy|connect CONNECTIONS SECONDS MESSAGES_A_SECOND"
+#define USAGE "usage: wsload ws|wss PORT idle|rate|busy|connect|tables CONNECTIONS SECONDS MESSAGES_A_SECOND"
 // Times are in nanoseconds.
 #define SECOND INT64_C(1000000000)
 #define WARM_UP (SECOND * 4 / 10)
@@ -35,6 +35,7 @@ enum mode {
     RATE,     // Messages on a fixed schedule. Latency counts from the scheduled time.
     BUSY,     // Each connection has one message on its way.
     CONNECT,  // Connect, upgrade, one echo, close, and again. TLS sessions are not resumed.
+    TABLES,   // Like RATE, but each message also reaches the three other seats of its table.
     MODE_COUNT
 };
 
@@ -161,6 +162,8 @@ static void reconnect(struct connection *connection) {
 // Receiving
 
 static void handle_echo(struct connection *connection, const struct frame *frame) {
+    const char *sender = strchr(frame->payload, ' ');
+    if (settings.mode == TABLES && sender && strtol(sender, NULL, 16) != number(connection)) return;
     int64_t sent = strtoll(frame->payload, NULL, 16), time = now();
     struct frame expected = message(connection, connection->received++, sent);
     if (strcmp(frame->payload, expected.payload) || sent < 0 || sent > time) {
@@ -251,12 +254,15 @@ static void ramp(void) {
 
 static void run_for(int64_t duration) {
     static int64_t next;
+    bool has_schedule = settings.mode == RATE || settings.mode == TABLES;
+    // With this prime, the next move is at another table.
+    int stride = settings.mode == TABLES ? 7919 : 1;
     int64_t due = now(), end = due + duration;
     for (int64_t time; (time = now()) < end;) {
-        for (; settings.mode == RATE && due <= time; due += SECOND / settings.rate) {
-            send_message(&connections[next++ % settings.connections], due);
+        for (; has_schedule && due <= time; due += SECOND / settings.rate) {
+            send_message(&connections[next++ * stride % settings.connections], due);
         }
-        poll_once(settings.mode == RATE ? due : end);
+        poll_once(has_schedule ? due : end);
     }
 }
 
@@ -267,7 +273,7 @@ static int percentile(int percent) {
 }
 
 static void parse(int count, char **arguments) {
-    static const char *const modes[MODE_COUNT] = {"idle", "rate", "busy", "connect"};
+    static const char *const modes[MODE_COUNT] = {"idle", "rate", "busy", "connect", "tables"};
     if (count != 7) errx(64, USAGE);
     settings.port = atoi(arguments[2]);
     while (settings.mode < MODE_COUNT && strcmp(arguments[3], modes[settings.mode])) settings.mode++;

@@ -1,6 +1,6 @@
 // wsecho.c on io_uring, with multishot receives: one system call sends all answers of a turn and waits.
 #define _GNU_SOURCE
-#define WITH_URING
+#define WITH_OWN_IO
 #include <liburing.h>
 
 struct connection;

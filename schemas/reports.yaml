@@ -55,6 +55,14 @@ Status:
         instances: {type: integer}
         last_decision: {$ref: "#/Decision"}
         last_action: {$ref: "#/Decision"}
+    balancers:
+      description: How many balancers carry the present players at 75 % of their connections and CPU.
+      type: [object, "null"]
+      properties:
+        ready: {type: integer}
+        needed: {type: integer}
+        bottleneck: {enum: [connections, cpu, null], description: It is null while the balancers suffice.}
+        usage: {type: number, description: The mean share of the tighter limit.}
     scaler_mode: {enum: [act, dry-run, "off", null]}
     policy_fallback: {type: [string, "null"], description: The policy that decides without a forecast.}
     policy_fallback_reason: {type: [string, "null"]}

@@ -47,7 +47,7 @@ package struct Capacity: Equatable, Sendable {
     package var startTime: Duration?
     /// The assumed time until enough launches were measured.
     package static let unlearnedStartTime = Duration.seconds(45)
-    /// The assumed limit of a server where there is none to ask: the default of its `capacity`.
+    /// The assumed limit of a server where there is none to ask.
     package static let unlearnedPlayers = 5_000.0
 
     /// - Parameter learned: see `ClusterMetrics.serverLimit`.

@@ -8,11 +8,25 @@ import UnixSignals
 /// Runs a node: starts its services, reloads the configuration on SIGHUP, and stops everything in
 /// order.
 struct Daemon: Sendable {
-    let settings: Settings
+    private let settings: Settings
     /// Reads the configuration again, for SIGHUP.
-    let reload: @Sendable () throws(SettingsError) -> Settings
+    private let reload: @Sendable () throws(SettingsError) -> Settings
     /// The process from which this one takes the node over.
-    var predecessor: Predecessor?
+    private let predecessor: Predecessor?
+    /// Nil if the operator has set a number.
+    private var capacity: MachineCapacity?
+
+    init(
+        settings: Settings, reload: @escaping @Sendable () throws(SettingsError) -> Settings,
+        predecessor: Predecessor?
+    ) {
+        var settings = settings
+        if settings.capacity == .auto { capacity = MachineCapacity(for: settings) }
+        settings.rooms.capacity = capacity?.players ?? settings.rooms.capacity
+        self.settings = settings
+        self.reload = reload
+        self.predecessor = predecessor
+    }
 
     /// Runs the node, and returns when it has stopped as requested.
     func run() async throws {
@@ -61,6 +75,13 @@ struct Daemon: Sendable {
         }
         if !isHidden { log.warning("core dumps", metadata: ["reason": "the kernel allows them"]) }
         let connectionsMax = raiseDescriptors(log)
+        if let capacity, settings.mode.hasRooms {
+            log.info(
+                "capacity",
+                metadata: [
+                    "seats": "\(capacity.players)", "limit": "\(capacity.limitedBy.rawValue)",
+                ])
+        }
         let keyring = try KeyFile.keyring(of: settings)
         let policy = settings.mode.hasScaler ? try ScalerRuntime.InitialPolicy(settings) : nil
         try FilesCheck(settings: settings).requireUsable()

@@ -15,7 +15,7 @@ public struct RoomPlacement: Sendable {
     /// The regions of the serving servers that have one.
     private var regions: [NodeID: String] = [:]
 
-    /// Draws that suffice for a server of weight 1 beside 500 servers of the default capacity.
+    /// Draws that suffice for a server that takes no new rooms beside 500 others of its capacity.
     private static let pinnedTriesMax = 1 << 23
     /// Canaries have small weights, so nearly every first search finds another successor.
     private static let canarySearchesMax = 8

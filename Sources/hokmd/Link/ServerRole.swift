@@ -15,6 +15,8 @@ public enum ServerRole: Hashable, Sendable {
     /// A canary owns about one of this many room codes, or a hundredth of its usual share if that
     /// is more. With fewer codes, the search for one would take too long.
     private static let codesPerCanaryCode = 500
+    /// A server that takes no new rooms keeps this part of its weight, so that a check finds a code for it soon.
+    private static let idleDivisor: UInt32 = 1_250
 
     /// Nil unless the server is a canary.
     public var canaryPercent: Int? {
@@ -31,7 +33,7 @@ public enum ServerRole: Hashable, Sendable {
     /// The weight in a view with this number of servers. It does not depend on a canary's share,
     /// so no room moves when the share grows.
     public func viewWeight(usual: UInt32, servers: Int) -> UInt32 {
-        guard takesNewRooms else { return 1 }
+        guard takesNewRooms else { return max(1, usual / Self.idleDivisor) }
         let usual = Int(usual)
         let weight =
             switch self {

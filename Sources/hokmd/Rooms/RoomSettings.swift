@@ -6,6 +6,8 @@ public struct RoomSettings: Sendable {
     /// The most present players in all rooms. Above it, `create` and `join` return `overloaded`.
     /// While this many seats are held, each new player ends an abandoned room.
     public var capacity = 5_000
+    /// Whether `capacity` comes from the machine, and not from the operator.
+    public var isCapacityDerived = true
     public var overload = OverloadLimit()
     /// How many servers hold each room, including its owner: 2 or 3. All servers of a cluster must
     /// agree.

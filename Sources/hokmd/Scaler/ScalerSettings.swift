@@ -13,6 +13,8 @@ package struct ScalerSettings: Equatable, Sendable {
     /// The share of the players that a launched server takes, as in `ClusterState.Server.share`.
     /// Used until a launched server has reported its own.
     package var launchedShare = 500_000.0
+    /// Whether launched servers derive their capacity from limits that the scaler can't see.
+    package var isLaunchedShareGuessed = false
     /// Interval between two decisions.
     package var decideEvery = Duration.seconds(1)
     /// Interval between two requests for the provisioner's list.

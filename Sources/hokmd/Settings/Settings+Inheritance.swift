@@ -26,7 +26,7 @@ extension Settings {
         // These are flags even with their default values. Scripts that wrap the program rely on
         // them.
         let constant: [PartialKeyPath<Settings>] = [
-            \.cluster, \.rooms.capacity, \.rooms.replicas, \.rooms.botStrength,
+            \.cluster, \.capacity, \.rooms.replicas, \.rooms.botStrength,
             \.rooms.botThinkMilliseconds.durations, \.logLevel, \.logFormat,
         ]
         return Self.table.filter { setting in
@@ -36,7 +36,10 @@ extension Settings {
             // An audit log has one writer, and a pipe with tokens can be read only once.
             return !setting.sets(\.auditLog)
                 && (!setting.sets(\.adminTokenFile) || Self.isReadableFile(text(of: setting)))
-        }.map { ($0.name, text(of: $0)) }
+        }.map {
+            // Those scripts and release 0.3.0 need a number in place of `auto`.
+            ($0.name, $0.sets(\.capacity) ? rooms.capacity.text : text(of: $0))
+        }
     }
 
     /// Takes the scaler's values for the options that have their defaults. The variables and flags

@@ -207,8 +207,8 @@ struct Settings: Sendable {
             "The number of event loops for players' connections, each with a thread. 0: one for each core that the process may use, in a container as many as its CPU limit allows."
         ),
         Setting(
-            "capacity", \.rooms.capacity, in: 1...1_000_000, inherited: .always,
-            "The maximum number of players on this server who are connected or have just lost their connection. Further players get no seat on it. If absent players hold further seats, the server makes space by ending the room that has been empty for longest."
+            "capacity", \.capacity, inherited: .always,
+            "The maximum number of players on this server who are connected or have just lost their connection. Further players get no seat on it. If absent players hold further seats, the server makes space by ending the room that has been empty for longest. `auto` derives the number at the start from the node's CPU and memory, and in mode `all` from the connections that it admits."
         ),
         Setting(
             "overload-delay", \.rooms.overload.delayMax, in: .zero...(.milliseconds(40)),

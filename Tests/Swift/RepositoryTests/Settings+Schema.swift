@@ -53,6 +53,12 @@ extension Setting {
             return [
                 "anyOf": [["type": "integer", "minimum": 1], ["enum": ["auto", "off", false]]]
             ]
+        case CapacitySetting.placeholder:
+            return [
+                "anyOf": [
+                    ["type": "integer", "minimum": 1, "maximum": 1_000_000], ["const": "auto"],
+                ]
+            ]
         case Duration.placeholder: return ["anyOf": [text("^\(time)$"), ["const": 0]]]
         case DurationRange.placeholder:
             return ["anyOf": [text(#"^\#(time)(\.\.\#(time))?$"#), ["const": 0]]]

@@ -5,9 +5,12 @@ import Testing
 
 /// Tests of a scaler with `playersPerInstance: auto`. The fixture's servers report 50 % of CPU.
 @Suite struct ServerSizerTests {
-    private func fixture(mode: String = "act", capacity: Double = 5_000) throws -> ScalerFixture {
+    private func fixture(mode: String = "act", capacity: Double = 5_000, isGuessed: Bool = false)
+        throws -> ScalerFixture
+    {
         var (policy, settings) = (try testPolicy(mode: mode), ScalerSettings())
         (policy.capacity.playersPerInstance, settings.launchedShare) = (nil, capacity * 100)
+        settings.isLaunchedShareGuessed = isGuessed
         return ScalerFixture(policy, settings: settings)
     }
 
@@ -29,6 +32,16 @@ import Testing
         fixture.players = 100
         fixture.run(20)
         #expect(fixture.machine.report.target == 4)
+    }
+
+    @Test func `a scaler in a small container expects servers like the present ones`() throws {
+        var fixture = try fixture(capacity: 100, isGuessed: true)
+        for name in ["s1", "s2"] {
+            fixture.serve(name)
+            fixture.change(name) { ($0.capacity, $0.share) = (9_000, 900_000) }
+        }
+        fixture.run(5)
+        #expect(fixture.machine.planner.sizer.limit == 9_000)
     }
 
     @Test func `a measured limit adds a server and outlasts a restart`() throws {

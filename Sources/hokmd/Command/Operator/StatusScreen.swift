@@ -19,6 +19,7 @@ struct StatusScreen {
             "stored": stored, "database": database,
             "format": status.migration.map { style.text($0.text, .warning) },
             "players": plain(players), "seats": seats.map(plain),
+            "limit": status.balancers?.text.map { style.text($0, .warning) },
             "queue": plain("\(status.queue) waiting for a table"),
             "answers": availability.map(plain), "scaler": plain(scaler),
             "policy": policyFile.map(plain),

@@ -145,7 +145,7 @@ struct PolicyBacktestCommand: ParsableCommand {
             let learned = period?.history.serverLimit
             note(
                 "playersPerInstance is auto: assuming \(Int(learned ?? Capacity.unlearnedPlayers)) "
-                    + "players a server (\(learned == nil ? "the default capacity" : "from the scaler")) "
+                    + "players a server (\(learned == nil ? "a small server" : "from the scaler")) "
                     + "and one spare server; --capacity sets a fixed number")
         }
         var table = BacktestTable(showsWaiting: period != nil)

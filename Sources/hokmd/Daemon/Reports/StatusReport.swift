@@ -148,6 +148,8 @@ struct StatusReport: Codable {
     var survives: Survival?
     /// Nil while the cluster stays with the store.
     var migration: MigrationReport?
+    /// Nil until a balancer has reported.
+    var balancers: BalancerDemand?
 
     /// Sets the dashboard's headline numbers.
     mutating func addOverview(_ reading: ClusterReading, seats: Int, today: ActivityCounts) {
@@ -161,6 +163,7 @@ struct StatusReport: Codable {
         servers = Servers(
             ready: ready, wanted: scaling?.wanted, starting: scaling?.starting, min: scaling?.min,
             max: scaling?.max)
+        balancers = BalancerDemand(reading)
         matchesToday = Matches(
             started: today[.matchesStarted], completed: today[.matchesCompleted],
             abandoned: today[.matchesAbandoned], lost: today[.matchesLost],

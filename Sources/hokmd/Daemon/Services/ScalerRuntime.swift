@@ -82,6 +82,8 @@ final class ScalerRuntime: Service {
         scaling.isDryRun = settings.dryRun
         scaling.launchedShare =
             Double(settings.rooms.capacity) * Double(NodeReport.Load.usualWeight)
+        scaling.isLaunchedShareGuessed =
+            settings.capacity == .auto && policy.provisioner.type != .process
         var options = ScalerOptions(
             policy: policy, policyFile: settings.policy?.text, policySignature: signature,
             settings: scaling, stateFolder: settings.stateDirectory?.text,

@@ -6,13 +6,14 @@ internal import Link
 
 /// Builds the load reports of a server, and exchanges reports with other nodes.
 struct LoadReporter {
-    let capacity: Int
-    private let weight: UInt32
+    /// With the capacity that other nodes are told.
+    private var settings: RoomSettings
+    /// Nil if that capacity never changes.
+    private var shares: EqualShares?
     /// The scaler multiplies `weight` by it: 0 for a server whose release it rolls back.
     var weightFactor: UInt32 = 1
     /// Nil until the server is given a role.
     private(set) var role: ServerRole?
-    private let viewWeight: UInt32
     private var relay = LoadRelay()
     /// The latest measurements of this node.
     var ownReport: NodeReport?
@@ -23,10 +24,22 @@ struct LoadReporter {
     private var forwarded: [NodeID: NodeReport.Status] = [:]
 
     init(settings: RoomSettings) {
-        capacity = settings.capacity
-        weight = settings.weight
-        viewWeight = settings.viewWeight
+        self.settings = settings
+        if settings.isCapacityDerived, settings.capacity > EqualShares.capacity {
+            shares = EqualShares()
+        }
         role = settings.startsOnStandby ? .standby : nil
+    }
+
+    var capacity: Int { settings.capacity }
+    /// Whether the server's state or weight may change after it has joined.
+    var mayAnnounceAgain: Bool { role != nil || shares != nil }
+
+    /// Returns whether the capacity has changed.
+    mutating func updateCapacity(from manager: borrowing RoomManager) -> Bool {
+        shares?.update(from: manager)
+        let new = shares?.applies == true ? EqualShares.capacity : manager.settings.capacity
+        return exchange(&settings.capacity, with: new) != new
     }
 
     /// Returns whether the role has changed.
@@ -38,7 +51,8 @@ struct LoadReporter {
     func readiness(servers: Int) -> ServerReadiness {
         ServerReadiness(
             isOnStandby: role == .standby,
-            weight: role?.viewWeight(usual: viewWeight, servers: servers))
+            weight: mayAnnounceAgain
+                ? (role ?? .active).viewWeight(usual: settings.viewWeight, servers: servers) : nil)
     }
 
     mutating func addScaler(_ link: LinkID) { scalers.append(link) }
@@ -116,7 +130,7 @@ struct LoadReporter {
 
     /// The part of the load that the lobby needs to place players.
     func load(players: Int, isOverloaded: Bool) -> NodeReport.Load {
-        let weight = role?.reportedWeight(usual: weight) ?? weight
+        let weight = role?.reportedWeight(usual: settings.weight) ?? settings.weight
         var load = NodeReport.Load(
             players: players, capacity: capacity, weight: weight &* weightFactor)
         (load.role, load.isOverloaded) = (role, isOverloaded)

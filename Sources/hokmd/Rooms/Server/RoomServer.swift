@@ -94,7 +94,7 @@ public struct RoomServer {
         instance number: UInt64, state: Metadata.State, now: Milliseconds
     ) {
         // The role may have changed since the announcement that ended the joining.
-        if isJoining, state != .joining, reporter.role != nil { effects.append(.ready) }
+        if isJoining, state != .joining, reporter.mayAnnounceAgain { effects.append(.ready) }
         isJoining = state == .joining
         guard number > instance.instance else { return }
         effects.append(.adoptedInstance(number, rooms: manager.roomCount))
@@ -185,6 +185,7 @@ public struct RoomServer {
             if let replaced = peers.connectedServer(link.peer.id) { lost(replaced, now: now) }
             guard let earlyBatches = peers.add(link) else { return }
             manager.reached(link.peer, link.capabilities, now: now)
+            updateCapacity()
             manager.announceVacancies()
             finishTurn(now)
             announceIfReady()
@@ -380,8 +381,13 @@ public struct RoomServer {
 
     public var load: NodeReport.Load { reporter.load(of: manager, lobby: lobby) }
 
+    private mutating func updateCapacity() {
+        if reporter.updateCapacity(from: manager), !isJoining { effects.append(.ready) }
+    }
+
     /// Sends this server's load to all gateways, servers and scalers that are linked to it.
     public mutating func reportLoad(now: Milliseconds) {
+        updateCapacity()
         let load = load
         effects.append(.storeLoad(load, of: instance.id))
         reporter.report(

@@ -25,7 +25,8 @@ struct Goal {
     init(_ engine: PolicyEngine, _ roster: Roster, isRollingOut: Bool, _ context: ScalerContext) {
         (policy, self.engine, versions) = (engine.policy, engine.state, roster.versions)
         self.isRollingOut = isRollingOut
-        external = Self.external(beside: roster, usualShare: context.settings.launchedShare)
+        external = Self.external(
+            beside: roster, usualShare: ServerSizer.launchedShare(beside: roster, context))
     }
 
     /// How many servers the scaler may run besides the external ones.

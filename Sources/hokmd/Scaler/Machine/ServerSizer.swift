@@ -25,7 +25,8 @@ struct ServerSizer: Sendable {
         _ context: ScalerContext
     ) {
         guard policy.capacity.playersPerInstance == nil else { return limit = nil }
-        let inherited = context.settings.launchedShare / Double(NodeReport.Load.usualWeight)
+        let inherited =
+            Self.launchedShare(beside: roster, context) / Double(NodeReport.Load.usualWeight)
         let servers = Self.models(in: roster, capacity: policy.mode == .act ? inherited : nil)
         let oldest = context.now - policy.guards.missing.staleAfter
         learner.observe { resource in
@@ -38,6 +39,16 @@ struct ServerSizer: Sendable {
         }
         let capacity = servers.compactMap(\.capacity).min() ?? inherited
         limit = max(min(capacity, learner.tightest?.limit ?? capacity), 1)
+    }
+
+    /// The share that the next launched server is expected to have. Other servers are a better guess than the
+    /// scaler's own container.
+    static func launchedShare(beside roster: Roster, _ context: ScalerContext) -> Double {
+        guard context.settings.isLaunchedShareGuessed,
+            let capacity = models(in: roster, capacity: nil).compactMap(\.capacity).min(),
+            capacity > 0
+        else { return context.settings.launchedShare }
+        return capacity * Double(NodeReport.Load.usualWeight)
     }
 
     /// The ready servers that are most like the next launched one.

@@ -1,0 +1,43 @@
+import Testing
+
+@testable import hokmd
+
+@Suite struct MachineCapacityTests {
+    private func capacity(cores: Double, megabytes: Double?, connections: Int? = nil) -> String {
+        let found = MachineCapacity(
+            cores: cores, memoryBytes: megabytes.map { $0 * 1e6 }, connections: connections)
+        return "\(found.players) \(found.limitedBy)"
+    }
+
+    @Test func `the scarcest resource decides`() {
+        #expect(capacity(cores: 8, megabytes: nil) == "100000 cpu")
+        #expect(capacity(cores: 0.1, megabytes: 512) == "10000 cpu")
+        #expect(capacity(cores: 1, megabytes: 256) == "32000 memory")
+        #expect(capacity(cores: 1, megabytes: 50) == "100 memory")
+        #expect(capacity(cores: 2, megabytes: 4_000, connections: 512) == "510 descriptors")
+        #expect(capacity(cores: 0.25, megabytes: 4_000, connections: 20_000) == "10000 cpu")
+    }
+
+    @Test func `a number keeps its meaning, and launched processes always get one`() throws {
+        func settings(_ flags: String...) throws -> Settings {
+            try Settings(flags: flags, variable: { _ in nil }) { _ in Array("capacity: 7".utf8) }
+        }
+        #expect(try settings("--config", "f").capacity == .players(7))
+        #expect(try settings("--capacity", "5000").inheritedText == "capacity=5000")
+        var derived = try settings("--config", "f", "--capacity", "auto")
+        derived.rooms.capacity = 12_000
+        #expect(derived.capacity == .auto && derived.inheritedText.isEmpty)
+        #expect(derived.inheritedFlags.contains { $0 == ("capacity", "12000") })
+        for text in ["0", "1000001", "many", ""] {
+            #expect(throws: SettingsError.self) { try settings("--capacity", text) }
+        }
+    }
+
+    @Test func `balancers are the bottleneck above three quarters of either limit`() {
+        #expect(BalancerDemand([.init(connections: 0.75, cpu: 0.2)])?.text == nil)
+        let busy = BalancerDemand([
+            .init(connections: 0.1, cpu: 0.9), .init(connections: 0.1, cpu: 0.8),
+        ])
+        #expect(busy?.text?.contains("85 % of their CPU: run 3 instead of 2") == true)
+    }
+}

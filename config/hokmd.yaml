@@ -168,9 +168,10 @@ loops: 0
 
 # The maximum number of players on this server who are connected or have just lost their connection.
 # Further players get no seat on it. If absent players hold further seats, the server makes space by
-# ending the room that has been empty for longest. From 1 to 1000000.
-# --capacity N, HOKMD_CAPACITY
-capacity: 5000
+# ending the room that has been empty for longest. `auto` derives the number at the start from the
+# node's CPU and memory, and in mode `all` from the connections that it admits.
+# --capacity N|auto, HOKMD_CAPACITY
+capacity: auto
 
 # An event loop with 500 players or more refuses new tables while its messages wait longer than
 # this. 0 turns that off. From 0 to 40ms.

@@ -126,6 +126,10 @@ import Testing
         }
     }
 
+    @Test func `moves that a full disk has refused are not stored later`() async {
+        await #expect(processExitsWith: .success) { try RoomChangesTests().writeToFullDisk() }
+    }
+
     @Test func `a read-only file is used once it is writable`() async {
         await #expect(processExitsWith: .success) {
             try #require(getuid() != 0 || setuid(65_534) == 0, "root can write to every file")

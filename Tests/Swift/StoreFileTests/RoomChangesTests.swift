@@ -136,7 +136,8 @@ import Testing
         #expect(try file.state().isDamaged && rooms(of: file) == latest)
     }
 
-    fileprivate func writeToFullDisk() throws {
+    /// `ReplicaFaultTests` runs this in a child process.
+    func writeToFullDisk() throws {
         try play()
         signal(SIGXFSZ, SIG_IGN)
         let resource = __rlimit_resource_t(RLIMIT_FSIZE.rawValue)
@@ -154,11 +155,5 @@ import Testing
         #expect(try rooms(of: file) == latest)
         file = disk.open()
         #expect(try rooms(of: file) == latest)
-    }
-}
-
-extension ReplicaFaultTests {
-    @Test func `moves that a full disk has refused are not stored later`() async {
-        await #expect(processExitsWith: .success) { try RoomChangesTests().writeToFullDisk() }
     }
 }

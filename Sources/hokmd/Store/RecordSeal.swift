@@ -33,7 +33,7 @@ package struct RecordSeal {
     }
 
     /// The last eight bytes of a sealed record's tag, which differ for each write.
-    package static func fingerprint(of sealed: UnsafeRawBufferPointer) -> UInt64 {
+    static func fingerprint(of sealed: UnsafeRawBufferPointer) -> UInt64 {
         UInt64(
             littleEndian: sealed.loadUnaligned(fromByteOffset: sealed.count - 8, as: UInt64.self))
     }

@@ -98,7 +98,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
     }
 
     package func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? {
-        try reading { tables throws(StoreProblem) in try tables.rooms.room(code) }
+        try reading { tables throws(StoreProblem) in try tables.room(code) }
     }
 
     package func roomCodes() throws(LedgerFailure) -> [RoomCode] {
@@ -158,7 +158,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
         func apply(to tables: StoreTables) throws(StoreProblem) {
             if !keepsLog { try tables.emptyLog() }
             for batch in batches {
-                try tables.put(batch)
+                for row in batch.rows { try tables.put(row) }
                 if keepsLog { try tables.log(batch, bytesMax: logBytesMax) }
                 tables.summary.state = DiskState(position: batch.position)
             }

@@ -31,8 +31,9 @@ final class StoreConnection {
             return nil
         }
         let database = try Database(path: files.path)
-        let format = try min(max(database.integer("PRAGMA user_version"), 1), StoreSchema.version)
-        try database.requireFormat(StoreSchema.applicationID, version: format)
+        let isFormat1 = try database.integer("PRAGMA user_version") == 1
+        try database.requireFormat(
+            StoreSchema.applicationID, version: isFormat1 ? 1 : StoreSchema.version)
         tables = StoreTables(database)
         let summaries = try tables.read("SELECT value FROM summary WHERE id = 1") {
             row throws(StoreProblem) in try Summary(checked: row.bytes(0))
@@ -50,12 +51,8 @@ final class StoreConnection {
         }
         identity = presentIdentity
         if summary.state.position != nil { mark.record(summary.commit) }
-        guard format < StoreSchema.version else { return }
-        try transaction { tables throws(StoreProblem) in
-            if format == 1 { try UserIndex(tables: tables).migrate() }
-            try database.execute(
-                "\(StoreSchema.additionsOfFormat3); PRAGMA user_version = \(StoreSchema.version)")
-        }
+        guard isFormat1 else { return }
+        try transaction { tables throws(StoreProblem) in try UserIndex(tables: tables).migrate() }
     }
 
     /// False if another program has deleted, replaced or overwritten the files.
@@ -76,11 +73,9 @@ final class StoreConnection {
     func verify() throws(StoreProblem) {
         if files.bytes <= Self.checkedBytesMax, try !tables.database.isIntact() { throw .damaged }
         _ = try tables.database.prepare(
-            "SELECT 1 FROM entries, rooms, changes, log, spare, revocations, users")
+            "SELECT 1 FROM entries, rooms, log, spare, revocations, users")
         guard tables.sealing != nil else { return }
-        for code in try tables.roomCodes() where try tables.rooms.room(code) == nil {
-            throw .damaged
-        }
+        for code in try tables.roomCodes() where try tables.room(code) == nil { throw .damaged }
     }
 
     /// Returns when the disk has the changes.
@@ -96,7 +91,7 @@ final class StoreConnection {
         } catch {
             try? tables.run("ROLLBACK")
             // A new seal, since a copy of the former one would repeat its nonces.
-            (tables.summary, tables.sealing, tables.changes) = (before, nil, nil)
+            (tables.summary, tables.sealing) = (before, nil)
             if let key { try tables.use(key) }
             // The next transaction can then reuse the space of the write-ahead log.
             if error == .full { try? checkpoint() }

@@ -82,18 +82,19 @@ final class StoreDraft {
     /// - Returns: what the draft has.
     func salvage(_ old: Database?, known: Summary?, keys: [Key]?) throws(StoreProblem) -> StoreUsage
     {
-        var (summary, changes) = (known, known?.changes)
+        var (summary, unreadableRooms) = (known, 0)
         if let old {
-            for table in ["summary", "spare"] where summary == nil {
+            for table in ["summary", "spare"] {
                 try Salvage.read(table, of: old) {
                     summary = summary ?? (try? Summary(checked: $0.bytes(1)))
                 }
-                if table == "summary" || summary?.changes.isEmpty == true {
-                    changes = summary?.changes
-                }
             }
             let seals = try (keys ?? []).map { key throws(StoreProblem) in try RecordSeal(key) }
-            let unreadableRooms = try tables.rooms.salvage(old, summary: changes, seals: seals)
+            try Salvage.read("rooms", of: old) { row throws(StoreProblem) in
+                let opened = seals.compactMap { try? $0.open(row.bytes(1), row: row.integer(0)) }
+                guard let bytes = opened.first else { return unreadableRooms += 1 }
+                try put(.room(RoomCode(row: row), SavedRoom(plain: bytes)))
+            }
             if let keys, unreadableRooms > 0, tables.summary.usage.rooms == 0,
                 !keys.contains(where: { $0.id == summary?.keyID })
             {

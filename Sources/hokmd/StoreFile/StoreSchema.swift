@@ -3,7 +3,7 @@ package import Core
 internal import Ledger
 package import Store
 
-/// Format 3 of `store.db`. Format 2 lacks the `RoomChanges`, and format 1 also the tables `revocations` and `users`.
+/// Format 2 of `store.db`. Format 1 lacks the tables `revocations` and `users`.
 ///
 /// Each `value` is a `WireValue` with a seal or a checksum, since SQLite has none. The other columns
 /// repeat parts of it for the indexes.
@@ -13,7 +13,6 @@ package import Store
 /// | `summary` | the `Summary` | checksum |
 /// | `spare` | the same at the latest change of view or key, in case the other page is damaged | checksum |
 /// | `rooms` | a `SavedRoom`, under the number of its code | `RecordSeal` |
-/// | `changes` | a former tail of the `RoomChanges`, under `changesStart` plus its number | `RecordSeal` |
 /// | `log` | a `StoreBatch`, under `logStart` plus its number | `RecordSeal` |
 /// | `entries` | a `StoredEntry`; orders and pruned results have no `event` | checksum |
 /// | `revocations` | a `Revocation`, under its user | checksum |
@@ -23,10 +22,9 @@ enum StoreSchema {
     static let pageBytes = 8_192
     /// "HokS" in ASCII.
     static let applicationID: Int64 = 0x486F_6B53
-    static let version: Int64 = 3
+    static let version: Int64 = 2
     /// Above all codes. A seal covers the ID of its row, so a batch can't pass for a room.
     static let logStart: Int64 = 1 << 32
-    static let changesStart: Int64 = 1 << 56
 
     /// It begins a transaction that the caller must commit.
     static let creation = """
@@ -44,10 +42,8 @@ enum StoreSchema {
         CREATE INDEX schedule ON entries (due, key) WHERE due IS NOT NULL;
         CREATE INDEX ages ON entries (stage, stored_at, key);
         CREATE TABLE spare (id INTEGER PRIMARY KEY, value BLOB);
-        \(additionsOfFormat2); \(additionsOfFormat3)
+        \(additionsOfFormat2)
         """
-
-    static let additionsOfFormat3 = "CREATE TABLE changes (id INTEGER PRIMARY KEY, value BLOB)"
 
     static let additionsOfFormat2 = """
         CREATE TABLE revocations (id INTEGER PRIMARY KEY, stored_at INTEGER, value BLOB);
@@ -57,7 +53,7 @@ enum StoreSchema {
         """
 }
 
-/// All that each commit changes, in one row. So a move writes only this page.
+/// All that each commit changes, in one row. So a move writes this page and that of its room.
 struct Summary {
     /// The number for the `CommitMark`.
     var commit: UInt64 = 0
@@ -70,7 +66,6 @@ struct Summary {
     /// With the pruned ones.
     var entryRows = 0
     var logBytes = 0
-    var changes = ChangesSummary()
 }
 
 extension StoreUsage: WireValue {
@@ -97,7 +92,6 @@ extension Summary: WireValue {
         header.write(to: &writer)
         usage.write(to: &writer)
         for count in [entryRows, logBytes] { writer.fixed(Int64(count)) }
-        changes.write(to: &writer)
     }
 
     @_lifetime(reader: copy reader)
@@ -106,7 +100,6 @@ extension Summary: WireValue {
         (state, header) = try (DiskState(from: &reader), StoreHeader(from: &reader))
         usage = try StoreUsage(from: &reader)
         (entryRows, logBytes) = try (Int(reader.fixed(Int64.self)), Int(reader.fixed(Int64.self)))
-        if reader.remaining > 0 { changes = try ChangesSummary(from: &reader) }
     }
 }
 

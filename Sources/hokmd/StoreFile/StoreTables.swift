@@ -6,15 +6,13 @@ internal import Store
 
 /// Reads and writes the rows of an open `store.db`, or of its draft. Every method blocks.
 ///
-/// Invariant: `summary` counts the rows, and `key` has sealed all rooms, changes and batches.
+/// Invariant: `summary` counts the rows, and `key` has sealed all rooms and batches.
 final class StoreTables {
     let database: Database
     /// With the changes of the running transaction.
     var summary = Summary()
     /// Nil while this node lacks the key.
     var sealing: (key: Key, seal: RecordSeal)?
-    /// Nil until `rooms` has read them, and again after a failed transaction.
-    var changes: RoomChanges?
     private var statements: [String: Database.Statement] = [:]
 
     /// A scan holds at most so many rows more than it returns.
@@ -22,7 +20,6 @@ final class StoreTables {
 
     init(_ database: Database) { self.database = database }
 
-    var rooms: RoomTable { RoomTable(tables: self) }
     var hasRoomsKey: Bool { sealing != nil || summary.usage.rooms == 0 }
 
     func use(_ key: Key) throws(StoreProblem) {
@@ -61,6 +58,11 @@ final class StoreTables {
         try read("SELECT value FROM revocations " + clauses, values) { row throws(StoreProblem) in
             try Revocation(checked: row.bytes(0))
         }
+    }
+
+    func room(_ code: RoomCode) throws(StoreProblem) -> SavedRoom? {
+        try read("SELECT * FROM rooms WHERE id = ?", [.number(code.number)], unseal).first.map(
+            SavedRoom.init(plain:))
     }
 
     func roomCodes() throws(StoreProblem) -> [RoomCode] {
@@ -105,7 +107,12 @@ final class StoreTables {
     private func someRows(after key: StoreRow.Key?) throws(StoreProblem) -> [StoreRow] {
         let limit = Database.Value.number(Self.rowsPerQuery)
         func rooms(after id: Int64) throws(StoreProblem) -> [StoreRow] {
-            let rooms = try self.rooms.rooms(after: id, limit: limit)
+            let rooms = try read(
+                "SELECT * FROM rooms WHERE id > ? ORDER BY id LIMIT ?", [.integer(id), limit]
+            ) {
+                row throws(StoreProblem) in
+                try StoreRow.room(RoomCode(row: row), SavedRoom(plain: unseal(row)))
+            }
             return rooms.isEmpty ? try revoked(after: -1) : rooms
         }
         func revoked(after id: Int64) throws(StoreProblem) -> [StoreRow] {
@@ -123,14 +130,10 @@ final class StoreTables {
         }
     }
 
-    /// Opens the seal of a row of `rooms`, `changes` or `log`.
+    /// Opens the seal of a row of `rooms` or `log`.
     func unseal(_ row: Database.Row) throws(StoreProblem) -> [UInt8] {
-        try requireSeal().open(row.bytes(1), row: row.integer(0))
-    }
-
-    func requireSeal() throws(StoreProblem) -> RecordSeal {
         guard let sealing else { throw .otherKey }
-        return sealing.seal
+        return try sealing.seal.open(row.bytes(1), row: row.integer(0))
     }
 
     // MARK: Writing, in the caller's transaction
@@ -139,23 +142,16 @@ final class StoreTables {
         _ = try read(text, values) { _ in }
     }
 
-    /// A room with an order or a result in this batch is rewritten, so that damaged changes can't put it before that.
-    func put(_ batch: StoreBatch) throws(StoreProblem) {
-        var rewritten: Set<RoomCode?> = []
-        for case .entry(_, let stored?) in batch.rows { rewritten.insert(stored.entry.room) }
-        for row in batch.rows {
-            if case .room(let code, let room?) = row, room.isExact, !rewritten.contains(code) {
-                try rooms.update(room, at: code)
-            } else {
-                try put(row)
-            }
-        }
-    }
-
     func put(_ row: StoreRow) throws(StoreProblem) {
         switch row {
         case .header(let header): summary.header = header
-        case .room(let code, let room): try rooms.put(room, at: code)
+        case .room(let code, let room):
+            let id = Int64(code.number)
+            let former: [Void] = try read("SELECT 1 FROM rooms WHERE id = ?", [.integer(id)]) { _ in
+            }
+            summary.usage.rooms += (room == nil ? 0 : 1) - former.count
+            guard let room else { return try run("DELETE FROM rooms WHERE id = ?", [.integer(id)]) }
+            try seal(room.plainBytes, id: id, into: "rooms")
         case .revocation(let new):
             try run(
                 "REPLACE INTO revocations VALUES (?, ?, ?)",
@@ -203,7 +199,6 @@ final class StoreTables {
         let former = sealing?.seal
         guard hasRoomsKey else { throw .otherKey }
         if former == nil { try emptyLog() }
-        try rooms.removeAllChanges()
         try use(key)
         for table in ["rooms", "log"] {
             for id in try read("SELECT id FROM \(table)", [], { $0.integer(0) }) {
@@ -217,10 +212,6 @@ final class StoreTables {
     }
 
     func commit(withSpare: Bool) throws(StoreProblem) {
-        let hadChanges = !summary.changes.tail.isEmpty
-        try rooms.finishChanges()
-        // The spare tells a salvage whether changes were lost with the summary.
-        let withSpare = withSpare || hadChanges == summary.changes.isEmpty
         summary.commit += 1
         let value = Database.Value.blob(summary.checkedBytes)
         try run("REPLACE INTO summary VALUES (1, ?)", [value])
@@ -230,15 +221,10 @@ final class StoreTables {
 
     /// - Returns: the size with the seal.
     @discardableResult
-    func seal(_ value: [UInt8], id: Int64, into table: String) throws(StoreProblem) -> Int {
-        let sealed = try sealed(value, id: id)
+    private func seal(_ value: [UInt8], id: Int64, into table: String) throws(StoreProblem) -> Int {
+        guard let sealed = sealing?.seal.seal(value, row: id) else { throw .otherKey }
         try run("REPLACE INTO \(table) VALUES (?, ?)", [.integer(id), .blob(sealed)])
         return sealed.count
-    }
-
-    func sealed(_ value: [UInt8], id: Int64) throws(StoreProblem) -> [UInt8] {
-        guard let sealed = sealing?.seal.seal(value, row: id) else { throw .otherKey }
-        return sealed
     }
 }
 

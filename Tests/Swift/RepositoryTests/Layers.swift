@@ -46,7 +46,7 @@ enum Layers {
             "Link", "Sources/hokmd/Link",
             [
                 "Game", "Requests", "PlayerProtocol", "Gossip", "Core", "CSodium", "Sockets",
-                "Platform", "CLZ4",
+                "Platform",
             ],
             isShell: true),
         Row(
@@ -76,7 +76,7 @@ enum Layers {
             [
                 "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
                 "CSodium",
-                "Store", "Ledger", "ClusterStore", "Requests",
+                "CLZ4", "Store", "Ledger", "ClusterStore", "Requests",
             ],
             isShell: true),
         Row(

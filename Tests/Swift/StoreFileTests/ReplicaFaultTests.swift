@@ -96,7 +96,7 @@ import Testing
     }
 
     @Test func `a newer format stays as it is`() throws {
-        try disk.edit("PRAGMA user_version = 4")
+        try disk.edit("PRAGMA user_version = 3")
         let before = try disk.bytes()
         #expect(throws: failure(.newer)) { try disk.open().refill([], at: .at(9)) }
         #expect(try disk.bytes() == before && disk.others.isEmpty)
@@ -124,10 +124,6 @@ import Testing
             file.close()
             #expect(try disk.open(Disk.otherKey).all == StoreRow.sample && disk.others.isEmpty)
         }
-    }
-
-    @Test func `moves that a full disk has refused are not stored later`() async {
-        await #expect(processExitsWith: .success) { try RoomChangesTests().writeToFullDisk() }
     }
 
     @Test func `a read-only file is used once it is writable`() async {

@@ -100,8 +100,8 @@ def written_bytes(folder: Path) -> int:
     return 512 * int(statistics.read_text().split()[6])
 
 
-def single_node(workspace: Workspace, program: Path, tool: Path, seconds: int = 150) -> Figures:
-    """One node stores every move. The time is long enough for it to rewrite each room. Then it is killed."""
+def single_node(workspace: Workspace, program: Path, tool: Path, seconds: int = 30) -> Figures:
+    """One node stores every move. Then it is killed."""
     cluster = Cluster(workspace, program, ["--state-dir", "{name}", *start_site(workspace)])
     node = Node(cluster, "single", "all", ["--capacity", CAPACITY, "--dry-run", "--tls-cert", workspace.certificate,
                                            "--tls-key", f"{workspace.certificate}.key"])

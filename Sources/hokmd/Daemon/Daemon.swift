@@ -21,7 +21,10 @@ struct Daemon: Sendable {
         predecessor: Predecessor?
     ) {
         var settings = settings
-        if settings.capacity == .auto { capacity = MachineCapacity(for: settings) }
+        if settings.capacity == .auto {
+            let machine = Machine()
+            capacity = MachineCapacity(cores: machine.cores, memoryBytes: machine.memoryBytes)
+        }
         settings.rooms.capacity = capacity?.players ?? settings.rooms.capacity
         self.settings = settings
         self.reload = reload

@@ -3,19 +3,16 @@ import Testing
 @testable import hokmd
 
 @Suite struct MachineCapacityTests {
-    private func capacity(cores: Double, megabytes: Double?, connections: Int? = nil) -> String {
-        let found = MachineCapacity(
-            cores: cores, memoryBytes: megabytes.map { $0 * 1e6 }, connections: connections)
+    private func capacity(cores: Double, megabytes: Double?) -> String {
+        let found = MachineCapacity(cores: cores, memoryBytes: megabytes.map { $0 * 1e6 })
         return "\(found.players) \(found.limitedBy)"
     }
 
     @Test func `the scarcest resource decides`() {
         #expect(capacity(cores: 8, megabytes: nil) == "100000 cpu")
         #expect(capacity(cores: 0.1, megabytes: 512) == "10000 cpu")
-        #expect(capacity(cores: 1, megabytes: 256) == "32000 memory")
+        #expect(capacity(cores: 1, megabytes: 256) == "12000 memory")
         #expect(capacity(cores: 1, megabytes: 50) == "100 memory")
-        #expect(capacity(cores: 2, megabytes: 4_000, connections: 512) == "510 descriptors")
-        #expect(capacity(cores: 0.25, megabytes: 4_000, connections: 20_000) == "10000 cpu")
     }
 
     @Test func `a number keeps its meaning, and launched processes always get one`() throws {

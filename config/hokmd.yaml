@@ -169,7 +169,7 @@ loops: 0
 # The maximum number of players on this server who are connected or have just lost their connection.
 # Further players get no seat on it. If absent players hold further seats, the server makes space by
 # ending the room that has been empty for longest. `auto` derives the number at the start from the
-# node's CPU and memory, and in mode `all` from the connections that it admits.
+# node's CPU and memory.
 # --capacity N|auto, HOKMD_CAPACITY
 capacity: auto
 

@@ -1,3 +1,5 @@
+import Rooms
+
 /// The value of the option `capacity`.
 enum CapacitySetting: SettingValue, Equatable {
     case auto
@@ -5,6 +7,8 @@ enum CapacitySetting: SettingValue, Equatable {
 
     static let placeholder = "N|auto"
     static let range = 1...1_000_000
+    /// A scaler sets this variable to `auto` if its flag `--capacity` only stands for that.
+    static let launchVariable = "HOKMD_INSTANCE_CAPACITY"
 
     init(text: String) throws(InvalidValue) {
         if text.lowercased() == "auto" {
@@ -18,6 +22,9 @@ enum CapacitySetting: SettingValue, Equatable {
     }
 
     var text: String { if case .players(let number) = self { number.text } else { "auto" } }
+
+    /// For release 0.3.0, and for scripts that wrap a launched server. They get their former default for `auto`.
+    var asNumber: CapacitySetting { self == .auto ? .players(RoomSettings().capacity) : self }
 }
 
 extension Settings {

@@ -37,8 +37,7 @@ extension Settings {
             return !setting.sets(\.auditLog)
                 && (!setting.sets(\.adminTokenFile) || Self.isReadableFile(text(of: setting)))
         }.map {
-            // Those scripts and release 0.3.0 need a number in place of `auto`.
-            ($0.name, $0.sets(\.capacity) ? rooms.capacity.text : text(of: $0))
+            ($0.name, $0.sets(\.capacity) ? capacity.asNumber.text : text(of: $0))
         }
     }
 

@@ -27,6 +27,9 @@ extension Settings {
             program: plan.program ?? ProcessProvisioner.Template.ownProgram,
             flags: serverFlags(beside: plan.flags), scope: serverScope,
             logFolder: serverLogFolder, endWithScaler: serversEndWithScaler)
+        if capacity == .auto, !Self.names(in: plan.flags).contains("--capacity") {
+            template.assignments = ["\(CapacitySetting.launchVariable)=\(capacity.text)"]
+        }
         template.programs = plan.programs
         template.keepsLogs = stateDirectory != nil
         template.stopTimeMax = plan.stopTimeMax
@@ -43,12 +46,16 @@ extension Settings {
             ("mode", Mode.server.text), ("gossip", free(gossip)), ("link", free(link)),
             ("admin", "127.0.0.1:0"),
         ]
-        let given = Set(more.map { $0.prefix { $0 != "=" } })
+        let given = Self.names(in: more)
         let own = (assigned + inheritedFlags).filter { !given.contains("--\($0.name)") }
         return own.flatMap { name, text -> [String] in
             let isBoolean = Self.table.contains { $0.name == name && $0.arity == .boolean }
             return isBoolean ? ["--\(name)=\(text)"] : ["--\(name)", text]
         } + more
+    }
+
+    private static func names(in flags: [String]) -> Set<Substring> {
+        Set(flags.map { $0.prefix { $0 != "=" } })
     }
 
     /// Identifies the scaler that launched a server, so that a restarted scaler finds its own

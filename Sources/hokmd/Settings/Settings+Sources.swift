@@ -33,6 +33,11 @@ extension Settings {
         try apply(variable)
         keepAdminPort(of: ofFile)
         try apply(flags)
+        if variable(CapacitySetting.launchVariable) == CapacitySetting.auto.text,
+            capacity == CapacitySetting.auto.asNumber
+        {
+            capacity = .auto
+        }
         if adminTokenFile != nil { isAdminLocked = false }
         if auditLog != nil { auditsAtScaler = false }
         try requireTest(variable)

@@ -1,3 +1,4 @@
+import Scaler
 import Testing
 
 @testable import hokmd
@@ -24,10 +25,32 @@ import Testing
         var derived = try settings("--config", "f", "--capacity", "auto")
         derived.rooms.capacity = 12_000
         #expect(derived.capacity == .auto && derived.inheritedText.isEmpty)
-        #expect(derived.inheritedFlags.contains { $0 == ("capacity", "12000") })
+        #expect(derived.inheritedFlags.contains { $0 == ("capacity", "5000") })
         for text in ["0", "1000001", "many", ""] {
             #expect(throws: SettingsError.self) { try settings("--capacity", text) }
         }
+    }
+
+    @Test(arguments: [
+        ([String](), [String](), CapacitySetting.auto),
+        (["--capacity", "5000"], [], .players(5_000)), ([], ["--capacity=5000"], .players(5_000)),
+    ])
+    func `a launched process derives its capacity only if the operator has set no number`(
+        scaler: [String], ofPolicy: [String], expected: CapacitySetting
+    ) throws {
+        let settings = try Settings(flags: scaler, variable: { _ in nil }) { _ in [] }
+        guard case .process(var plan) = try ProvisionerPlan(settings.scalingPolicy().provisioner)
+        else { preconditionFailure("the shipped policy starts processes") }
+        plan.flags = ofPolicy
+        let template = settings.serverTemplate(plan)
+        let server = try Settings(
+            flags: template.flags,
+            variable: { name in
+                template.assignments.first { $0.hasPrefix("\(name)=") }
+                    .map { String($0.dropFirst(name.count + 1)) }
+            }
+        ) { _ in [] }
+        #expect(server.capacity == expected)
     }
 
     @Test func `balancers are the bottleneck above three quarters of either limit`() {

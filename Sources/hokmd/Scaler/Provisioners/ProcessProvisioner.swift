@@ -22,6 +22,8 @@ package final class ProcessProvisioner: Provisioner {
         package var inherited = [
             "PATH", "HOME", "LANG", "TZ", "XDG_RUNTIME_DIR", "SWIFT_BACKTRACE",
         ]
+        /// Further variables, as `NAME=VALUE`.
+        package var assignments: [String] = []
         /// Distinguishes these servers from those of other scalers on this machine.
         package var scope: String
         /// The folder with a log file for each server, `ID.log`.
@@ -211,7 +213,7 @@ package final class ProcessProvisioner: Provisioner {
             let pid = try Spawning(
                 program: program,
                 name: program == Template.ownProgram ? "hokmd" : nil, arguments: flags,
-                environment: Spawning.inherited(template.inherited)
+                environment: Spawning.inherited(template.inherited) + template.assignments
                     + state.table.variables(for: request) + request.optionAssignments
                     + (lifeline == nil ? [] : ["\(Self.lifelineVariable)=1"]),
                 input: lifeline?.readEnd, output: log, errors: log

@@ -29,13 +29,18 @@ package struct CapacityLearner: Sendable {
     /// The latest minutes, as far back as each showed a higher limit than the known one.
     private var higher: [Metric: [CapacityMeasurement]] = [:]
     private var seconds = 0
+    /// The players' pace in each second of this minute, and in the minute of each measurement.
+    private var paces: [Double] = []
+    private var keptPace: [Metric: Double] = [:]
 
     package static let resources = [Metric.cpu, .memory]
-    static let usageMax = 0.75
+    package static let usageMax = 0.75
     /// The measurement of a weekly peak lasts until the next one.
     static let ageMinutesMax = 8 * 1_440
-    /// Players who can't move, as in an outage, cost nothing. So a higher limit must last this long.
+    /// Players who can't move, as in an outage, cost nothing. So a higher limit must last this long,
+    /// unless they keep more than `paceShareMin` of their former pace.
     private static let raiseMinutes = 10
+    private static let paceShareMin = 0.5
     /// Smaller increases of players and usage can't be told from noise and from warming up.
     private static let riseMin = Sample(players: 100, usage: 0.1)
     /// Above this usage, the CPU time of an idle server is negligible.
@@ -48,7 +53,10 @@ package struct CapacityLearner: Sendable {
 
     /// Must be called once a second, with the samples of each resource by the server's name. The
     /// minutes of a server that is missing are forgotten.
-    package mutating func observe(_ samples: (Metric) -> [String: Sample]) {
+    ///
+    /// - Parameter pace: the requests of a player in a second; nil if that is unknown.
+    package mutating func observe(pace: Double? = nil, _ samples: (Metric) -> [String: Sample]) {
+        if let pace { paces.append(pace) }
         seconds = (seconds + 1) % 60
         for resource in Self.resources {
             var former = tracks.removeValue(forKey: resource) ?? [:]
@@ -57,11 +65,13 @@ package struct CapacityLearner: Sendable {
                 track.samples.append(sample)
                 tracks[resource, default: [:]][server] = track
             }
-            if seconds == 0, tracks[resource] != nil { endMinute(of: resource) }
+            guard seconds == 0, tracks[resource] != nil else { continue }
+            endMinute(of: resource, pace: paces.median { $0 })
         }
+        if seconds == 0 { paces = [] }
     }
 
-    private mutating func endMinute(of resource: Metric) {
+    private mutating func endMinute(of resource: Metric, pace: Double?) {
         var kept = measurements.first { $0.resource == resource }
         var found: [CapacityMeasurement] = []
         for (server, var track) in (tracks[resource] ?? [:]).sorted(by: { $0.key < $1.key }) {
@@ -77,10 +87,14 @@ package struct CapacityLearner: Sendable {
             // A quieter minute is further from the limit, so its line is less exact.
             let isQuieter = kept.map { new.players < $0.players && new.usage < $0.usage } ?? false
             let isDisproved = new.players * Self.usageMax > new.usage * (kept?.limit ?? 0)
+            let mayRise = !isQuieter || isDisproved || isExpired
+            let isAtUsualPace = (pace ?? 0) > Self.paceShareMin * (keptPace[resource] ?? .infinity)
             if new.limit <= kept?.limit ?? .infinity {
-                if !isQuieter || isExpired { kept = new }
-            } else if run.count + 1 >= Self.raiseMinutes, !isQuieter || isDisproved || isExpired {
-                kept = (run + [new]).min { $0.limit < $1.limit }
+                if !isQuieter || isExpired { (kept, keptPace[resource]) = (new, pace) }
+            } else if mayRise, isAtUsualPace {
+                (kept, keptPace[resource]) = (new, pace)
+            } else if mayRise, run.count + 1 >= Self.raiseMinutes {
+                (kept, keptPace[resource]) = ((run + [new]).min { $0.limit < $1.limit }, pace)
             } else {
                 higher[resource] = (run + [new]).suffix(Self.raiseMinutes - 1)
             }

@@ -9,10 +9,12 @@ import Testing
 
     private func run(
         _ players: Double, cpu: Double = 0.01, memory: Double = 0.1, seconds: Int = 60,
-        on server: String = "s1"
+        pace: Double? = nil, on server: String = "s1"
     ) {
         for _ in 0..<seconds {
-            learner.observe { [server: .init(players: players, usage: $0 == .cpu ? cpu : memory)] }
+            learner.observe(pace: pace) {
+                [server: .init(players: players, usage: $0 == .cpu ? cpu : memory)]
+            }
         }
     }
 
@@ -39,6 +41,28 @@ import Testing
         #expect(limit == 374)
         run(480, cpu: 0.05, seconds: 600)
         #expect(limit == 7_200)
+    }
+
+    @Test func `a higher limit applies at once while the players keep their pace`() {
+        run(1_000, cpu: 0.6, pace: 0.1)
+        run(1_000, cpu: 0.3, seconds: 300, pace: 0.04)
+        #expect(limit == 1_250)
+        run(1_000, cpu: 0.5, pace: 0.09)
+        #expect(limit == 1_500)
+    }
+
+    /// The first players of a server cost the most, since further ones share their wake-ups.
+    @Test func `a low first limit does not keep the servers of a ramp half empty`() {
+        var usage = 0.0
+        var servers = 2.0
+        for minute in 1...10 {
+            let players = 8_000 * Double(min(minute, 6))
+            servers = ServerSize(players: limit ?? 10_000, survivesFailure: true)
+                .servers(for: players).rounded(.up)
+            usage = minute == 1 ? 1 : 0.01 * (players / servers).squareRoot()
+            run(players / servers, cpu: usage, pace: 0.1)
+        }
+        #expect((0.7...0.8).contains(usage * servers / (servers - 1)))
     }
 
     @Test func `minutes in which the players do not move do not raise the limit`() {

@@ -1,8 +1,9 @@
 import Gossip
 import Link
+import Policy
 
 /// How many balancers the present players need. No scaler adds balancers, so the operator has to.
-struct BalancerDemand: Codable, Equatable {
+struct BalancerDemand: Codable {
     /// What one balancer uses of its limits, from 0 to 1.
     struct Usage {
         var connections: Double
@@ -16,14 +17,12 @@ struct BalancerDemand: Codable, Equatable {
     /// The mean usage of the tighter of these two limits.
     var usage: Double
 
-    /// The scaler plans servers for the same usage.
-    private static let usageMax = 0.75
-
     init?(_ balancers: [Usage]) {
         guard !balancers.isEmpty else { return nil }
         let connections = balancers.reduce(0) { $0 + $1.connections }
         let total = max(connections, balancers.reduce(0) { $0 + $1.cpu })
-        (ready, needed) = (balancers.count, max(1, Int((total / Self.usageMax).rounded(.up))))
+        ready = balancers.count
+        needed = max(1, Int((total / CapacityLearner.usageMax).rounded(.up)))
         usage = (total / Double(ready) * 100).rounded() / 100
         if needed > ready { bottleneck = total == connections ? "connections" : "cpu" }
     }

@@ -29,7 +29,13 @@ struct ServerSizer: Sendable {
             Self.launchedShare(beside: roster, context) / Double(NodeReport.Load.usualWeight)
         let servers = Self.models(in: roster, capacity: policy.mode == .act ? inherited : nil)
         let oldest = context.now - policy.guards.missing.staleAfter
-        learner.observe { resource in
+        func total(_ metric: Metric) -> Double {
+            servers.reduce(0) {
+                $0 + (collector.value(metric, of: $1.name, notBefore: oldest) ?? 0)
+            }
+        }
+        let everyone = total(.players)
+        learner.observe(pace: everyone > 0 ? total(.requests) / everyone : nil) { resource in
             servers.reduce(into: [:]) { samples, server in
                 guard let players = collector.value(.players, of: server.name, notBefore: oldest),
                     let usage = collector.value(resource, of: server.name, notBefore: oldest)

@@ -125,14 +125,14 @@ let sources: [Target] = [
     .module(
         "Sockets", "Sources/hokmd/Sockets", ["CEpoll", "COpenSSL", "Gossip", "HeapModule"] + io),
     .module("HTTPClient", "Sources/hokmd/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
-    .module("Link", "Sources/hokmd/Link", ["PlayerProtocol", "Sockets"] + io),
+    .module("Link", "Sources/hokmd/Link", ["CLZ4", "PlayerProtocol", "Sockets"] + io),
     .module("Store", "Sources/hokmd/Store", ["CSQLite", "Gossip"]),
     .module("Ledger", "Sources/hokmd/Ledger", ["HTTPClient", "Link", "Store"] + io),
     .module("ClusterStore", "Sources/hokmd/ClusterStore", ["Ledger", "DequeModule"]),
     .module("StoreFile", "Sources/hokmd/StoreFile", ["ClusterStore"]),
     .module("Postgres", "Sources/hokmd/Postgres", ["StoreFile"]),
     .module(
-        "Rooms", "Sources/hokmd/Rooms", ["CLZ4", "ClusterStore", "DequeModule", "HeapModule"] + io),
+        "Rooms", "Sources/hokmd/Rooms", ["ClusterStore", "DequeModule", "HeapModule"] + io),
     .module(
         "Gateway", "Sources/hokmd/Gateway",
         ["CZlib", "EmbeddedFiles", "Link", "DequeModule", "NIOHTTP1"] + io),

@@ -98,7 +98,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
     }
 
     package func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? {
-        try reading { tables throws(StoreProblem) in try tables.room(code) }
+        try reading { tables throws(StoreProblem) in try tables.rooms.room(code) }
     }
 
     package func roomCodes() throws(LedgerFailure) -> [RoomCode] {

@@ -9,6 +9,8 @@ final class StoreConnection {
     private let files: DatabaseFiles
     private let mark: CommitMark
     private let writeAheadBytesMax: Int
+    /// A migrated file keeps the size of its pages.
+    private let pageBytes: Int
     private var identity: [Int] = []
     private var upkeepAt = ContinuousClock.now
     /// The row after which the scrub continues, and when.
@@ -31,9 +33,9 @@ final class StoreConnection {
             return nil
         }
         let database = try Database(path: files.path)
-        let isFormat1 = try database.integer("PRAGMA user_version") == 1
-        try database.requireFormat(
-            StoreSchema.applicationID, version: isFormat1 ? 1 : StoreSchema.version)
+        let format = try min(max(database.integer("PRAGMA user_version"), 1), StoreSchema.version)
+        try database.requireFormat(StoreSchema.applicationID, version: format)
+        pageBytes = Int(try database.integer("PRAGMA page_size"))
         tables = StoreTables(database)
         let summaries = try tables.read("SELECT value FROM summary WHERE id = 1") {
             row throws(StoreProblem) in try Summary(checked: row.bytes(0))
@@ -51,8 +53,12 @@ final class StoreConnection {
         }
         identity = presentIdentity
         if summary.state.position != nil { mark.record(summary.commit) }
-        guard isFormat1 else { return }
-        try transaction { tables throws(StoreProblem) in try UserIndex(tables: tables).migrate() }
+        guard format < StoreSchema.version else { return }
+        try transaction { tables throws(StoreProblem) in
+            if format == 1 { try UserIndex(tables: tables).migrate() }
+            try database.execute(
+                "\(StoreSchema.additionsOfFormat3); PRAGMA user_version = \(StoreSchema.version)")
+        }
     }
 
     /// False if another program has deleted, replaced or overwritten the files.
@@ -73,9 +79,11 @@ final class StoreConnection {
     func verify() throws(StoreProblem) {
         if files.bytes <= Self.checkedBytesMax, try !tables.database.isIntact() { throw .damaged }
         _ = try tables.database.prepare(
-            "SELECT 1 FROM entries, rooms, log, spare, revocations, users")
+            "SELECT 1 FROM entries, rooms, bases, log, spare, revocations, users")
         guard tables.sealing != nil else { return }
-        for code in try tables.roomCodes() where try tables.room(code) == nil { throw .damaged }
+        for code in try tables.roomCodes() where try tables.rooms.room(code) == nil {
+            throw .damaged
+        }
     }
 
     /// Returns when the disk has the changes.
@@ -104,7 +112,7 @@ final class StoreConnection {
     /// Does what need not delay a commit. The scrub verifies all rows after each start and once a
     /// day, so that damage is found while other replicas still have them.
     func maintain() throws(StoreProblem) {
-        if tables.database.logPages * StoreSchema.pageBytes >= writeAheadBytesMax {
+        if tables.database.logPages * pageBytes >= writeAheadBytesMax {
             try checkpoint()
         }
         guard upkeepAt <= .now else { return }
@@ -115,7 +123,7 @@ final class StoreConnection {
             scrub.key = try tables.rows(after: scrub.key, bytesMax: Self.bytesPerUpkeep).last?.key
             if scrub.key == nil { scrub.at = .now + Self.scrubInterval }
         }
-        let pages = Self.bytesPerUpkeep / StoreSchema.pageBytes
+        let pages = Self.bytesPerUpkeep / pageBytes
         if try tables.database.integer("PRAGMA freelist_count") > 2 * pages {
             try tables.database.execute("PRAGMA incremental_vacuum(\(pages))")
         }

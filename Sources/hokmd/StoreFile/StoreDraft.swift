@@ -82,7 +82,7 @@ final class StoreDraft {
     /// - Returns: what the draft has.
     func salvage(_ old: Database?, known: Summary?, keys: [Key]?) throws(StoreProblem) -> StoreUsage
     {
-        var (summary, unreadableRooms) = (known, 0)
+        var summary = known
         if let old {
             for table in ["summary", "spare"] {
                 try Salvage.read(table, of: old) {
@@ -90,11 +90,7 @@ final class StoreDraft {
                 }
             }
             let seals = try (keys ?? []).map { key throws(StoreProblem) in try RecordSeal(key) }
-            try Salvage.read("rooms", of: old) { row throws(StoreProblem) in
-                let opened = seals.compactMap { try? $0.open(row.bytes(1), row: row.integer(0)) }
-                guard let bytes = opened.first else { return unreadableRooms += 1 }
-                try put(.room(RoomCode(row: row), SavedRoom(plain: bytes)))
-            }
+            let unreadableRooms = try tables.rooms.salvage(old, seals: seals)
             if let keys, unreadableRooms > 0, tables.summary.usage.rooms == 0,
                 !keys.contains(where: { $0.id == summary?.keyID })
             {

@@ -3,7 +3,7 @@ package import Core
 internal import Ledger
 package import Store
 
-/// Format 2 of `store.db`. Format 1 lacks the tables `revocations` and `users`.
+/// Format 3 of `store.db`. Format 2 lacks the table `bases`, and format 1 also `revocations` and `users`.
 ///
 /// Each `value` is a `WireValue` with a seal or a checksum, since SQLite has none. The other columns
 /// repeat parts of it for the indexes.
@@ -12,19 +12,21 @@ package import Store
 /// |---|---|---|
 /// | `summary` | the `Summary` | checksum |
 /// | `spare` | the same at the latest change of view or key, in case the other page is damaged | checksum |
-/// | `rooms` | a `SavedRoom`, under the number of its code | `RecordSeal` |
+/// | `rooms` | a room of the `RoomTable`, under the number of its code | `RecordSeal` |
+/// | `bases` | an earlier record of an exact room, under `basesStart` plus that number | `RecordSeal` |
 /// | `log` | a `StoreBatch`, under `logStart` plus its number | `RecordSeal` |
 /// | `entries` | a `StoredEntry`; orders and pruned results have no `event` | checksum |
 /// | `revocations` | a `Revocation`, under its user | checksum |
 /// | `users` | none; it is the `UserIndex` of `entries` | |
 enum StoreSchema {
-    /// Three or four results fill such a page. Of 4 KiB, one result would leave half unused.
-    static let pageBytes = 8_192
+    /// A commit writes each changed page whole, and a move changes one.
+    static let pageBytes = 1_024
     /// "HokS" in ASCII.
     static let applicationID: Int64 = 0x486F_6B53
-    static let version: Int64 = 2
+    static let version: Int64 = 3
     /// Above all codes. A seal covers the ID of its row, so a batch can't pass for a room.
     static let logStart: Int64 = 1 << 32
+    static let basesStart: Int64 = 1 << 56
 
     /// It begins a transaction that the caller must commit.
     static let creation = """
@@ -42,8 +44,10 @@ enum StoreSchema {
         CREATE INDEX schedule ON entries (due, key) WHERE due IS NOT NULL;
         CREATE INDEX ages ON entries (stage, stored_at, key);
         CREATE TABLE spare (id INTEGER PRIMARY KEY, value BLOB);
-        \(additionsOfFormat2)
+        \(additionsOfFormat2); \(additionsOfFormat3)
         """
+
+    static let additionsOfFormat3 = "CREATE TABLE bases (id INTEGER PRIMARY KEY, value BLOB)"
 
     static let additionsOfFormat2 = """
         CREATE TABLE revocations (id INTEGER PRIMARY KEY, stored_at INTEGER, value BLOB);

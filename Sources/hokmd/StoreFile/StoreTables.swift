@@ -2,17 +2,19 @@ internal import ClusterStore
 internal import Game
 internal import Gossip
 internal import Ledger
+internal import Link
 internal import Store
 
 /// Reads and writes the rows of an open `store.db`, or of its draft. Every method blocks.
 ///
-/// Invariant: `summary` counts the rows, and `key` has sealed all rooms and batches.
+/// Invariant: `summary` counts the rows, and `key` has sealed all rooms, bases and batches.
 final class StoreTables {
     let database: Database
     /// With the changes of the running transaction.
     var summary = Summary()
     /// Nil while this node lacks the key.
     var sealing: (key: Key, seal: RecordSeal)?
+    let codec = CopyCodec()
     private var statements: [String: Database.Statement] = [:]
 
     /// A scan holds at most so many rows more than it returns.
@@ -20,6 +22,7 @@ final class StoreTables {
 
     init(_ database: Database) { self.database = database }
 
+    var rooms: RoomTable { RoomTable(tables: self) }
     var hasRoomsKey: Bool { sealing != nil || summary.usage.rooms == 0 }
 
     func use(_ key: Key) throws(StoreProblem) {
@@ -58,11 +61,6 @@ final class StoreTables {
         try read("SELECT value FROM revocations " + clauses, values) { row throws(StoreProblem) in
             try Revocation(checked: row.bytes(0))
         }
-    }
-
-    func room(_ code: RoomCode) throws(StoreProblem) -> SavedRoom? {
-        try read("SELECT * FROM rooms WHERE id = ?", [.number(code.number)], unseal).first.map(
-            SavedRoom.init(plain:))
     }
 
     func roomCodes() throws(StoreProblem) -> [RoomCode] {
@@ -111,7 +109,7 @@ final class StoreTables {
                 "SELECT * FROM rooms WHERE id > ? ORDER BY id LIMIT ?", [.integer(id), limit]
             ) {
                 row throws(StoreProblem) in
-                try StoreRow.room(RoomCode(row: row), SavedRoom(plain: unseal(row)))
+                try StoreRow.room(RoomCode(row: row), self.rooms.room(in: row))
             }
             return rooms.isEmpty ? try revoked(after: -1) : rooms
         }
@@ -130,7 +128,7 @@ final class StoreTables {
         }
     }
 
-    /// Opens the seal of a row of `rooms` or `log`.
+    /// Opens the seal of a row of `rooms`, `bases` or `log`.
     func unseal(_ row: Database.Row) throws(StoreProblem) -> [UInt8] {
         guard let sealing else { throw .otherKey }
         return try sealing.seal.open(row.bytes(1), row: row.integer(0))
@@ -145,13 +143,7 @@ final class StoreTables {
     func put(_ row: StoreRow) throws(StoreProblem) {
         switch row {
         case .header(let header): summary.header = header
-        case .room(let code, let room):
-            let id = Int64(code.number)
-            let former: [Void] = try read("SELECT 1 FROM rooms WHERE id = ?", [.integer(id)]) { _ in
-            }
-            summary.usage.rooms += (room == nil ? 0 : 1) - former.count
-            guard let room else { return try run("DELETE FROM rooms WHERE id = ?", [.integer(id)]) }
-            try seal(room.plainBytes, id: id, into: "rooms")
+        case .room(let code, let room): try rooms.put(room, at: code)
         case .revocation(let new):
             try run(
                 "REPLACE INTO revocations VALUES (?, ?, ?)",
@@ -200,7 +192,7 @@ final class StoreTables {
         guard hasRoomsKey else { throw .otherKey }
         if former == nil { try emptyLog() }
         try use(key)
-        for table in ["rooms", "log"] {
+        for table in ["rooms", "bases", "log"] {
             for id in try read("SELECT id FROM \(table)", [], { $0.integer(0) }) {
                 guard let former else { throw .otherKey }
                 let values = try read("SELECT value FROM \(table) WHERE id = ?", [.integer(id)]) {
@@ -221,7 +213,7 @@ final class StoreTables {
 
     /// - Returns: the size with the seal.
     @discardableResult
-    private func seal(_ value: [UInt8], id: Int64, into table: String) throws(StoreProblem) -> Int {
+    func seal(_ value: [UInt8], id: Int64, into table: String) throws(StoreProblem) -> Int {
         guard let sealed = sealing?.seal.seal(value, row: id) else { throw .otherKey }
         try run("REPLACE INTO \(table) VALUES (?, ?)", [.integer(id), .blob(sealed)])
         return sealed.count

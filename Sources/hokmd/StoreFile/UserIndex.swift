@@ -47,10 +47,9 @@ struct UserIndex {
             ], StoredEntry.init(row:))
     }
 
-    /// Brings a file of format 1 to the present one, in the caller's transaction.
+    /// Brings a file of format 1 to format 2, in the caller's transaction.
     func migrate() throws(StoreProblem) {
-        try tables.database.execute(
-            "\(StoreSchema.additionsOfFormat2); PRAGMA user_version = \(StoreSchema.version)")
+        try tables.database.execute(StoreSchema.additionsOfFormat2)
         var last = ""
         while case let page = try tables.entries(
             "WHERE key > ? ORDER BY key LIMIT 256", [.text(last)]),

@@ -46,7 +46,7 @@ enum Layers {
             "Link", "Sources/hokmd/Link",
             [
                 "Game", "Requests", "PlayerProtocol", "Gossip", "Core", "CSodium", "Sockets",
-                "Platform",
+                "Platform", "CLZ4",
             ],
             isShell: true),
         Row(
@@ -76,7 +76,7 @@ enum Layers {
             [
                 "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
                 "CSodium",
-                "CLZ4", "Store", "Ledger", "ClusterStore", "Requests",
+                "Store", "Ledger", "ClusterStore", "Requests",
             ],
             isShell: true),
         Row(

@@ -96,7 +96,7 @@ import Testing
     }
 
     @Test func `a newer format stays as it is`() throws {
-        try disk.edit("PRAGMA user_version = 3")
+        try disk.edit("PRAGMA user_version = 4")
         let before = try disk.bytes()
         #expect(throws: failure(.newer)) { try disk.open().refill([], at: .at(9)) }
         #expect(try disk.bytes() == before && disk.others.isEmpty)

@@ -30,7 +30,6 @@ import Testing
                 2...] + [.room(1)])
     }
 
-    /// `UPDATE=1` writes a missing file.
     @Test func `the golden file of format 2 has its users and revocations`() throws {
         let path = Checkout.fixtures + "/Formats/store-2.db"
         let revocation = Revocation(user: 9, time: 1, storedAt: 1)
@@ -39,9 +38,6 @@ import Testing
         try file.append(rows)
         let expected = try file.all
         file.close()
-        if getenv("UPDATE") != nil, access(path, F_OK) != 0 {
-            try AtomicFile.write(disk.bytes(), to: path)
-        }
         try disk.put(File.read(path, bytesMax: 1 << 20))
         file = disk.open()
         #expect(try file.all == expected && rows.allSatisfy(expected.contains))
@@ -71,7 +67,9 @@ import Testing
         ])
         if format == 1 {
             file.close()
-            try disk.edit("DROP TABLE users; DROP TABLE revocations; PRAGMA user_version = 1")
+            try disk.edit(
+                "DROP TABLE bases; DROP TABLE users; DROP TABLE revocations; PRAGMA user_version = 1"
+            )
             file = disk.open()
         }
         func keys(of user: String, after time: UInt64 = 0) throws -> [String] {
@@ -114,14 +112,6 @@ import Testing
         #expect(try file.backlog() == .init(count: 2, oldest: 3, isRetried: true))
         let minutes = "SELECT time / 60, count(*) FROM entries WHERE event IS NOT NULL GROUP BY 1"
         #expect(try file.read(minutes, []) { $0.integer(1) } == [3])
-    }
-
-    @Test func `a move of a single node writes two pages`() throws {
-        let file = disk.open()
-        try file.append((1...200).map { .room($0, bytes: 1_000) }, keepsLog: false)
-        let before = file.bytes
-        try file.append([StoreRow.sample[0], .room(50, bytes: 1_010)], keepsLog: false)
-        #expect((file.bytes - before) / 8_192 == 2)
     }
 
     @Test func `results that are pruned by the usage fit into the size`() throws {

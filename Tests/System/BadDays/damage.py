@@ -56,7 +56,8 @@ def test_a_damaged_index_costs_no_result_and_each_former_file_stays(world):
         node.stop()
         with contextlib.closing(sqlite3.connect(file)) as database:
             [page] = database.execute("SELECT rootpage FROM sqlite_schema WHERE name LIKE '%autoindex%'").fetchone()
-        flip(file, (page - 1) * 8192)
+            [size] = database.execute("PRAGMA page_size").fetchone()
+        flip(file, (page - 1) * size)
         former[name] = file.read_bytes()
         assert node.run().order(paid[0])[0] == 200
         assert node.results() == {*paid, *owed}

@@ -80,10 +80,11 @@ def test_reads_that_fail_for_a_while_are_no_damage(world):
     world.site.answer_all(404)
     node, failing = world.node().run(), world.folder / "failing"
     owed, rooms = node.finish("owed", 20), open_rooms(node)
-    for offset, end in (0, node.kill), (4096, node.kill), (4096, node.stop), (100_000, node.stop):
+    for offset, end in (0, node.kill), (4096, node.kill), (4096, node.stop), (None, node.stop):
         end()
+        middle = (node.state / "store.db").stat().st_size // 2
         failing.touch()
-        node.preload("reads", FAILING_FILE=failing, FAILING_FROM=offset)
+        node.preload("reads", FAILING_FILE=failing, FAILING_FROM=middle if offset is None else offset)
         node.spawn(BINARY)
         node.wait_for_log("the disk reported an I/O error")
         failing.unlink()

@@ -1,12 +1,12 @@
 internal import CLZ4
 
 /// Compresses a room's record with LZ4. The record that the receiver already holds is the
-/// dictionary, so that a move takes tens of bytes. Confined to one event loop.
-final class CopyCodec {
+/// dictionary, so that a move takes tens of bytes. Confined to one thread.
+package final class CopyCodec {
     /// LZ4's working memory, 16 KiB, reused for each record.
     private let stream: UnsafeMutablePointer<LZ4_stream_t>
 
-    init() {
+    package init() {
         guard let stream = LZ4_createStream() else {
             preconditionFailure("no memory for an LZ4 stream")
         }
@@ -18,7 +18,7 @@ final class CopyCodec {
     }
 
     /// - Parameter base: the record that the receiver holds; empty if it holds none.
-    func compress(_ record: [UInt8], against base: [UInt8]) -> [UInt8] {
+    package func compress(_ record: [UInt8], against base: [UInt8]) -> [UInt8] {
         let bound = Int(LZ4_compressBound(Int32(record.count)))
         return [UInt8](unsafeUninitializedCapacity: bound) { output, count in
             base.withUnsafeBytes { base in
@@ -42,7 +42,7 @@ final class CopyCodec {
     /// - Parameter byteCount: the exact size of the record; the caller has checked it against the
     ///   limit.
     /// - Returns: nil if `compress` did not produce these bytes from a record of that size.
-    static func decompress(
+    package static func decompress(
         _ compressed: [UInt8], against base: [UInt8], byteCount: Int
     ) -> [UInt8]? {
         var written: Int32 = -1

@@ -49,7 +49,6 @@ public final class PlayerSession: WebSocketSession {
         case .report: sessions.clientIsSilent(id)
         case .wait, nil: break
         }
-        if let presence = connection.presence { wake(at: presence.deadline) }
     }
 
     public func closed(_ ending: WebSocketMachine.Ending, now: Instant) {
@@ -86,12 +85,7 @@ extension PlayerSession: SessionSocket {
         case .close(let code):
             if let connection { answers?.closed(code, now: connection.loop.now) }
             connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
-        case .watchPresence:
-            guard let loop = connection?.loop else { return }
-            let probe = PresenceProbe(
-                interval: loop.limits.presenceInterval / loop.timeScale.factor, now: loop.now)
-            connection?.presence = probe
-            wake(at: probe.deadline)
+        case .watchPresence: connection?.watchPresence()
         case .pauseReading: connection?.pauseReading()
         case .resumeReading: connection?.resumeReading()
         case .countRateLimited: connection?.loop.counters.count(.rateLimited)

@@ -20,6 +20,18 @@ struct PresenceProbe {
         case overdue
     }
 
+    /// A time in half intervals, which are seconds by default.
+    private struct Span {
+        let halfIntervals: Int64
+
+        static let earliestPing = Span(halfIntervals: 3)
+        static let latestPing = Span(halfIntervals: 5)
+        static let answerDue = Span(halfIntervals: 8)
+        /// What a client gets for its answer if the Ping has left late.
+        static let answerMin = Span(halfIntervals: 3)
+        static let grace = Span(halfIntervals: 2)
+    }
+
     /// In nanoseconds.
     private let halfInterval: Int64
     private var state = State.listening
@@ -28,13 +40,15 @@ struct PresenceProbe {
 
     init(interval: Duration, now: Instant) {
         (halfInterval, lastActivity) = (interval.nanoseconds / 2, now)
-        deadline = time(5, after: now)
+        deadline = time(.latestPing, after: now)
     }
 
     /// Returns whether a frame that is written now must take a Ping along.
     mutating func pingsEarly(activity: Instant, now: Instant) -> Bool {
         record(activity)
-        guard state == .listening, now >= time(3, after: lastActivity) else { return false }
+        guard state == .listening, now >= time(.earliestPing, after: lastActivity) else {
+            return false
+        }
         awaitAnswer(now: now)
         return true
     }
@@ -47,20 +61,22 @@ struct PresenceProbe {
             awaitAnswer(now: now)
             return .ping
         }
-        deadline = time(2, after: now)
+        deadline = time(.grace, after: now)
         return exchange(&state, with: .overdue) == .overdue ? .report : .wait
     }
 
-    private mutating func record(_ activity: Instant) {
+    mutating func record(_ activity: Instant) {
         guard activity > lastActivity else { return }
-        (state, lastActivity, deadline) = (.listening, activity, time(5, after: activity))
+        (state, lastActivity, deadline) = (.listening, activity, time(.latestPing, after: activity))
     }
 
     private mutating func awaitAnswer(now: Instant) {
-        (state, deadline) = (.pinged, max(time(8, after: lastActivity), time(3, after: now)))
+        (state, deadline) = (
+            .pinged, max(time(.answerDue, after: lastActivity), time(.answerMin, after: now))
+        )
     }
 
-    private func time(_ halfIntervals: Int64, after start: Instant) -> Instant {
-        Instant(nanoseconds: start.nanoseconds + halfIntervals * halfInterval)
+    private func time(_ span: Span, after start: Instant) -> Instant {
+        Instant(nanoseconds: start.nanoseconds + span.halfIntervals * halfInterval)
     }
 }

@@ -35,7 +35,7 @@ public final class WebSocketConnection {
     private var wakeAt = Instant.never
     private var departure: (code: WebSocketCloseCode, at: Instant)?
     var loopIndex = -1
-    /// Set and advanced by the session, if its room must learn of a silent client.
+    /// Advanced by the session, whose `tick` is called at its deadline.
     var presence: PresenceProbe?
 
     /// The size of the outbound buffer that a connection keeps from one burst to the next, in
@@ -69,6 +69,13 @@ extension WebSocketConnection {
     public var isOpen: Bool { machine.isOpen }
 
     var lastActivity: Instant? { machine.lastActivity }
+
+    /// Begins to probe the client, because its room must learn of its silence.
+    func watchPresence() {
+        let interval = loop.limits.presenceInterval / loop.timeScale.factor
+        presence = PresenceProbe(interval: interval, now: loop.now)
+        loop.noLaterThan(deadline, of: self)
+    }
 
     func ping(now: Instant) {
         perform(machine.ping(now: now), payload: RawSpan())
@@ -154,6 +161,9 @@ extension WebSocketConnection: Flushable {
 
     func recordActivity(now: Instant) {
         machine.recordActivity(now: now)
+        // Otherwise the former deadline would load this connection into the caches again, for nothing.
+        guard presence?.record(now) != nil else { return }
+        loop.setDeadline(deadline, of: self)
     }
 
     /// Handles the frames that concern the connection itself.
@@ -278,6 +288,13 @@ extension WebSocketConnection {
 extension WebSocketConnection: LoopConnection {
     var isPlayer: Bool { true }
 
+    private var deadline: Instant {
+        min(machine.deadline, sessionDeadline, departure?.at ?? .never)
+    }
+    private var sessionDeadline: Instant {
+        min(wakeAt, machine.isOpen ? presence?.deadline ?? .never : .never)
+    }
+
     func deadlineReached(now: Instant) {
         if isPaused || isBehind { machine.recordActivity(now: now) }
         let effect = machine.tick(now: now)
@@ -287,14 +304,13 @@ extension WebSocketConnection: LoopConnection {
             self.departure = nil
             close(departure.code)
         }
-        if wakeAt <= now {
+        if sessionDeadline <= now {
             wakeAt = .never
             if machine.isOpen { owner?.wakeSession(now: now) }
         }
         flush()
         guard socket != nil else { return }
-        let next = min(machine.deadline, wakeAt, departure?.at ?? .never)
-        loop.setDeadline(next, of: self)
+        loop.setDeadline(deadline, of: self)
     }
 
     func leave(_ code: WebSocketCloseCode, at time: Instant, now: Instant) {

@@ -9,6 +9,11 @@ public struct OverloadLimit: Sendable {
 
     public init() {}
 
+    /// Whether the delay is below half of the limit, or of the default if there is no limit.
+    package func hasHeadroom(at delay: Duration) -> Bool {
+        delay + delay < (delayMax > .zero ? delayMax : Self().delayMax)
+    }
+
     func isExceeded(by delay: Duration, players: Int) -> Bool {
         players >= Self.playersMin && delayMax > .zero && delay > delayMax
     }
@@ -29,6 +34,9 @@ public struct OverloadGate: Sendable {
     private static let recovery = Duration.seconds(2)...Duration.seconds(60)
 
     public init() {}
+
+    /// Whether there has lately been an overload, so that further players may be refused.
+    package var isRecovering: Bool { overload != nil }
 
     public mutating func update(
         delay: Duration, players: Int, limit: OverloadLimit, now: Instant

@@ -66,6 +66,7 @@ public final class PlayerListener: Sendable {
         if let warning = limits.proxyWarning { log.warning("\(warning)") }
         var address = resolved
         var ports: [Port] = []
+        let listeners = ListenerGroup()
         do {
             for eventLoop in group.loops {
                 let socket =
@@ -73,7 +74,7 @@ public final class PlayerListener: Sendable {
                     ?? BoundSocket(address, port: ports.isEmpty ? .first : .further)
                 let port = try await Port.open(
                     socket, isPaused: inherited != nil, on: eventLoop, limits: limits,
-                    routes: routes, admission: admission,
+                    routes: routes, listeners: listeners, admission: admission,
                     refusals: refusals, timeScale: timeScale, secure: secure,
                     makeSource: makeSource)
                 ports.append(port)
@@ -132,7 +133,7 @@ public final class PlayerListener: Sendable {
 extension PlayerListener.Port {
     fileprivate static func open<Source: SessionSource>(
         _ socket: BoundSocket, isPaused: Bool, on eventLoop: SocketLoop, limits: GatewayLimits,
-        routes: Routes,
+        routes: Routes, listeners: ListenerGroup,
         admission: Admission, refusals: RefusalLog, timeScale: TimeScale,
         secure: PlayerListener.Secure?,
         makeSource: @escaping @Sendable (ConnectionLoop) throws -> Source
@@ -153,7 +154,9 @@ extension PlayerListener.Port {
                 } catch { socket.close() }
             }
             if isPaused { listener.pause() }
-            let transfer = (source as? PlayerSessions).map {
+            let players = source as? PlayerSessions
+            if let players { listener.join(listeners) { players.attractsPlayers } }
+            let transfer = players.map {
                 NIOLoopBound(
                     PlayerTransfer(loop: loop, sessions: $0, admission: admission),
                     eventLoop: eventLoop)

@@ -19,6 +19,11 @@ public final class PlayerSessions: SessionSource, Flushable {
     private var overload = OverloadGate()
     private var isFlushScheduled = false
 
+    /// Fewer players cost little on any loop. The most take half of a core if each table moves once a second.
+    private static let attractingPlayers = 100..<10_000
+    /// A few handshakes wait whenever a turn has used up their budget.
+    private static let attractingHandshakesMax = 8
+
     /// - Parameters:
     ///   - servers: sends frames to all servers; used by this loop only.
     ///   - hold: how long a player's socket is kept open while the room is unreachable.
@@ -34,6 +39,14 @@ public final class PlayerSessions: SessionSource, Flushable {
             sessions: SessionTable(
                 firstID: generator.next(), tokens: tokens, hold: hold, authenticator: authenticator)
         )
+    }
+
+    /// Whether this loop should serve the new connections of the other loops too. That ends before it would refuse
+    /// a table, and in a rush all loops make handshakes.
+    var attractsPlayers: Bool {
+        Self.attractingPlayers.contains(loop.eventLoop.pacer.players)
+            && loop.eventLoop.waitingHandshakes <= Self.attractingHandshakesMax
+            && loop.limits.overload.hasHeadroom(at: loop.eventLoop.delay) && !overload.isRecovering
     }
 
     public func session(for address: SocketAddress?, now: Instant) -> PlayerSession {

@@ -13,6 +13,15 @@ package final class SocketListener: DescriptorOwner {
     private var accept: ((StreamSocket, SocketAddress) -> Void)?
     private var isPaused = false
     private let failures: AcceptFailureLog?
+    private var membership: Membership?
+
+    private struct Membership {
+        let group: ListenerGroup
+        let number: Int
+        let attracts: () -> Bool
+        /// It outlasts `close`, because another loop may just have passed a connection on.
+        let accept: (StreamSocket, SocketAddress) -> Void
+    }
 
     /// So many connections are accepted in one turn. More would delay the established ones.
     private static let burstMax = 16
@@ -54,9 +63,18 @@ package final class SocketListener: DescriptorOwner {
         }
     }
 
+    /// Shares new connections with the other listeners of a group.
+    ///
+    /// - Parameter attracts: returns whether this loop should get those of the other loops too.
+    package func join(_ group: ListenerGroup, attracts: @escaping () -> Bool) {
+        membership = accept.map {
+            Membership(group: group, number: group.add(), attracts: attracts, accept: $0)
+        }
+    }
+
     package func handle(_ readiness: Readiness) {
         for _ in 0..<Self.burstMax {
-            guard !isPaused, let accept else { return }
+            guard !isPaused, accept != nil else { return }
             guard loop.waitingHandshakes < Self.waitingHandshakesMax else {
                 return rest(for: Self.handshakePause)
             }
@@ -66,10 +84,31 @@ package final class SocketListener: DescriptorOwner {
                 return accepted
             }
             guard let peer else { return acceptFailed(errno) }
-            do throws(IOError) {
-                accept(try StreamSocket(accepted, on: loop), peer)
-            } catch { failures?.failed(error.errnoCode, now: loop.now) }
+            guard let other = updateGroup() else {
+                serve(accepted, from: peer)
+                continue
+            }
+            other.eventLoop.execute { [accepted] in
+                other.value.serve(accepted, from: peer)
+                other.value.updateGroup()
+            }
         }
+    }
+
+    /// Returns the other listener that should serve new connections, if there is one.
+    @discardableResult
+    private func updateGroup() -> NIOLoopBound<SocketListener>? {
+        guard let membership else { return nil }
+        let attracts = accept != nil && membership.attracts()
+        return membership.group.update(
+            membership.number, attracting: attracts ? NIOLoopBound(self, eventLoop: loop) : nil)
+    }
+
+    private func serve(_ accepted: CInt, from peer: SocketAddress) {
+        do throws(IOError) {
+            let socket = try StreamSocket(accepted, on: loop)
+            (membership?.accept ?? accept)?(socket, peer)
+        } catch { failures?.failed(error.errnoCode, now: loop.now) }
     }
 
     private func acceptFailed(_ code: CInt) {
@@ -100,6 +139,7 @@ package final class SocketListener: DescriptorOwner {
 
     package func close() {
         guard accept.take() != nil else { return }
+        updateGroup()
         loop.poller.remove(descriptor)
         Glibc.close(descriptor)
     }

@@ -130,10 +130,27 @@ import Testing
         }
     }
 
+    @Test func `a calm loop with a hundred players serves all new connections`() async throws {
+        var limits = GatewayLimits.patient
+        limits.overload.delayMax = .seconds(600)
+        try await withSessions(loops: 2, limits: limits) { listener in
+            var players: [RawClient] = []
+            func add(_ count: Int) async throws -> [UInt64] {
+                for _ in 0..<count { players.append(try await upgraded(listener, "/v1/play")) }
+                return listener.counters.map { $0[.upgrades] }
+            }
+            // A loop notices its players with its next connection.
+            let before = try await add(260)
+            #expect(before.allSatisfy { $0 > 0 })
+            #expect(zip(before, try await add(40)).map { $1 - $0 }.sorted() == [0, 40])
+        }
+    }
+
     private func withSessions(
-        limits: GatewayLimits = .patient, _ body: (PlayerListener) async throws -> Void
+        loops: Int = 1, limits: GatewayLimits = .patient,
+        _ body: (PlayerListener) async throws -> Void
     ) async throws {
-        let group = SocketLoopGroup(count: 1)
+        let group = SocketLoopGroup(count: loops)
         do {
             let listener = try await PlayerListener.start(
                 host: "127.0.0.1", port: 0, group: group, limits: limits,

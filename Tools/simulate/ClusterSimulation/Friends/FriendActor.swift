@@ -45,7 +45,12 @@ final class FriendActor {
         switch friend.nextStep(on: seat, at: chart, using: &clients.generator) {
         case .send(let request):
             friend.expectsClose = request["type"] == "leave"
-            if request["type"] == "sit", seat == nil { sight.askForSeat() }
+            if request["type"] == "sit", seat == nil {
+                sight.askForSeat()
+                // A player who has left while the room was out of reach may have missed its own seating.
+                ownSeats.formUnion(
+                    table.seatedNames.filter { friend.isCalled($0.name) }.map(\.seat))
+            }
             if let ticket = request["ticket"]?.int, clients.bug != .admittedWithoutHost {
                 table.admittedTickets.insert(ticket)
             }
@@ -72,6 +77,13 @@ final class FriendActor {
         }
         let chart = table.referee.chart(of: viewer)
         ownSeats.formUnion(chart.seats.indices.filter { friend.isCalled(chart[$0]?.name) })
+        for event in message["events"]?.array ?? [] where event["type"] == "seated" {
+            guard event["bot"] == false, let name = event["name"]?.string,
+                let seat = event["seat"]?.int,
+                !table.seatedNames.contains(where: { $0.name == name })
+            else { continue }
+            table.seatedNames.append((name, seat))
+        }
         clients.count(message)
         switch message["type"]?.string {
         case "latecomers":

@@ -23,6 +23,8 @@ final class PlayerTable {
     /// The tickets of the spectators in line by their names, and those that a host has sent `admit`.
     var tickets: [String: Int] = [:]
     var admittedTickets: Set<Int> = []
+    /// The players whose seating any viewer has seen.
+    var seatedNames: [(name: String, seat: Int)] = []
     private var texts = 0
     let isQuick: Bool
     let hasSpectator: Bool

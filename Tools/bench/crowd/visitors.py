@@ -49,8 +49,8 @@ class Period:
 class Visitors:
     """A crowd that grows in steps. Each step is a worker of `hokmd load`, since a worker reports each second."""
 
-    def __init__(self, workspace: Workspace, tool: Path, program: Path) -> None:
-        self.workspace, self.tool, self.flags = workspace, tool, page_flags(program)
+    def __init__(self, workspace: Workspace, tool: Path, program: Path, think: str = f"{SECONDS_PER_MOVE}s") -> None:
+        self.workspace, self.tool, self.flags = workspace, tool, ["--think", think, *page_flags(program)]
         self.workers: list[Process] = []
         self.players = 0
 
@@ -59,7 +59,7 @@ class Visitors:
         seconds, number = players / ARRIVALS_PER_SECOND, len(self.workers)
         self.workers.append(self.workspace.start(f"visitors-{number}", [
             self.tool, "load", "ramp", "--players", f"1-{players}", "--duration", f"{round(seconds * 1000)}ms",
-            "--plateau", "1h", "--think", f"{SECONDS_PER_MOVE}s", "--seed", number + 1, "--insecure", *self.flags,
+            "--plateau", "1h", "--seed", number + 1, "--insecure", *self.flags,
             "--processes", 1, "--worker", 0, "--source", SOURCES[number % len(SOURCES)],
             *(f"--url=wss://{node.address('players')}" for node in balancers)]))
         self.players += players

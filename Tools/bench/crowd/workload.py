@@ -3,7 +3,6 @@
 import os
 import socket
 import subprocess
-import sys
 import time
 from pathlib import Path
 
@@ -52,20 +51,19 @@ def growth(workspace: Workspace, program: Path, tool: Path) -> Figures:
         calm, seated = visitors.last(MEASURED_SECONDS), visitors.total("seated")
         memory = [sum(node.memory() for node in group) / seated / 1e3 for group in groups[:2]]
         pause = longest_pause(cluster, visitors)
-        print(f"  {seated:,} of {visitors.players:,} players: cores {servers:.2f} + {balancers:.2f}, "
-              f"clients {clients:.2f}, p99 {calm.p99:.0f} ms, pause {pause:.0f} ms", file=sys.stderr)
         if problems := visitors.total("problems"):
             raise Failure(f"{visitors.players:,} players have found {problems} problems")
         if is_seated and calm.p99 < P99_MAX_MS and pause <= PAUSE_MAX_MS:
             largest = visitors.players
+        step = {"seated": seated, "cores of all nodes": servers + balancers, "p99 of a move, ms": calm.p99,
+                "longest pause at a kill, ms": pause}
         if visitors.players == COMPARED_PLAYERS:
-            figures = {f"{COMPARED_PLAYERS:,} pages: {title}": value for title, value in {
-                "seated": seated, "cores of all nodes": servers + balancers,
-                "CPU of a move on the servers, µs": 1e6 * servers / calm.moves_per_second,
-                "on the balancers, µs": 1e6 * balancers / calm.moves_per_second,
-                "p50 of a move, ms": calm.p50, "p99, ms": calm.p99, "longest pause at a kill, ms": pause,
-                "memory for a player, KB": sum(memory), "of that on the servers, KB": memory[0]}.items()}
-        if not is_seated and figures:
+            step |= {"CPU of a move on the servers, µs": 1e6 * servers / calm.moves_per_second,
+                     "on the balancers, µs": 1e6 * balancers / calm.moves_per_second, "p50 of a move, ms": calm.p50,
+                     "memory for a player, KB": sum(memory), "of that on the servers, KB": memory[0],
+                     "cores of the simulated players": clients}
+        figures |= {f"{visitors.players:,} pages: {title}": value for title, value in step.items()}
+        if not is_seated and visitors.players >= COMPARED_PLAYERS:
             break
     return figures | {f"the largest crowd with p99 < {P99_MAX_MS} ms and no pause > {PAUSE_MAX_MS} ms": largest}
 

@@ -1,6 +1,7 @@
 """A cluster of hokmd processes on free ports of loopback."""
 
 import ssl
+import time
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
@@ -69,4 +70,5 @@ class Cluster:
         """Starts `hokmd load burst` with these flags."""
         url = f"{scheme}://{balancer.address('players')}"
         trust = ["--insecure"] if scheme == "wss" else []
-        return self.workspace.start("players", [self.program, "load", "burst", "--url", url, *trust, *flags])
+        return self.workspace.start(f"players-{time.monotonic_ns()}",
+                                    [self.program, "load", "burst", "--url", url, *trust, *flags])

@@ -2,6 +2,7 @@
 
 import contextlib
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from cluster.nodes import connect
@@ -12,6 +13,7 @@ from crowd.visitors import Visitors, start_site
 
 # The lobby's queue holds 5,000.
 SEEKERS = 4_000
+CONNECTING_MAX = 32
 STORING_PLAYERS = 2_000
 
 
@@ -20,7 +22,9 @@ def lobby(workspace: Workspace, program: Path, _tool: Path) -> Figures:
     cluster = start_cluster(workspace, program, 3, 1, flags=["--overload-delay", 0])
     with contextlib.ExitStack() as stack:
         port = cluster.balancers[0].ports["players"]
-        clients = [stack.enter_context(connect("ws", port, "/v1/play")) for _ in range(SEEKERS)]
+        # One after the other, the first would be closed as idle before the last has connected.
+        with ThreadPoolExecutor(CONNECTING_MAX) as pool:
+            clients = list(pool.map(lambda _: stack.enter_context(connect("ws", port, "/v1/play")), range(SEEKERS)))
         requests = [client.request("quick", name=f"p{number}", level=2) for number, client in enumerate(clients)]
         clocks = [server.process.cpu_clock() for server in cluster.servers]
         before, start = [clock() for clock in clocks], time.monotonic()

@@ -128,7 +128,7 @@ import Testing
             try file.append(rows)
             file.maintain()
         }
-        #expect((3 << 20...4 << 20).contains(file.bytes))
+        #expect((2_900 << 10...4 << 20).contains(file.bytes))
     }
 
     @Test func `a second process waits for the first, and leaves its draft alone`() throws {

@@ -55,6 +55,8 @@ def test_the_restart_of_one_of_three_nodes_is_no_outage(world):
     first, *_ = [world.node() for _ in range(3)]
     first.shift_clock(0)
     world.run_cluster()
+    # Starts are known to a second, from reports that are a second old. A later one may seem to follow the stop.
+    wait("the others run", lambda: all((n["uptime_seconds"] or 0) >= 4 for n in first.get("/v1/status")["nodes"]))
     first.stop()
     first.run()
     wait("the event", lambda: "a1 restarted, and was down" in str(first.get("/v1/events")))

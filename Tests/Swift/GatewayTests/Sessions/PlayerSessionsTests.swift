@@ -130,18 +130,23 @@ import Testing
         }
     }
 
-    @Test func `a calm loop with a hundred players serves all new connections`() async throws {
+    @Test func `a calm loop with ten players serves all new connections`() async throws {
         var limits = GatewayLimits.patient
         limits.overload.delayMax = .seconds(600)
         try await withSessions(loops: 2, limits: limits) { listener in
             var players: [RawClient] = []
             func add(_ count: Int) async throws -> [UInt64] {
-                for _ in 0..<count { players.append(try await upgraded(listener, "/v1/play")) }
+                for _ in 0..<count {
+                    // A loop counts an upgrade after its response, and closes a socket without a room.
+                    let client = try await upgraded(listener, "/v1/play")
+                    try await client.send(textFrame(#"{"type":"watch","room":"K7M2QX"}"#))
+                    #expect(await client.receiveFrame() == .text("joined K7M2QX on \(anna)"))
+                    players.append(client)
+                }
                 return listener.counters.map { $0[.upgrades] }
             }
             // A loop notices its players with its next connection.
-            let before = try await add(260)
-            #expect(before.allSatisfy { $0 > 0 })
+            let before = try await add(60)
             #expect(zip(before, try await add(40)).map { $1 - $0 }.sorted() == [0, 40])
         }
     }

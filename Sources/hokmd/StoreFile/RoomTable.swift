@@ -62,10 +62,12 @@ struct RoomTable {
         }
     }
 
-    /// Copies the intact rooms of a damaged file.
+    /// Passes the intact rooms of a damaged file to `keep`.
     ///
     /// - Returns: the number of rooms that are lost.
-    func salvage(_ old: Database, seals: [RecordSeal]) throws(StoreProblem) -> Int {
+    static func salvage(
+        _ old: Database, seals: [RecordSeal], keep: (StoreRow) throws(StoreProblem) -> Void
+    ) throws(StoreProblem) -> Int {
         func open(_ row: Database.Row) -> [UInt8]? {
             seals.compactMap { try? $0.open(row.bytes(1), row: row.integer(0)) }.first
         }
@@ -77,7 +79,7 @@ struct RoomTable {
             guard let bytes = open(row),
                 let room = try RoomRow(plain: bytes).room(over: bases[row.integer(0)])
             else { return lost += 1 }
-            try put(room, at: RoomCode(row: row))
+            try keep(.room(RoomCode(row: row), room))
         }
         return lost
     }

@@ -90,7 +90,7 @@ final class StoreDraft {
                 }
             }
             let seals = try (keys ?? []).map { key throws(StoreProblem) in try RecordSeal(key) }
-            let unreadableRooms = try tables.rooms.salvage(old, seals: seals)
+            let unreadableRooms = try RoomTable.salvage(old, seals: seals, keep: put)
             if let keys, unreadableRooms > 0, tables.summary.usage.rooms == 0,
                 !keys.contains(where: { $0.id == summary?.keyID })
             {

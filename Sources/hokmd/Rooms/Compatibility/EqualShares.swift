@@ -5,7 +5,7 @@ internal import Link
 /// Servers share the rooms by their capacities. With its own, the first upgraded server or a canary would take
 /// nearly all rooms from the older ones.
 struct EqualShares {
-    static let capacity = 5_000
+    static let capacity = RoomSettings().capacity
 
     private(set) var applies = false
     private var olderServers: Set<ServerInstance> = []

@@ -42,7 +42,7 @@ public final class PlayerSession: WebSocketSession {
     public func tick(now: Instant) {
         sessions.tick(id, now: now)
         answers?.tick(now: now)
-        wake(at: answers?.deadline ?? .never)
+        connection?.answerDeadline = answers?.deadline ?? .never
         guard let connection, let activity = connection.lastActivity else { return }
         switch connection.presence?.tick(activity: activity, now: now) {
         case .ping: connection.ping(now: now)
@@ -81,7 +81,7 @@ extension PlayerSession: SessionSocket {
         case .measure(let step):
             guard let connection else { return }
             answers?.record(step, now: connection.loop.now)
-            connection.wake(at: answers?.deadline ?? .never)
+            connection.answerDeadline = answers?.deadline ?? .never
         case .close(let code):
             if let connection { answers?.closed(code, now: connection.loop.now) }
             connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)

@@ -37,6 +37,10 @@ public final class WebSocketConnection {
     var loopIndex = -1
     /// Advanced by the session, whose `tick` is called at its deadline.
     var presence: PresenceProbe?
+    /// When the session's oldest request is overdue. Unlike a `wake`, it is taken back, as it is after most moves.
+    var answerDeadline = Instant.never {
+        didSet { loop.setDeadline(deadline, of: self) }
+    }
 
     /// The size of the outbound buffer that a connection keeps from one burst to the next, in
     /// bytes. The frames of a move fit; those of a deal are too rare to keep memory for.
@@ -292,7 +296,7 @@ extension WebSocketConnection: LoopConnection {
         min(machine.deadline, sessionDeadline, departure?.at ?? .never)
     }
     private var sessionDeadline: Instant {
-        min(wakeAt, machine.isOpen ? presence?.deadline ?? .never : .never)
+        min(wakeAt, machine.isOpen ? min(presence?.deadline ?? .never, answerDeadline) : .never)
     }
 
     func deadlineReached(now: Instant) {

@@ -54,9 +54,10 @@ class Visitors:
         self.workers: list[Process] = []
         self.players = 0
 
-    def add(self, players: int, balancers: Sequence[BareNode], patience: float = 20) -> bool:
+    def add(self, players: int, balancers: Sequence[BareNode], patience: float = 20,
+            per_second: int = ARRIVALS_PER_SECOND) -> bool:
         """Returns whether they have got their seats in time."""
-        seconds, number = players / ARRIVALS_PER_SECOND, len(self.workers)
+        seconds, number = players / per_second, len(self.workers)
         self.workers.append(self.workspace.start(f"visitors-{number}", [
             self.tool, "load", "ramp", "--players", f"1-{players}", "--duration", f"{round(seconds * 1000)}ms",
             "--plateau", "1h", "--seed", number + 1, "--insecure", *self.flags,

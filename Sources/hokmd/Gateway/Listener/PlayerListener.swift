@@ -155,7 +155,9 @@ extension PlayerListener.Port {
             }
             if isPaused { listener.pause() }
             let players = source as? PlayerSessions
-            if let players { listener.join(listeners) { players.attractsPlayers } }
+            if let players {
+                listener.join(listeners) { players.attractsPlayers ? eventLoop.pacer.players : nil }
+            }
             let transfer = players.map {
                 NIOLoopBound(
                     PlayerTransfer(loop: loop, sessions: $0, admission: admission),

@@ -19,10 +19,11 @@ public final class PlayerSessions: SessionSource, Flushable {
     private var overload = OverloadGate()
     private var isFlushScheduled = false
 
-    /// Fewer players cost little on any loop. The most take half of a core if each table moves once a second.
-    private static let attractingPlayers = 100..<10_000
-    /// A few handshakes wait whenever a turn has used up their budget.
-    private static let attractingHandshakesMax = 8
+    /// The other loops keep about as many as the fewest, and wake for each of their messages. The most take half
+    /// of a core if each table moves once a second.
+    private static let attractingPlayers = 10..<10_000
+    /// So many wait for about 50 ms. Shorter queues come and go while a loop keeps up with the arrivals.
+    private static let attractingHandshakesMax = 32
 
     /// - Parameters:
     ///   - servers: sends frames to all servers; used by this loop only.

@@ -6,31 +6,33 @@ internal import Synchronization
 /// The kernel spreads connections evenly. But each loop has wake-ups and links of its own, so the same players cost
 /// less on one loop than on several (docs/decisions/event-loop.md).
 package final class ListenerGroup: Sendable {
-    /// An entry for each listener, by its number; nil while it attracts no connections.
-    private let attracting = Mutex<[NIOLoopBound<SocketListener>?]>([])
+    /// A listener whose loop would serve the connections of the others.
+    struct Offer {
+        let listener: NIOLoopBound<SocketListener>
+        let players: Int
+    }
+
+    /// An entry for each listener, by its number.
+    private let offers = Mutex<[Offer?]>([])
 
     package init() {}
 
     /// Returns the number of a further listener.
     func add() -> Int {
-        attracting.withLock {
+        offers.withLock {
             $0.append(nil)
             return $0.count - 1
         }
     }
 
-    /// Records whether a listener attracts connections.
+    /// Replaces the offer of a listener.
     ///
-    /// - Returns: the first listener that does; nil if that is this one, or if there is none.
-    func update(_ number: Int, attracting listener: NIOLoopBound<SocketListener>?)
-        -> NIOLoopBound<SocketListener>?
-    {
-        attracting.withLock { all in
-            all[number] = listener
-            guard let first = all.firstIndex(where: { $0 != nil }), first != number else {
-                return nil
-            }
-            return all[first]
+    /// - Returns: the listener of the offer with the most players; nil if this one has as many, or if there is none.
+    func update(_ number: Int, offer: Offer?) -> NIOLoopBound<SocketListener>? {
+        offers.withLock { all in
+            all[number] = offer
+            let fullest = all.lazy.compactMap(\.self).max { $0.players < $1.players }
+            return fullest?.players == offer?.players ? nil : fullest?.listener
         }
     }
 }

@@ -18,7 +18,7 @@ package final class SocketListener: DescriptorOwner {
     private struct Membership {
         let group: ListenerGroup
         let number: Int
-        let attracts: () -> Bool
+        let players: () -> Int?
         /// It outlasts `close`, because another loop may just have passed a connection on.
         let accept: (StreamSocket, SocketAddress) -> Void
     }
@@ -65,10 +65,10 @@ package final class SocketListener: DescriptorOwner {
 
     /// Shares new connections with the other listeners of a group.
     ///
-    /// - Parameter attracts: returns whether this loop should get those of the other loops too.
-    package func join(_ group: ListenerGroup, attracts: @escaping () -> Bool) {
+    /// - Parameter players: returns those of this loop; nil if it should get no connections of the other loops.
+    package func join(_ group: ListenerGroup, players: @escaping () -> Int?) {
         membership = accept.map {
-            Membership(group: group, number: group.add(), attracts: attracts, accept: $0)
+            Membership(group: group, number: group.add(), players: players, accept: $0)
         }
     }
 
@@ -99,9 +99,10 @@ package final class SocketListener: DescriptorOwner {
     @discardableResult
     private func updateGroup() -> NIOLoopBound<SocketListener>? {
         guard let membership else { return nil }
-        let attracts = accept != nil && membership.attracts()
-        return membership.group.update(
-            membership.number, attracting: attracts ? NIOLoopBound(self, eventLoop: loop) : nil)
+        let offer = (accept == nil ? nil : membership.players()).map {
+            ListenerGroup.Offer(listener: NIOLoopBound(self, eventLoop: loop), players: $0)
+        }
+        return membership.group.update(membership.number, offer: offer)
     }
 
     private func serve(_ accepted: CInt, from peer: SocketAddress) {

@@ -1,6 +1,7 @@
 """The workload of a real site: pages over `wss`, signed users, disks, a webhook, and a move every 3 s at each table."""
 
 import json
+import shutil
 import statistics
 import time
 from collections.abc import Sequence
@@ -50,7 +51,9 @@ class Visitors:
     """A crowd that grows in steps. Each step is a worker of `hokmd load`, since a worker reports each second."""
 
     def __init__(self, workspace: Workspace, tool: Path, program: Path, think: str = f"{SECONDS_PER_MOVE}s") -> None:
-        self.workspace, self.tool, self.flags = workspace, tool, ["--think", think, *page_flags(program)]
+        self.workspace, self.flags = workspace, ["--think", think, *page_flags(program)]
+        # Nodes that ran from the same file would find their code in the processor's caches, and a baseline would not.
+        self.tool = shutil.copy(tool, workspace.folder / "visitors")
         self.workers: list[Process] = []
         self.players = 0
 

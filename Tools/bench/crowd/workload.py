@@ -27,6 +27,10 @@ PAUSE_MAX_MS = 500
 FAILOVER_SECONDS = 5
 
 
+def start_site_cluster(workspace: Workspace, program: Path) -> Cluster:
+    return start_cluster(workspace, program, 4, 2, "wss", ["--state-dir", "{name}", *start_site(workspace)])
+
+
 def longest_pause(cluster: Cluster, visitors: Visitors) -> float:
     """Kills a server and starts it again. Returns the longest wait for a move, in milliseconds."""
     victim = cluster.servers[-1]
@@ -40,7 +44,7 @@ def longest_pause(cluster: Cluster, visitors: Visitors) -> float:
 
 def growth(workspace: Workspace, program: Path, tool: Path) -> Figures:
     """Adds players to four servers, and kills one at each step, until two steps in a row miss a limit."""
-    cluster = start_cluster(workspace, program, 4, 2, "wss", ["--state-dir", "{name}", *start_site(workspace)])
+    cluster = start_site_cluster(workspace, program)
     visitors, figures, largest = Visitors(workspace, tool, program), {}, 0
     while visitors.players < min(max(COMPARED_PLAYERS, largest + 2 * STEP), PLAYERS_MAX):
         if visitors.players >= PLAYERS_PER_PAIR * len(cluster.balancers) / 2:
@@ -77,8 +81,8 @@ def paired(workspace: Workspace, program: Path, tool: Path) -> Figures:
     The tool's own column thus shows the error of this method.
     """
     with Workspace() as second, ThreadPoolExecutor() as pool:
-        sides = [(start_cluster(place, each, 4, 2, "wss", ["--state-dir", "{name}", *start_site(place)]),
-                  Visitors(place, tool, each)) for place, each in [(workspace, program), (second, tool)]]
+        sides = [(start_site_cluster(place, each), Visitors(place, tool, each))
+                 for place, each in [(workspace, program), (second, tool)]]
         ramps = [pool.submit(visitors.add, PAIRED_PLAYERS, cluster.balancers, per_second=150)
                  for cluster, visitors in sides]
         if not all(ramp.result() for ramp in ramps):

@@ -11,7 +11,7 @@ type
     Nothing,
     WaitForAllListed, SyncBeforeAnswer, FailureIsNoAnswer, RefuseOlderPrimary, AnswerInOrder, NewViewAfterRestart,
     AskPeerAfterRestart, NeverSettleOnEmpty, NewestByView, MatchByView, CommitBeforeServing, ReplaceAtomically,
-    IgnoreRepeats, CatchUpBeforeListing, WaitForProposed, KeepTwoListed, FenceReads, PostOnlyCommitted
+    IgnoreRepeats, CatchUpBeforeListing, WaitForProposed, KeepTwoListed, FenceReads, PostOnlyCommitted, EmptyIsNoPeer
   };
 
 const
@@ -20,7 +20,7 @@ const
   VIEWS: 3;
   CRASHES: 1;
   DAMAGES: 1;   -- How many of the crashes may empty the disk or roll it back.
-  ROLLBACKS: 1; -- With 0, a damaged disk is always empty.
+  ROLLBACKS: 1; -- With 0, a damaged disk is always empty. With 1, one may be rolled back, and with 2 each.
   LISTED: 3;    -- The replicas of the first view.
   MINIMUM: 2;   -- 1 with fewer than three machines, and after clean stops.
   OVERLAP: 1;   -- With 0, all nodes learn a view at once. That leaves room for more views.
@@ -68,6 +68,7 @@ var
     awaited: Nodes;       -- The listed replicas, and the proposed one.
     answered: Nodes;      -- The primary acts on these in a later step, which covers late answers.
     data: Data;           -- The newest answer while it settles, and then the data after its last batch.
+    witnesses: 0..3;      -- While it settles: the answers of disks that are not empty.
     isReadLate: boolean;  -- Ghost: the read began after a result was seen.
   end;
 
@@ -78,6 +79,7 @@ var
   seen: Result;           -- What players or the site have received.
   crashes: 0..3;
   damages: 0..3;
+  hasRolledBack: boolean;
   past: array [1..5] of array [boolean] of Data;  -- What a disk can be rolled back to: two batches a view.
 
 function Uses(safeguard: Safeguard): boolean; begin return safeguard != WITHOUT; end;
@@ -126,7 +128,11 @@ begin
   for p: Node do
     if Uses(RefuseOlderPrimary) & forall n: Node do replica[n].view > sent[p].view end then clear sent[p]; end;
   end;
-  if ROLLBACKS = 0 | damages = DAMAGES | crashes = CRASHES | newest = VIEWS then clear past; end;
+  if ROLLBACKS = 0 | damages = DAMAGES | crashes = CRASHES | newest = VIEWS then
+    clear past;
+    clear hasRolledBack;
+  end;
+  if ROLLBACKS = 1 & hasRolledBack then clear past; end;
 end;
 
 -- A node may skip views. To learn one earlier than from a request would only make it refuse more.
@@ -197,6 +203,11 @@ end;
 
 -- MARK: The primary
 
+procedure CountWitness(p: Node; n: Node);
+begin
+  if Uses(EmptyIsNoPeer) -> disk[n].view != 0 then primary[p].witnesses := primary[p].witnesses + 1; end;
+end;
+
 procedure SendAsk(p: Node);
 begin
   clear sent[p];
@@ -232,19 +243,21 @@ ruleset v: 1..5 do
     primary[p].phase := Settling;
     primary[p].awaited := views[v].listed;
     primary[p].data := disk[p];
+    CountWitness(p, p);
     SendAsk(p);
     Tidy();
   end;
 end;
 
 ruleset p: Node do
-  -- Each listed replica has all commits, unless its disk is damaged. So one verified replica is enough, or any two.
-  -- The primary may wait for more answers. That saves the refill of a replica which is one batch ahead.
+  -- Each listed replica has all commits, unless its disk is damaged. So one verified replica is enough, or any two
+  -- with data. The primary may wait for more answers. That saves the refill of a replica which is one batch ahead.
   rule "the primary settles on the newest data, and sends an empty batch"
     primary[p].phase = Settling & (Uses(NeverSettleOnEmpty) -> primary[p].data.view != 0)
-    & (Uses(AskPeerAfterRestart) -> replica[p].isVerified | Count(primary[p].answered) >= 2 | AllAnswered(p))
+    & (Uses(AskPeerAfterRestart) -> replica[p].isVerified | primary[p].witnesses >= 2 | AllAnswered(p))
   ==>
   begin
+    clear primary[p].witnesses;
     if Uses(CommitBeforeServing) then SendBatch(p, 0); else primary[p].phase := Serving; end;
   end;
 
@@ -328,7 +341,10 @@ ruleset n: Node; p: Node do
   begin
     Learn(n, sent[p].view);
     primary[p].answered[n] := true;
-    if primary[p].phase = Settling & IsNewer(disk[n], primary[p].data) then primary[p].data := disk[n]; end;
+    if primary[p].phase = Settling then
+      CountWitness(p, n);
+      if IsNewer(disk[n], primary[p].data) then primary[p].data := disk[n]; end;
+    end;
     Tidy();
   end;
 
@@ -408,6 +424,7 @@ ruleset n: Node do
     begin
       disk[n] := past[v][second];
       damages := damages + 1;
+      hasRolledBack := hasRolledBack | disk[n].view != 0;
       Restart(n);
     end;
   end;
@@ -422,7 +439,7 @@ liveness "the newest view commits a result, unless a listed replica is dead, or 
 startstate "node 1 is the primary, and has committed its empty batch"
 begin
   clear views; clear proposal; clear disk; clear replica; clear primary; clear sent;
-  clear seen; clear crashes; clear damages; clear past;
+  clear seen; clear crashes; clear damages; clear hasRolledBack; clear past;
   newest := 1;
   views[1].primary := 1;
   for n: Node do replica[n].view := 1; end;

@@ -36,7 +36,7 @@ SIMULATE_SECONDS ?= 90
 # Random tests draw the same numbers in every run, unless you name another seed.
 export SEED ?= 1
 
-.PHONY: run site debug simulate simulate-clusters profile fuzz bench mutations release deb image check-package \
+.PHONY: run site debug simulate simulate-clusters simulate-campaign profile fuzz bench mutations release deb image check-package \
 	lint check-api format clean dependencies package-dependencies test-dependencies image-dependencies \
 	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability bench-tokens bench-site budgets \
 	site-dependencies model-dependencies webkit-dependencies firefox-dependencies check-model check-year
@@ -62,6 +62,11 @@ simulate: dependencies
 simulate-clusters: dependencies
 	$(BUILD_RELEASE) $(SIMULATE)
 	Tests/System/Simulation/clusters $(SIMULATOR) $(SIMULATE_SECONDS)
+
+# 20,000 fresh seeds of those modes. Fewer: make simulate-campaign FLAGS='--seeds 2000'
+simulate-campaign: dependencies
+	$(BUILD_RELEASE) $(SIMULATE)
+	Tools/simulate/campaign $(SIMULATOR) $(FLAGS)
 
 # Puts bugs into a copy of the source, one at a time, and checks that the simulator finds each.
 mutations: dependencies

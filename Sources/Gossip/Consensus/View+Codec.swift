@@ -6,10 +6,6 @@ extension View {
     private static let regionalFormat: UInt8 = 2
     /// Adds `isSpot` as the next bit. Only views with spot servers have this format.
     private static let spotFormat: UInt8 = 3
-    /// Adds the store at the end. Only views with a store have this format.
-    private static let storeFormat: UInt8 = 4
-    /// Adds the store's removed replicas. Only views that have some have this format.
-    private static let removalFormat: UInt8 = 5
     /// The most entries to reserve memory for. A larger count may be invalid input, so arrays then
     /// grow only as entries are read.
     private static let usualMax = 8
@@ -22,9 +18,7 @@ extension View {
 
     /// Writes the view. Equal views have equal bytes: each view has exactly one encoding.
     public func encode(into writer: inout WireWriter) {
-        let format =
-            store.map { $0.unlisted.isEmpty ? View.storeFormat : View.removalFormat }
-            ?? View.oldestFormat(for: servers)
+        let format = store?.format ?? View.oldestFormat(for: servers)
         writer.byte(format)
         writer.varint(number)
         writer.fixed(lineage)
@@ -55,7 +49,7 @@ extension View {
     @_lifetime(reader: copy reader)
     public init(from reader: inout WireReader) throws(WireError) {
         let format = try reader.byte()
-        guard (View.format...View.removalFormat).contains(format) else { throw .badValue }
+        guard (View.format...StoreView.formats.upperBound).contains(format) else { throw .badValue }
         let number = try reader.varint()
         let lineage: UInt64 = try reader.fixed()
         let count = try reader.count(max: GossipLimits.serversMax)
@@ -67,7 +61,7 @@ extension View {
             zones.append(zone)
         }
         let servers = try View.servers(zones: zones, hasFlags: format != View.format, from: &reader)
-        let hasStore = format >= View.storeFormat
+        let hasStore = StoreView.formats.contains(format)
         guard hasStore || View.oldestFormat(for: servers) == format else { throw .badValue }
         let voters = try View.voters(from: &reader)
         guard
@@ -78,8 +72,7 @@ extension View {
         self.init(
             number: number, lineage: lineage, servers: servers,
             voters: Voters(voters, casting: casting == 0 ? nil : voters[casting - 1].node),
-            store: hasStore
-                ? try StoreView(from: &reader, hasUnlisted: format == View.removalFormat) : nil)
+            store: hasStore ? try StoreView(from: &reader, format: format) : nil)
     }
 
     @_lifetime(reader: copy reader)

@@ -91,6 +91,8 @@ public struct View: Equatable, Sendable {
     /// `nodes` and the removed replicas: the nodes that an operator may have to name.
     public var namedNodes: Set<NodeID> { nodes.union(store?.unlisted ?? []) }
 
+    func fences(_ id: NodeID) -> Bool { store?.fenced.contains(id) ?? false }
+
     var serversAndVoters: Set<NodeID> { Set(servers.map(\.id)).union(voters.members.map(\.node)) }
 
     /// The newest instance of a node that the view names as a server, replica or departed server.

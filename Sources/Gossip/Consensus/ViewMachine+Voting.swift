@@ -20,6 +20,10 @@ extension ViewMachine {
         case .ended(let servers):
             evidence.departed.recordEnded(servers)
             plan.isStale = true
+        case .fence(let request):
+            guard request.view == number else { return }
+            evidence.fenceRequest = request
+            plan.isStale = true
         case .prepare(let ballot, let intended):
             guard mayVote(intended.number, from: source) else { return }
             prepare(ballot, intended, from: source, now: now, using: &generator)

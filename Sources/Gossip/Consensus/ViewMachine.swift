@@ -180,6 +180,8 @@ public struct ViewMachine: Sendable {
             startRecovery(without: lost, now: now, using: &generator)
         case .replicas(let request):
             submit(request, now: now)
+        case .fence(let request):
+            for id in electors { reply(.fence(request), id, now, &generator) }
         case .message(let message, let source):
             receive(message, from: source, now: now, using: &generator)
         case .seeds(let addresses, let areAll):
@@ -266,7 +268,7 @@ public struct ViewMachine: Sendable {
                 send(.have(writes.storedNumber), to: source)
             }
         case .prepare, .promise, .accept, .accepted, .outbid, .disagree, .recover, .recoveryAnswer,
-            .change, .prepareChange, .ended:
+            .change, .prepareChange, .ended, .fence:
             guard message.lineage == lineage else { return }
             deliver(message.body, from: source, now: now, using: &generator)
         }

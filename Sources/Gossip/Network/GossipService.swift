@@ -239,6 +239,11 @@ public final class GossipService: Sendable {
         run { driver in driver.input { _ in driver.viewInputs.append(.replicas(request)) } }
     }
 
+    /// Passes a request of this node's scaler to the voters, once.
+    public func request(_ request: FenceRequest) {
+        run { driver in driver.input { _ in driver.viewInputs.append(.fence(request)) } }
+    }
+
     /// Orders a node to give its rooms to other servers. An operator requested this. The node then
     /// announces the state `draining` itself.
     public func drain(_ id: NodeID) {

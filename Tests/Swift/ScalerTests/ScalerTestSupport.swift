@@ -127,7 +127,7 @@ struct ScalerFixture {
         case .rollout(.assign(let role, let server)):
             if followsRoles { change(server.name) { $0.role = role } }
         case .rollout(.check(let server)): machine.handleCheck(of: server, failure: checkFailure)
-        case .share, .weigh, .rollout, .record, .keep, .alarm, .ended, .release: break
+        case .share, .weigh, .rollout, .record, .keep, .alarm, .ended, .release, .fence: break
         }
     }
 

@@ -51,6 +51,8 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     case everyScalerActs
     /// A failed server still counts as ready.
     case deathUnseen
+    /// An instance is ended although no view keeps it from getting rooms.
+    case fenceNotAwaited
 
     // Bugs at tables of level 2, which `FriendBugs` injects.
 

@@ -88,6 +88,7 @@ package enum ActorEffect: Equatable, Sendable {
     case reportEnded(Set<NodeID>)
     /// The store's primary requests these replicas for the next view.
     case requestReplicas(ReplicaRequest)
+    case requestFences(FenceRequest)
     case sendOutside(SocketID, [UInt8])
     case closeOutside(SocketID, code: UInt16)
 }

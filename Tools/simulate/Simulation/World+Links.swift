@@ -50,6 +50,9 @@ extension World {
             case .requestReplicas(let request):
                 hasActorChanges = true
                 sendToViews(index, .replicas(request))
+            case .requestFences(let request):
+                hasActorChanges = true
+                sendToViews(index, .fence(request))
             case .sendOutside(let socket, let bytes): sendOutside(bytes, on: socket)
             case .closeOutside(let socket, let code): closeOutside(socket, code: code)
             }

@@ -15,6 +15,7 @@ extension ViewMessage {
         case change = 10
         case prepareChange = 11
         case ended = 12
+        case fence = 13
     }
 
     public func encode() -> [UInt8] {
@@ -72,6 +73,10 @@ extension ViewMessage {
         case .ended(let servers):
             writer.byte(Kind.ended.rawValue)
             servers.encode(into: &writer)
+        case .fence(let request):
+            writer.byte(Kind.fence.rawValue)
+            writer.varint(request.view)
+            writer.nodes(request.servers)
         }
         return writer.bytes
     }
@@ -125,6 +130,11 @@ extension ViewMessage {
             let proposal = try Accepted(from: &reader)
             body = .prepareChange(proposal.ballot, proposal.view, try StoreChange(from: &reader))
         case .ended: body = .ended(try [StoreView.Departed](from: &reader))
+        case .fence:
+            let (view, servers) = try (reader.varint(), reader.nodes(max: StoreView.fencedMax))
+            let request = FenceRequest(view: view, servers: servers)
+            guard request.servers == servers else { throw .badValue }
+            body = .fence(request)
         }
         try reader.finish()
     }

@@ -45,6 +45,7 @@ struct Evidence: Sendable {
     private var foundersLeft: Int
     private var foundingEnd = Instant.never
     var departed = DepartedServers()
+    var fenceRequest: FenceRequest?
     let own: NodeID
     private let timing: ViewTiming
     private let start: Instant

@@ -51,6 +51,10 @@ struct ViewPlan {
                 && (view.store?.stopping.contains(server.id) == true
                     || evidence.member(server.id)?.metadata.state == .draining)
         }.map(\.id)
+        store.fenced = view.store?.fenced ?? []
+        if let request = evidence.fenceRequest, request.view == view.number {
+            store.fenced = request.granted(among: servers, store)
+        }
         return store
     }
 
@@ -111,7 +115,7 @@ struct ViewPlan {
             staying = staying.drop { $0.id < member.id }
             guard staying.first?.id != member.id, servers.count < GossipLimits.serversMax,
                 member.status == .alive, evidence.mayTakePart(member, in: view),
-                !excluded.contains(member.id),
+                !excluded.contains(member.id), !view.fences(member.id),
                 // A server opens no room before each listed server has offered its copies.
                 isEmpty || !member.metadata.isUnlinkedServer
             else { continue }

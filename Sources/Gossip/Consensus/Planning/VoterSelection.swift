@@ -42,7 +42,7 @@ struct VoterSelection {
         for member in present
         where member.status == .alive && evidence.mayTakePart(member, in: view) {
             guard let voter = voter(member), !staying.contains(voter),
-                !isListedWithLostDisk(voter, in: view)
+                !isListedWithLostDisk(voter, in: view), !view.fences(member.id)
             else { continue }
             if evidence.stableFrom(member.id) <= now, isReached(member, among: present) {
                 stable.append(voter)
@@ -102,7 +102,8 @@ struct VoterSelection {
         let present = evidence.present
         let candidates = present.filter { member in
             member.metadata.mayEnterView && evidence.mayTakePart(member, in: view)
-                && (view.voters.contains(member.id) || isReached(member, among: present))
+                && (view.voters.contains(member.id)
+                    || !view.fences(member.id) && isReached(member, among: present))
         }
         let others = candidates.count { !$0.isLaunched && $0.metadata.disk != 0 }
         guard others > 0 else { return isVoter }

@@ -1,6 +1,17 @@
 internal import Core
 
 extension StoreView {
+    /// The formats of views with a store. The second adds `unlisted`, and the third also `fenced`.
+    static let formats: ClosedRange<UInt8> = 4...fencedFormat
+    private static let unlistedFormat: UInt8 = 5
+    private static let fencedFormat: UInt8 = 6
+
+    /// The oldest format that can express this store.
+    var format: UInt8 {
+        guard fenced.isEmpty else { return Self.fencedFormat }
+        return unlisted.isEmpty ? Self.formats.lowerBound : Self.unlistedFormat
+    }
+
     func encode(into writer: inout WireWriter) {
         replicas.encode(into: &writer)
         writer.count(minimum)
@@ -11,15 +22,13 @@ extension StoreView {
         writer.byte(phase.rawValue)
         writer.count(serverChanges.count)
         for number in serverChanges { writer.varint(number) }
-        writer.count(stopping.count)
-        for id in stopping { writer.fixed(id.rawValue) }
-        guard !unlisted.isEmpty else { return }
-        writer.count(unlisted.count)
-        for id in unlisted { writer.fixed(id.rawValue) }
+        writer.nodes(stopping)
+        if format >= Self.unlistedFormat { writer.nodes(unlisted) }
+        if format >= Self.fencedFormat { writer.nodes(fenced) }
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader, hasUnlisted: Bool) throws(WireError) {
+    init(from reader: inout WireReader, format: UInt8) throws(WireError) {
         replicas = try [Replica](from: &reader)
         minimum = try reader.count(max: Self.minimumMax)
         departed = try [Departed](from: &reader)
@@ -30,13 +39,10 @@ extension StoreView {
         for _ in 0..<(try reader.count(max: Self.serverChangesMax)) {
             serverChanges.append(try reader.varint())
         }
-        for _ in 0..<(try reader.count(max: GossipLimits.serversMax)) {
-            stopping.append(NodeID(rawValue: try reader.fixed()))
-        }
-        for _ in 0..<(hasUnlisted ? try reader.count(max: Self.unlistedMax) : 0) {
-            unlisted.append(NodeID(rawValue: try reader.fixed()))
-        }
-        guard isWellFormed, hasUnlisted != unlisted.isEmpty else { throw .badValue }
+        stopping = try reader.nodes(max: GossipLimits.serversMax)
+        if format >= Self.unlistedFormat { unlisted = try reader.nodes(max: Self.unlistedMax) }
+        if format >= Self.fencedFormat { fenced = try reader.nodes(max: Self.fencedMax) }
+        guard isWellFormed, format == self.format else { throw .badValue }
     }
 }
 
@@ -48,8 +54,7 @@ extension ReplicaRequest {
         writer.varint(floor.view)
         writer.varint(floor.number)
         writer.count(endsMigration ? 1 : 0)
-        writer.count(learners.count)
-        for id in learners { writer.fixed(id.rawValue) }
+        writer.nodes(learners)
     }
 
     @_lifetime(reader: copy reader)
@@ -59,9 +64,7 @@ extension ReplicaRequest {
         minimum = try reader.count(max: StoreView.minimumMax)
         floor = try StoreView.Floor(view: reader.varint(), number: reader.varint())
         endsMigration = try reader.count(max: 1) == 1
-        for _ in 0..<(try reader.count(max: StoreView.replicasMax)) {
-            learners.append(NodeID(rawValue: try reader.fixed()))
-        }
+        learners = try reader.nodes(max: StoreView.replicasMax)
         guard isWellFormed else { throw .badValue }
     }
 }
@@ -121,8 +124,7 @@ extension StoreChange {
         case .recovery(let view, let lost):
             writer.byte(Kind.recovery.rawValue)
             writer.varint(view)
-            writer.count(lost.count)
-            for id in lost.sorted() { writer.fixed(id.rawValue) }
+            writer.nodes(lost.sorted())
         }
     }
 
@@ -133,13 +135,25 @@ extension StoreChange {
         case .replicas: self = .replicas(try ReplicaRequest(from: &reader))
         case .recovery:
             let view = try reader.varint()
-            var lost: [NodeID] = []
-            for _ in 0..<(try reader.count(max: GossipLimits.membersMax)) {
-                let id = NodeID(rawValue: try reader.fixed())
-                if let last = lost.last, id <= last { throw .badValue }
-                lost.append(id)
-            }
+            let lost = try reader.nodes(max: GossipLimits.membersMax)
+            guard zip(lost, lost.dropFirst()).allSatisfy(<) else { throw .badValue }
             self = .recovery(view: view, lost: Set(lost))
         }
+    }
+}
+
+extension WireWriter {
+    mutating func nodes(_ ids: [NodeID]) {
+        count(ids.count)
+        for id in ids { fixed(id.rawValue) }
+    }
+}
+
+extension WireReader {
+    @_lifetime(self: copy self)
+    mutating func nodes(max: Int) throws(WireError) -> [NodeID] {
+        var ids: [NodeID] = []
+        for _ in 0..<(try count(max: max)) { ids.append(NodeID(rawValue: try fixed())) }
+        return ids
     }
 }

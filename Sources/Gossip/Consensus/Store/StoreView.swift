@@ -62,6 +62,8 @@ public struct StoreView: Equatable, Sendable {
     static let departedMax = GossipLimits.serversMax
     /// Entries of `serverChanges`: a server that skips views needs only the latest ones.
     static let serverChangesMax = 8
+    /// Fenced servers in a view, in 1 KB. A scaler that ends more of them waits for the earlier ones.
+    static let fencedMax = 128
     /// The highest `minimum`.
     static let minimumMax = 2
 
@@ -87,6 +89,9 @@ public struct StoreView: Equatable, Sendable {
     /// The draining servers that will stop, in ascending order. Unlike a server on standby, they must not
     /// serve again, although the next proposer may not have received their records yet.
     public var stopping: [NodeID] = []
+    /// The launched servers that a scaler is ending, in ascending order. No instance of them becomes a server
+    /// or voter of the next view.
+    public var fenced: [NodeID] = []
 
     public init(replicas: [Replica] = [], minimum: Int = 1, departed: [Departed] = []) {
         self.replicas = replicas
@@ -105,6 +110,7 @@ public struct StoreView: Equatable, Sendable {
             && zip(serverChanges, serverChanges.dropFirst()).allSatisfy(<)
             && stopping.count <= GossipLimits.serversMax
             && zip(stopping, stopping.dropFirst()).allSatisfy(<)
+            && fenced.count <= Self.fencedMax && zip(fenced, fenced.dropFirst()).allSatisfy(<)
     }
 
     /// Whether two views up to this one are known to have the same servers.

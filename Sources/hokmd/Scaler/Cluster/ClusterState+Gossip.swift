@@ -22,6 +22,9 @@ extension ClusterState {
             own: Scaler(id: own.id, name: own.name), seesMajority: mayAct, scalers: [], servers: [],
             missing: view?.nodes ?? [])
         joinAddresses = [own.address]
+        if let view, let store = view.store {
+            fences = FenceRequest(view: view.number, servers: store.fenced)
+        }
         for member in members {
             let (id, metadata, isPresent) = (member.id, member.metadata, member.status.isPresent)
             if isPresent { missing.remove(id) }

@@ -85,6 +85,8 @@ package struct ClusterState: Equatable, Sendable {
     var joinAddresses: [Address] = []
     /// The ranks that scalers have announced, also those that have failed.
     package var ranks: [NodeID: ScalerRank] = [:]
+    /// The view's number and its fenced servers; nil if it has the format of release 0.3.0.
+    package var fences: FenceRequest?
 
     package init(
         own: Scaler, seesMajority: Bool, scalers: [Scaler], servers: [Server],

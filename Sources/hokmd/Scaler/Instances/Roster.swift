@@ -27,6 +27,7 @@ struct Roster: Sendable {
     var versions = VersionHistory()
     var inventory: Inventory
     var actions = ActionTracker()
+    var fences = Fences()
     /// Reasons for the next launches: one for each instance that has to be replaced.
     private var replacements: [String] = []
     /// The weight that was last sent to each node; 1 if none was sent.
@@ -62,7 +63,8 @@ struct Roster: Sendable {
 
     mutating func nextID(_ context: ScalerContext) -> InstanceID {
         serial += 1
-        return InstanceID(serial: serial, prefix: context.settings.namePrefix)
+        let id = InstanceID(serial: serial, prefix: context.settings.namePrefix)
+        return fences.contains(id) ? nextID(context) : id
     }
 
     mutating func insert(_ instance: Instance, _ context: inout ScalerContext) {
@@ -300,6 +302,7 @@ struct Roster: Sendable {
     /// Requests the action that each instance's phase needs.
     mutating func advanceActions(_ context: inout ScalerContext) {
         actions.countRunningCalls()
+        fences.update(for: instances, &context)
         for (index, instance) in instances.enumerated() {
             let (name, member) = (instance.id.name, members[instance.id.name])
             switch instance.phase {
@@ -316,7 +319,7 @@ struct Roster: Sendable {
                 actions.advance(
                     ScalerAction.ID(.terminate, name), reason: instance.reason,
                     repeats: context.settings.outcomeWithin,
-                    maySend: member?.isSafeToEnd ?? !instance.mayBeJoining(at: context.now),
+                    maySend: fences.allowEnd(of: instance.id) && member?.isSafeToEnd ?? true,
                     evidence, &context)
             }
         }
@@ -369,6 +372,7 @@ struct Roster: Sendable {
     mutating func stopActing(_ context: inout ScalerContext) {
         actions.concludeAll(evidence, &context)
         inventory.reset()
+        fences.stopActing()
         weights.removeAll()
     }
 }

@@ -1,5 +1,5 @@
 package import Core
-internal import Gossip
+package import Gossip
 package import Link
 package import Policy
 
@@ -33,6 +33,8 @@ package enum ScalerEffect: Equatable, Sendable {
     case alarm(ScalerAlarm, isRaised: Bool)
     /// Reports to gossip that these servers no longer run.
     case ended(Set<NodeID>)
+    /// Goes to the voters. It is repeated until a view has these fences.
+    case fence(FenceRequest)
 }
 
 /// A task of a rollout, besides launches and drains.

@@ -92,6 +92,7 @@ package struct ScalerMachine: Sendable {
         let cluster = rollouts.allowingForRoleChanges(cluster, roster)
         self.cluster = cluster
         roster.setMembers(cluster.servers)
+        roster.fences.present = cluster.fences
         if !cluster.seesMajority { roster.assumeLaunchedHaveServed() }
         planner.collector.keep(Set(cluster.servers.filter(\.state.isPresent).map(\.name)))
     }

@@ -1,4 +1,5 @@
 package import Core
+package import Gossip
 package import Link
 package import Policy
 
@@ -20,6 +21,7 @@ extension ScalerNode {
         case confirmAlive(NodeID)
         /// Reports to gossip that these servers no longer run.
         case confirmEnded(Set<NodeID>)
+        case fence(FenceRequest)
         /// Broadcasts the order to drain.
         case drain(NodeID, ScalerAction)
         /// Removes a failed member from the cluster, as `hokmd forget` does.

@@ -233,6 +233,7 @@ package struct ScalerNode {
         case .rollout(.check(let server)): effects.append(.check(server))
         case .keep(let minute): effects.append(.storeMinute(minute))
         case .ended(let servers): effects.append(.confirmEnded(servers))
+        case .fence(let request): effects.append(.fence(request))
         case .alarm(let alarm, let isRaised):
             let text = machine.alarms.raised.first { $0.alarm == alarm }?.text
             effects.append(.log(.alarm(alarm, isRaised: isRaised, text: text)))

@@ -278,6 +278,7 @@ final class ScalerLoop {
         case .setOwnWeight(let weight): reports.setWeight(weight)
         case .confirmAlive(let server): gossip.confirmAlive(server)
         case .confirmEnded(let servers): confirmEnded(servers)
+        case .fence(let request): gossip.request(request)
         case .drain(let server, _): gossip.drain(server)
         case .forget(let server): gossip.forget(server)
         case .launch(let request, let action):

@@ -43,11 +43,12 @@ import Testing
         #expect(try Promises(decoding: empty.encode()) == empty)
     }
 
-    @Test(arguments: [(4, []), (5, [NodeID(rawValue: 7)])])
+    @Test(arguments: [(4, []), (5, [NodeID(rawValue: 7)]), (6, [])])
     func `a view with a store keeps its format`(format: Int, removed: [NodeID]) throws {
         let golden = try File.read("\(Checkout.fixtures)/Formats/view-\(format)", bytesMax: 1_024)
         var (store, writer) = (store, WireWriter(reserving: 128))
         store.unlisted = removed
+        if format == 6 { store.fenced = [NodeID(rawValue: 7)] }
         (store.serverChanges, store.stopping) = ([4, 8], [NodeID(rawValue: 3)])
         withStore(store).encode(into: &writer)
         #expect(writer.bytes == golden)
@@ -103,6 +104,7 @@ import Testing
             .recover(lineage: 1 << 40, after: 9, absent: view.servers.map(\.id)),
             .recoveryAnswer(lineage: 1 << 40, agrees: true),
             .chosen(withStore(store)), .ended(store.departed),
+            .fence(FenceRequest(view: 9, servers: view.servers.map(\.id))),
             .change(.replicas(ReplicaRequest(view: 9, replicas: store.replicas, minimum: 2))),
             .prepareChange(ballot, withStore(store), .recovery(view: 8, lost: view.nodes)),
         ]

@@ -133,7 +133,7 @@ final class Cloud {
         let result =
             !haveFaultsEnded && random.chance(callFaults)
             ? faults.randomElement(using: &random) ?? .fails : .works
-        let isSlow = !haveFaultsEnded && action.id.kind == .launch && random.chance(callFaults / 2)
+        let isSlow = !haveFaultsEnded && random.chance(callFaults / 2)
         let wait = random.pick(isSlow ? 1_000...9_000 : 10...800)
         calls.append(
             Call(
@@ -271,7 +271,7 @@ final class Cloud {
                 return true
             }
             if isGone(index, in: world) { return true }
-            oracle.checkTermination(of: name, at: index, holding: roomCount(index))
+            oracle.checkTermination(of: name, at: index, holding: roomCount(index), in: world)
             return world.retire(index)
         }
         guard instances[name] == nil else { return true }

@@ -4,7 +4,9 @@ internal import Scaler
 extension InjectedClusterBug {
     package var isOfScalers: Bool {
         switch self {
-        case .endedInsteadOfDrained, .emptinessAssumed, .everyScalerActs, .deathUnseen: true
+        case .endedInsteadOfDrained, .emptinessAssumed, .everyScalerActs, .deathUnseen,
+            .fenceNotAwaited:
+            true
         default: false
         }
     }
@@ -12,7 +14,9 @@ extension InjectedClusterBug {
     func changed(_ cluster: ClusterState) -> ClusterState {
         var cluster = cluster
         switch self {
+        case .fenceNotAwaited: cluster.fences = nil
         case .emptinessAssumed:
+            cluster.fences = nil
             for index in cluster.servers.indices
             where [.draining, .failed].contains(cluster.servers[index].state) {
                 (cluster.servers[index].rooms, cluster.servers[index].isInView) = (0, false)

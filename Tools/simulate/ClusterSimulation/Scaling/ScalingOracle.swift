@@ -97,9 +97,11 @@ final class ScalingOracle {
 
     // MARK: Results
 
-    /// Checks an instance that is about to be ended.
-    func checkTermination(of name: String, at index: Int, holding rooms: Int) {
+    /// Checks an instance that is about to be ended. It must have no rooms, and no view may give it any.
+    func checkTermination(of name: String, at index: Int, holding rooms: Int, in world: World) {
         expect(rooms == 0, "\(name) (n\(index)) is ended with \(rooms) rooms")
+        let state = world.viewCheck.latest?.server(world.nodes[index].id)?.state
+        expect(state != .serving, "\(name) (n\(index)) is ended while it serves")
     }
 
     func checkInstanceCount(of cloud: Cloud, in world: World) {

@@ -91,6 +91,7 @@ final class SimulatedScaler {
         case .storeLoad(let load, let server): cluster.loads[server] = (load, now)
         case .confirmAlive(let server): return [.confirmAlive(server)]
         case .confirmEnded(let servers): return [.reportEnded(servers)]
+        case .fence(let request): return [.requestFences(request)]
         case .launch(_, let action), .terminate(_, let action): callProvisioner(action)
         case .drain(_, let action) where cloud.bug == .endedInsteadOfDrained:
             callProvisioner(

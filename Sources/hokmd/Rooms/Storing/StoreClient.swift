@@ -256,13 +256,12 @@ final class StoreClient: RoomStore {
         )
     }
 
-    /// A server that the view gives no rooms may stop when it holds none. The last servers need their
+    /// A server that the view lists as draining may stop when it holds no room. One that it does not list may
+    /// still get all rooms, from a view that was proposed before its drain. The last servers need their
     /// successors until all rooms are exact, which the primary announces.
     private func mayPark(_ manager: borrowing RoomManager) -> Bool {
         let map = manager.map
-        let isRelieved =
-            !manager.cluster.isInView
-            || map.isDraining(manager.instance) && !map.servers.allSatisfy(map.isDraining)
+        let isRelieved = map.isDraining(manager.instance) && !map.servers.allSatisfy(map.isDraining)
         return manager.holdsNothing && (isRelieved || connection.isStalled)
             || hasFlushed && connection.primary.isFlushed
     }

@@ -110,6 +110,24 @@ import Testing
         expect(before, isExact: true)
     }
 
+    /// Found by cluster seed 154594118626.
+    @Test func `a new server that stops stores the rooms that a late view gives it`() {
+        let (disks, servers) = stage.found()
+        let before = play()
+        let new = stage.add(hasDisk: false)
+        stage.announce()
+        new.server?.park(now: stage.now)
+        stage.wait(100)
+        stage.draining = Set(servers.map(\.instance))
+        stage.choose(servers + [new])
+        stage.wait(100)
+        #expect(new.server?.hasParked == true)
+        #expect(store.disks[disks[0].id]?.contents.rooms[stage.code]?.isExact == true)
+        #expect(new.server?.manager.counters.roomsTakenOver == 1)
+        stage.restartAll()
+        expect(before, isExact: true)
+    }
+
     @Test func `a record stays exact when another stopping server has left`() {
         let (disks, _) = stage.found()
         play()

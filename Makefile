@@ -139,7 +139,7 @@ bench-durability: bench-dependencies release
 bench-site: bench release
 	artifacts/hokmd-bench site --binary $(PROGRAM) $(FLAGS)
 
-# A restore and a backup of 300,000 results, and the moves meanwhile.
+# A restore, a backup and a refill of 300,000 results, and the moves meanwhile.
 .PHONY: bench-backup
 bench-backup: test-dependencies release
 	Tools/bench/cluster/backup $(PROGRAM) $(FLAGS)

@@ -29,7 +29,7 @@ final class StoreDraft {
         try tables.database.execute(
             """
             PRAGMA journal_mode = OFF; PRAGMA synchronous = FULL; PRAGMA secure_delete = OFF;
-            \(StoreSchema.creation); PRAGMA cache_size = -16384
+            \(StoreSchema.creation); PRAGMA cache_size = -2048
             """)
     }
 

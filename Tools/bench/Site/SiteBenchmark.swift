@@ -10,7 +10,7 @@ struct SiteBenchmark: AsyncParsableCommand {
         commandName: "site", abstract: "Measures orders and the delivery of results.")
 
     enum Scenario: String, CaseIterable, ExpressibleByArgument {
-        case orders, latency, backlog, refill, user
+        case orders, latency, backlog, user
     }
 
     @Argument(help: "What to measure, each in a new cluster.")
@@ -29,7 +29,7 @@ struct SiteBenchmark: AsyncParsableCommand {
     var matches: Int = 1_000
 
     @Option(
-        help: "The number of undelivered results of `backlog`, `refill` and `user`.",
+        help: "The number of undelivered results of `backlog` and `user`.",
         transform: positiveCount)
     var results: Int = 100_000
 
@@ -52,7 +52,6 @@ struct SiteBenchmark: AsyncParsableCommand {
                 case .latency: try await measureLatency(office, fleet)
                 case .backlog: try await measureBacklog(office, fleet)
                 case .user: try await measureUser(office)
-                case .refill: try await measureRefill(office, fleet)
                 }
             } catch {
                 printLine(fleet.tail(30))
@@ -125,36 +124,6 @@ struct SiteBenchmark: AsyncParsableCommand {
         }
         printLine(
             "user: \(count) matches among \(results) results; a list took \(Self.text(times))")
-    }
-
-    /// Adds a replica while matches are played one after the other.
-    private func measureRefill(_ office: SiteOffice, _ fleet: Fleet) async throws {
-        try await office.endpoint.goDown()
-        try await cancel(0..<results, at: office)
-        var options = SimulatedClients.Options()
-        options.think = .milliseconds(1)...(.milliseconds(5))
-        let players = try await SimulatedClients(options)
-        try await players.setEndpoints(of: fleet.balancers)
-        let start = NIODeadline.now()
-        // A disk on a machine of its own gets a place even beside three others.
-        let new = try await fleet.start(.all, flags: ["--machine", "other"])
-        let before = try fleet.running.map(Self.residentMegabytes)
-        var (most, played) = (before, 0)
-        while !new.hasLogged("store replicas", new.name) {
-            guard .now() < start + .minutes(10) else { throw ConditionNotMet(what: "a replica") }
-            _ = try await office.play("\(played)", on: players)
-            most = try zip(most, fleet.running).map { max($0, try Self.residentMegabytes(of: $1)) }
-            played += 1
-        }
-        let seconds = Double((NIODeadline.now() - start).nanoseconds) / 1e9
-        let problems = try await players.abort().problems
-        guard problems.isEmpty else { throw ConditionNotMet(what: "no problem: \(problems)") }
-        printLine(
-            "refill: \(results) results in \(twoDecimals(seconds)) s, beside \(played) matches")
-        for (node, (before, most)) in zip(fleet.running, zip(before, most)) {
-            printLine(
-                "refill: \(node.name) grew from \(twoDecimals(before)) to \(twoDecimals(most)) MB")
-        }
     }
 
     private func measureBacklog(_ office: SiteOffice, _ fleet: Fleet) async throws {

@@ -168,6 +168,7 @@ final class Cloud {
         changeLoad()
         handleCrashes(in: &world)
         answerCalls(in: &world)
+        startLateInstances(in: &world)
         answerListRequests(in: world)
         scalers = scalers.filter { world.nodes[$0.key].isAlive }
         oracle.checkInstanceCount(of: self, in: world)
@@ -279,10 +280,23 @@ final class Cloud {
             instances[name] = .some(nil)
             return true
         }
+        start(name, in: &world)
+        return true
+    }
+
+    private func start(_ name: String, in world: inout World) {
         let index = world.addNode(founders: 0, modes: .server, name: name)
         instances[name] = index
         world.start(index)
-        return true
+    }
+
+    /// An instance that has hung may start at the worst moment: while the call that ends it is under way.
+    private func startLateInstances(in world: inout World) {
+        for id in calls.map(\.action.id) where id.kind == .terminate && !haveFaultsEnded {
+            if instances[id.subject] == .some(nil), random.chance(0.3) {
+                start(id.subject, in: &world)
+            }
+        }
     }
 
     private func answerListRequests(in world: World) {

@@ -24,6 +24,10 @@ package enum ScalerLimits {
     static let callsAtOnce = 16
     /// After this time a node has either received the order to drain or never will.
     static let drainOrderTimeMax = Duration.seconds(5)
+    /// A server whose launch is taken back in this time has had no chance to join.
+    static let earlyLaunchTime = Duration.seconds(10)
+    /// A server whose process runs is known to the scaler within this time.
+    static let joinTime = Duration.seconds(2)
     /// A version is bad if this many of its servers did not become ready. A single failure may be
     /// chance.
     static let releaseFailures = 2

@@ -17,7 +17,10 @@ struct Fences: Sendable {
         present?.servers.contains(NodeID(name: id.name)) ?? false
     }
 
-    func allowEnd(of id: InstanceID) -> Bool { present == nil || contains(id) }
+    /// Views without fences leave only a short wait for a server that may be joining.
+    func allowEnd(of instance: Instance, at now: Moment) -> Bool {
+        present == nil ? !instance.mayBeJoining(at: now) : contains(instance.id)
+    }
 
     /// Requests a change if one is due. A fence outlasts its server by the longest time of a call.
     mutating func update(for instances: [Instance], _ context: inout ScalerContext) {

@@ -48,6 +48,13 @@ package struct Instance: Equatable, Sendable {
     /// Whether it may have been given rooms. Any member may: a scaler does not see every view.
     var mayHaveServed: Bool { hasJoined || wasInView }
 
+    /// Whether its launch was taken back so soon that it may be joining right now. A provisioner may
+    /// report a failure although the server runs, and that server would get rooms while it is being ended.
+    func mayBeJoining(at now: Moment) -> Bool {
+        isRequested && !mayHaveServed && since - launchedAt < ScalerLimits.earlyLaunchTime
+            && now - since < ScalerLimits.joinTime
+    }
+
     var isPlanned: Bool { phase == .ready || phase == .launching }
 
     package init(id: InstanceID, launchedAt: Moment, version: String? = nil, reason: String) {

@@ -319,7 +319,8 @@ struct Roster: Sendable {
                 actions.advance(
                     ScalerAction.ID(.terminate, name), reason: instance.reason,
                     repeats: context.settings.outcomeWithin,
-                    maySend: fences.allowEnd(of: instance.id) && member?.isSafeToEnd ?? true,
+                    maySend: fences.allowEnd(of: instance, at: context.now)
+                        && member?.isSafeToEnd ?? true,
                     evidence, &context)
             }
         }

@@ -34,7 +34,7 @@ CALM := docs/commands end-to-end/FiguresTests
 ALONE := end-to-end/Failover
 # The longest suites start early, so that none of them runs by itself at the end.
 LONG := $(addprefix end-to-end/,GarbageTests LoadTests FullStops Partitions BrokenPaths LargeFiles SurroundingsTests)
-BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines store users backups joins figures)
+BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines store returns users backups joins figures)
 
 ifdef FILTER
 test: build-tests

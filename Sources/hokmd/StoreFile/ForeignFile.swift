@@ -3,8 +3,8 @@ internal import Ledger
 internal import Platform
 package import Store
 
-/// The `store.db` of a cluster that the node has left. It is named `store.db.foreign` until the
-/// present store has its entries. Every call blocks.
+/// The `store.db` of a cluster that the node has left, or one with commits that its cluster has lost. It is
+/// named `store.db.foreign` until the present store has its entries. Every call blocks.
 package enum ForeignFile {
     static let label = "foreign"
 
@@ -19,24 +19,28 @@ package enum ForeignFile {
         } catch { throw StoreProblem(error) }
     }
 
-    /// Passes the intact entries and revocations of all such files to `store`, and keeps the files as `*.old`.
-    ///
-    /// - Parameter store: returns when the rows are committed.
-    package static func exportAll(in folder: String, to store: ([StoreRow]) -> Void)
-        throws(StoreProblem)
-    {
+    /// The paths of all such files. No refill may run meanwhile, since it renames a file before its log.
+    package static func paths(in folder: String) throws(StoreProblem) -> [String] {
         let names: [String]
         let prefix = "\(ReplicaFile.name).\(label)"
         do { names = try Folder.names(in: folder) } catch { throw StoreProblem(error) }
-        for name in names.sorted()
-        where name.hasPrefix(prefix)
-            && name.dropFirst(prefix.count).allSatisfy({ $0 == "." || $0.isNumber })
-        {
-            let files = DatabaseFiles(path: "\(folder)/\(name)")
-            do { try export(files.path, to: store) } catch {
+        return names.sorted().filter { name in
+            name.hasPrefix(prefix)
+                && name.dropFirst(prefix.count).allSatisfy { $0 == "." || $0.isNumber }
+        }.map { "\(folder)/\($0)" }
+    }
+
+    /// Passes the intact entries and revocations of these files to `store`, and keeps the files as `*.old`.
+    ///
+    /// - Parameter store: returns when the rows are committed.
+    package static func exportAll(_ paths: [String], to store: ([StoreRow]) -> Void)
+        throws(StoreProblem)
+    {
+        for path in paths {
+            do { try export(path, to: store) } catch {
                 guard error.isPermanent else { throw error }
             }
-            try files.putAside()
+            try DatabaseFiles(path: path).putAside()
         }
     }
 

@@ -181,7 +181,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
         let former = try state().position
         guard folder.draft != nil else { throw .noDraft }
         try translating { () throws(StoreProblem) in
-            try folder.installDraft(at: position, over: former)
+            try folder.installDraft(at: position, over: former, entryBytesMax: entryBytesMax)
         }
     }
 

@@ -10,6 +10,7 @@ internal import SystemPackage
 /// | the former file | is kept as |
 /// |---|---|
 /// | of another cluster | a `ForeignFile`, unless it is empty |
+/// | with orders or results that its refill has lost | a `ForeignFile` |
 /// | damaged, from before a recovery, or ahead of its refill | `store.db.old`, `.old.2`, …, for good |
 /// | behind its refill | `store.db.replaced`, until the next refill begins |
 /// | without any batch | nothing |
@@ -81,7 +82,8 @@ final class ReplicaFolder {
     }
 
     /// - Parameter former: the position of the open file.
-    func installDraft(at position: StorePosition, over former: StorePosition?) throws(StoreProblem)
+    func installDraft(at position: StorePosition, over former: StorePosition?, entryBytesMax: Int)
+        throws(StoreProblem)
     {
         var (position, former) = (position, former)
         if try isForeign(to: position.lineage) {
@@ -93,6 +95,11 @@ final class ReplicaFolder {
             }
             try retireForeignFile()
             former = nil
+        } else if try draftLacksCommits(entryBytesMax: entryBytesMax) {
+            try retireForeignFile()
+            former = nil
+            loss =
+                "\(ReplicaFile.name) had orders or results that the store has lost; the node adds them"
         }
         try draft.take()?.finish(DiskState(position: position))
         disconnect()
@@ -111,6 +118,14 @@ final class ReplicaFolder {
             }
         } catch { throw StoreProblem(error) }
         _ = try connect()
+    }
+
+    private func draftLacksCommits(entryBytesMax: Int) throws(StoreProblem) -> Bool {
+        guard let refill = draft?.tables else { return false }
+        return try attempt { open throws(StoreProblem) in
+            try RefillCheck(former: open.tables, refill: refill, entryBytesMax: entryBytesMax)
+                .findsLoss()
+        }
     }
 
     func isForeign(to lineage: UInt64) throws(StoreProblem) -> Bool {

@@ -14,7 +14,7 @@ final class StoreDraft {
 
     private(set) var writtenAt = ContinuousClock.now
     private let files: DatabaseFiles
-    private let tables: StoreTables
+    let tables: StoreTables
     private var unsyncedBytes = 0
 
     /// No step has to sync much more than this, and the pages that it has changed in the indexes.

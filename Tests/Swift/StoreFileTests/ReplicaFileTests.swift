@@ -206,7 +206,7 @@ import Testing
 
     private func exportedKeys() throws -> [String] {
         var keys: [String] = []
-        try ForeignFile.exportAll(in: disk.folder) { page in
+        try ForeignFile.exportAll(ForeignFile.paths(in: disk.folder)) { page in
             for case .entry(let key, _) in page { keys.append(key) }
         }
         return keys
@@ -241,13 +241,13 @@ import Testing
         let empty = try Disk()
         try empty.open().refill([], at: .at(1))
         #expect(empty.others.isEmpty)
-        for number: UInt64 in 3...5 { try disk.open().refill([], at: .at(number)) }
+        for number: UInt64 in 3...5 { try disk.open().refill(StoreRow.sample, at: .at(number)) }
         #expect(disk.others == ["store.db.replaced"])
     }
 
     @Test(arguments: [StorePosition.at(1), .at(9, view: 2), .at(9, lineage: 1 << 63 + 1)])
     func `a file that may have other commits is kept for good`(position: StorePosition) throws {
-        for _ in 1...3 { try disk.open().refill([], at: position) }
+        for _ in 1...3 { try disk.open().refill(StoreRow.sample.suffix(5), at: position) }
         let copy = try Disk()
         try copy.put(disk.bytes(".old"))
         #expect(try copy.open().all == StoreRow.sample)

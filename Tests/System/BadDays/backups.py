@@ -52,7 +52,7 @@ def test_the_first_node_of_three_waits_for_its_cluster_and_changes_no_match(worl
     assert "open" not in first.command("restore", first.backup_file)
     first.run()
     wait("all nodes are ready", lambda: agree(nodes))
-    first.wait_for_log("results of another cluster imported")
+    first.wait_for_log("results imported")
     assert first.results() == {"ended-later", *later}
     third.cancel("still-open")
     world.site.wait_for(["still-open"])

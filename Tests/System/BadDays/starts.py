@@ -172,7 +172,7 @@ def test_a_former_cluster_leaves_its_results_to_the_next_and_its_rooms_in_a_file
         (node.state / "promises").write_text("damaged")
         assert node.run().order(paid[0])[0] == 200
         node.wait_for_alarm("belongs to another cluster")
-        node.wait_for_log("results of another cluster imported")
+        node.wait_for_log("results imported")
         assert ask(node, "watch", room=rooms[0].code)["code"] == "no_such_room"
         with contextlib.closing(sqlite3.connect(node.state / former)) as database:
             assert database.execute("SELECT count(*) FROM rooms").fetchone()[0] >= 2
@@ -190,7 +190,7 @@ def test_nodes_that_join_another_cluster_bring_their_results(world):
     for node in single, spare:
         node.stop()
         node.settings["join"] = first.address("gossip")
-        node.run().wait_for_log("results of another cluster imported")
+        node.run().wait_for_log("results imported")
         if node is single:
             wait_for_replicas([first, second, single])
     expect_results(world, first, paid, owed)

@@ -108,6 +108,8 @@ public struct StoredEntry: Equatable, Sendable {
     /// The sum of the delays between its attempts.
     public var waited: Milliseconds
 
+    package static let keptTime: Milliseconds = 30 * 86_400_000
+
     public init(
         _ entry: LedgerEntry, storedAt: Milliseconds, due: Milliseconds?, waited: Milliseconds = 0
     ) {

@@ -124,7 +124,7 @@ struct StoreMachine {
             header.scheduleLead += RetrySchedule.delays.upperBound + Self.unwrittenTimeMax
         }
         header.time = max(header.time, now + clockOffset)
-        if proposal.hasWebhook { header.owesUntil = header.time + Transaction.keptTime }
+        if proposal.hasWebhook { header.owesUntil = header.time + StoredEntry.keptTime }
         return header
     }
 

@@ -19,7 +19,6 @@ struct Transaction {
     /// The keys of the new events.
     private(set) var posted: [String] = []
 
-    static let keptTime: Milliseconds = 30 * 86_400_000
     /// In this time the site gets the answer to the request that has caused a result.
     private static let keptTimeMin: Milliseconds = 10_000
     /// Deleting so many entries takes a few milliseconds.
@@ -99,7 +98,7 @@ struct Transaction {
     ///
     /// - Returns: how many it has deleted.
     mutating func prune() throws(LedgerFailure) -> Int {
-        let expiry = header.time - Self.keptTime
+        let expiry = header.time - StoredEntry.keptTime
         var (excess, count) = (try contents.usage().excessBytes, 0)
         let isOwed = header.time < header.owesUntil
         for stage: StoredEntry.Stage in [.pruned, .settled] + (isOwed ? [] : [.scheduled]) {
@@ -189,7 +188,7 @@ extension LedgerEntry {
     }
 
     package func mayBeForgotten(at seconds: UInt64) -> Bool {
-        time + UInt64(Transaction.keptTime / 1_000) - 86_400 < seconds
+        time + UInt64(StoredEntry.keptTime / 1_000) - 86_400 < seconds
     }
 
     /// While the ledgers are in use, their rule decides between two entries. Afterwards an entry from

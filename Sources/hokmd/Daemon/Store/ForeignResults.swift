@@ -12,8 +12,8 @@ import Store
 import StoreFile
 import Synchronization
 
-/// Takes the orders, results and revocations of a cluster that this node has left to the primary of its present
-/// one. The site may still lack them, and their IDs must stay used.
+/// Takes the orders, results and revocations of each `ForeignFile` to the primary. The site may still lack them,
+/// and their IDs must stay used.
 ///
 /// It blocks on a queue of its own. After a crash it begins again, which changes no stored entry.
 final class ForeignResults: Sendable {
@@ -21,8 +21,8 @@ final class ForeignResults: Sendable {
     private let queries: NodeQueries
     private let log: Logger
     private let queue = DispatchQueue(label: "foreign-results")
-    /// The latest lineage for which the work was queued.
-    private let lineage = Mutex<UInt64?>(nil)
+    /// The latest view for which the work was queued. Any refill may leave a file, and a view follows it.
+    private let queued = Mutex<(lineage: UInt64, number: UInt64)>((0, 0))
 
     private static let retrySeconds: UInt32 = 1
 
@@ -33,8 +33,8 @@ final class ForeignResults: Sendable {
     func start() {
         queries.gossip.subscribe { [self] update in
             guard update.snapshot.establishedPrimary != nil,
-                let present = update.snapshot.view?.lineage,
-                lineage.withLock({ exchange(&$0, with: present) }) != present
+                let present = update.snapshot.view.map({ ($0.lineage, $0.number) }),
+                queued.withLock({ exchange(&$0, with: present) }) != present
             else { return }
             queue.async { while !self.exportFiles() { sleep(Self.retrySeconds) } }
         }
@@ -69,11 +69,11 @@ final class ForeignResults: Sendable {
     private func exportFiles() -> Bool {
         let snapshot = queries.gossip.snapshot
         guard snapshot.establishedPrimary != nil, let view = snapshot.view,
-            disk.retireFile(unlessOf: view.lineage)
+            let paths = disk.foreignFiles(of: view.lineage)
         else { return false }
         var count = 0
         do {
-            try ForeignFile.exportAll(in: disk.meter.results.folder) { page in
+            try ForeignFile.exportAll(paths) { page in
                 var writer = WireWriter()
                 page.write(to: &writer)
                 while !send(.adopt(writer.bytes)) { sleep(Self.retrySeconds) }
@@ -81,7 +81,7 @@ final class ForeignResults: Sendable {
             }
         } catch { return false }
         if count > 0 {
-            log.notice("results of another cluster imported", metadata: ["entries": "\(count)"])
+            log.notice("results imported", metadata: ["entries": "\(count)"])
         }
         return true
     }

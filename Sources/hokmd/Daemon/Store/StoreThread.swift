@@ -12,7 +12,7 @@ import StoreFile
 import Synchronization
 
 /// Runs all work on a replica's file or database, in order and off the event loops. Its methods don't wait,
-/// except `retireFile`.
+/// except `foreignFiles`.
 final class StoreThread: Sendable {
     let site: SiteWebhook?
     let meter: StoreMeter
@@ -118,11 +118,13 @@ final class StoreThread: Sendable {
         submit { _ = $0.retireFile(unlessOf: lineage) }
     }
 
-    /// Blocks until `store.db` is not that of another cluster, or returns false.
-    func retireFile(unlessOf lineage: UInt64) -> Bool {
-        var isDone = false
-        queue.sync { work { isDone = $0.retireFile(unlessOf: lineage) } }
-        return isDone
+    /// The paths of all `ForeignFile`s; nil while `store.db` may still be that of another cluster. It blocks.
+    func foreignFiles(of lineage: UInt64) -> [String]? {
+        queue.sync {
+            var isRetired = false
+            work { isRetired = $0.retireFile(unlessOf: lineage) }
+            return isRetired ? try? ForeignFile.paths(in: meter.results.folder) : nil
+        }
     }
 
     func resumeDeliveries() { submit { $0.resumeDeliveries() } }

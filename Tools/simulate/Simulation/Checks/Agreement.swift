@@ -34,15 +34,17 @@ extension World {
             ? nil : "\(node.name) knows \(known) of \(live.count) members"
     }
 
-    private func viewDisagreement(of live: [SimulatedNode]) -> String? {
+    private func viewDisagreement(of members: [SimulatedNode]) -> String? {
         guard let latest = viewCheck.latest else { return "there is no view" }
-        for node in live {
+        for node in members {
             guard let view = node.views.installed else { return "\(node.name) has no view" }
             if view != latest {
                 return "\(node.name) is at view \(view.number) of \(latest.number)"
             }
             if !node.views.seesMajority { return "\(node.name) sees no majority" }
         }
+        // The scalers are paused during this check. `ScalingOracle` then requires that they end these servers.
+        let live = members.filter { latest.store?.fenced.contains($0.id) != true }
         let servers = live.filter { $0.modes.contains(.server) }.sorted { $0.id < $1.id }
         guard latest.servers.map(\.id) == servers.map(\.id) else {
             return "view \(latest.number) has \(latest.servers.count) of \(servers.count) servers"

@@ -52,6 +52,8 @@ package enum ActorInput: Equatable, Sendable {
     /// Gossip has a new record of a member, possibly of this node itself.
     case member(Member)
     case keyring(Keyring)
+    /// Gossip has the list of members of another node.
+    case joined
     /// Whether the node sees a majority of the voters, and whether it considers itself isolated.
     /// Only sent if the world has a controller.
     case reachability(seesMajority: Bool, isIsolated: Bool)

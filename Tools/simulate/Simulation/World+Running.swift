@@ -126,7 +126,8 @@ extension World {
             nodes[index].keyring = keyring
             sendToActors(index, .keyring(keyring))
         case .announcement(let bytes, _): receiveDrainOrder(bytes, at: index)
-        case .joined, .nameTaken, .keyOperation: break
+        case .joined: sendToActors(index, .joined)
+        case .nameTaken, .keyOperation: break
         }
     }
 

@@ -200,8 +200,8 @@ final class RoomsLoop {
         let draining = snapshot.present.filter { $0.state == .draining }
             .map { ServerInstance(id: $0.id, instance: $0.instance) }
         let regions = snapshot.members.reduce(into: [:]) { $0[$1.id] = $1.region }
-        var balancers: Set<NodeID> = []
-        if server.isJoining, let view = snapshot.view {
+        var balancers: Set<NodeID>?
+        if server.isJoining, snapshot.hasJoined, let view = snapshot.view {
             balancers = BrokenPaths.awaitedBalancers(among: snapshot.participants, in: view)
         }
         run {

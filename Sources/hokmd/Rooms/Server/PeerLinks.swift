@@ -78,18 +78,21 @@ struct AwaitedLinks {
     /// The servers that may have rooms to offer.
     var servers: [NodeID] = []
     var balancers: [NodeID] = []
+    /// Whether the balancers are still unknown. A view can arrive before the list of members.
+    var lacksMembers = false
 
-    var isEmpty: Bool { servers.isEmpty && balancers.isEmpty }
+    var isEmpty: Bool { servers.isEmpty && balancers.isEmpty && !lacksMembers }
 }
 
 extension AwaitedLinks {
     init(
-        of own: NodeID, in view: View, balancers: Set<NodeID>, _ peers: PeerTable,
+        of own: NodeID, in view: View, balancers: Set<NodeID>?, _ peers: PeerTable,
         _ gateways: GatewayTable
     ) {
-        servers = view.servers.filter {
-            $0.id != own && $0.state != .warming && peers.connectedServer($0.id) == nil
-        }.map(\.id)
-        self.balancers = balancers.filter { !gateways.hasGateway(on: $0) }.sorted()
+        let others = view.servers.filter { $0.id != own && $0.state != .warming }.map(\.id)
+        servers = others.filter { peers.connectedServer($0) == nil }
+        self.balancers = (balancers ?? []).filter { !gateways.hasGateway(on: $0) }.sorted()
+        // The only server takes no room from another one, and may have no node to get the list from.
+        lacksMembers = balancers == nil && !others.isEmpty
     }
 }

@@ -22,7 +22,7 @@ public struct RoomServer {
     private var gateways = GatewayTable()
     private var peers = PeerTable()
     public private(set) var isJoining = true
-    private var balancers: Set<NodeID> = []
+    private var balancers: Set<NodeID>? = []
     private var effects: Deque<RoomServerEffect> = []
 
     public static let reportInterval = Duration.seconds(1)
@@ -109,10 +109,11 @@ public struct RoomServer {
     ///   - views: every view since the last call, in order. A room continues from one view to the
     ///     next only if none is missing.
     ///   - draining: the present members that drain according to gossip.
-    ///   - balancers: those that a joining server waits for (`BrokenPaths.awaitedBalancers`).
+    ///   - balancers: those that a joining server waits for (`BrokenPaths.awaitedBalancers`); nil until
+    ///     gossip has the cluster's members.
     public mutating func updateCluster(
         views: [View], draining: Set<ServerInstance>, seesMajority: Bool,
-        regions: [NodeID: String] = [:], balancers: Set<NodeID> = [],
+        regions: [NodeID: String] = [:], balancers: Set<NodeID>? = [],
         roster: KeeperRoster = KeeperRoster(), now: Milliseconds
     ) {
         store.update(roster, in: manager.map.view)

@@ -140,6 +140,21 @@ import Testing
         #expect(popEffects().contains(.ready))
     }
 
+    @Test(arguments: [false, true])
+    func `only the sole server is ready before it has the list of members`(isSole: Bool) {
+        func isReady(balancers: Set<NodeID>?) -> Bool {
+            popEffects()
+            server.updateCluster(
+                views: [], draining: [], seesMajority: true, balancers: balancers, now: 0)
+            return popEffects().contains(.ready)
+        }
+        _ = install([isSole ? own : peer])
+        server.linkUp(link(1, .accepted), now: 0)
+        server.linkUp(link(2, .dialled), now: 0)
+        #expect(isReady(balancers: nil) == isSole)
+        #expect(isReady(balancers: []))
+    }
+
     @Test func `a request that arrives before the dialled link is answered on that link`() {
         let view = install([own, peer])
         server.linkUp(link(1, .accepted), now: 0)

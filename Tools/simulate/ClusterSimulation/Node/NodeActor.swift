@@ -101,6 +101,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         case .frame(let link, let bytes):
             links.received(bytes, on: link, now: now, using: &generator)
         case .closed(let link): links.closed(link, now: now, using: &generator)
+        case .joined: rooms?.joined(now: time)
         case .reachability(let seesMajority, _):
             rooms?.update(seesMajority: seesMajority, now: time)
             store?.updateCluster(now: now)

@@ -23,6 +23,7 @@ final class RoomsActor {
     private var regions: [NodeID: String] = [:]
     private var roster = KeeperRoster()
     private var seesMajority = true
+    private var hasJoined = false
     private let watch: ServerWatch
     /// The newest version of each room that was sent since the oracle last checked the rooms.
     private var shown: [UInt64: UInt64] = [:]
@@ -130,6 +131,11 @@ final class RoomsActor {
         updateCluster(now: now)
     }
 
+    func joined(now: Milliseconds) {
+        hasJoined = true
+        updateCluster(now: now)
+    }
+
     func install(_ view: View, now: Milliseconds) {
         guard !bugs.ignoresViews else { return }
         watch.installed(view, now: now)
@@ -142,8 +148,8 @@ final class RoomsActor {
     }
 
     private func updateCluster(views: [View] = [], now: Milliseconds) {
-        var balancers: Set<NodeID> = []
-        if read({ $0.isJoining }), let view = views.last ?? manager.map.view {
+        var balancers: Set<NodeID>?
+        if read({ $0.isJoining }), hasJoined, let view = views.last ?? manager.map.view {
             let participants = members.values.filter { $0.metadata.lineage == view.lineage }
             balancers = BrokenPaths.awaitedBalancers(among: participants, in: view)
         }

@@ -12,6 +12,7 @@ extension MatchReferee {
             report(.joining, "no room, version or resumed: \(message)", index)
             return
         }
+        if let name = request?["name"]?.string { unconfirmedJoins[name]? -= 1 }
         if viewers[index].isJoined, request?["type"] != "sit" {
             report(.joining, "joined twice: \(message)", index)
         }
@@ -194,13 +195,23 @@ extension MatchReferee {
         if viewers[index].hasLevelTwo { playedHands.skipEvents() }
     }
 
+    /// The seats whose players never got `joined`. They have no token, so the server frees them.
+    private func unconfirmedSeats(in chart: SeatingChart) -> [Int] {
+        chart.seats.indices.filter { seat in
+            guard let name = chart[seat]?.name else { return false }
+            return unconfirmedJoins[name, default: 0] > 0
+                && !viewers.contains { $0.view.seat == seat && $0.view.place.name ?? name == name }
+        }
+    }
+
     private mutating func checkGap(before fresh: MatchState, at version: Int, by index: Int) {
         let known = histories[viewers[index].history].match
         if fresh.chart.match < known.chart.match {
             report(.stateDiffers, "match \(known.chart.match) is undone", index, version: version)
         }
         guard fresh.chart.match == known.chart.match else { return }
-        report(known.contradictions(in: fresh, leaving: leaving), index, version: version)
+        let released = leaving.union(unconfirmedSeats(in: known.chart))
+        report(known.contradictions(in: fresh, released: released), index, version: version)
         let count = known.newDeals(before: fresh)
         guard count > 0 else { return }
         voidHands += count

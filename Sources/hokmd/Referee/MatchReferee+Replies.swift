@@ -19,6 +19,7 @@ extension MatchReferee {
         if message["type"] == "leave", let seat = viewers[index].view.seat { leaving.insert(seat) }
         guard let id = message["id"]?.int, id > viewers[index].lastID else { return }
         viewers[index].lastID = id
+        if let name = message["name"]?.string { unconfirmedJoins[name, default: 0] += 1 }
         var refusals = viewers[index].view.refusals(of: message)
         // An earlier request of the same type may end the turn before this one arrives.
         let isBusy = viewers[index].requests.values.contains {

@@ -30,6 +30,8 @@ public struct MatchReferee: Sendable {
     public private(set) var newDealNotices = 0
     /// The seats whose players have sent `leave`.
     var leaving: Set<Int> = []
+    /// For each name, the number of its requests for a seat that got no `joined`.
+    var unconfirmedJoins: [String: Int] = [:]
 
     /// How many hands were dealt anew, at least.
     public var newDeals: Int { max(voidHands, min(newDealNotices, 1)) }

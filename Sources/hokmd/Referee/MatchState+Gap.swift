@@ -13,8 +13,8 @@ extension MatchState {
 
     /// The reasons why a state of the same match cannot follow this one.
     ///
-    /// - Parameter leaving: the seats whose players have asked to leave.
-    func contradictions(in later: MatchState, leaving: Set<Int>) -> [Finding] {
+    /// - Parameter released: the seats that the server may have freed.
+    func contradictions(in later: MatchState, released: Set<Int>) -> [Finding] {
         let gains = pointsGained(in: later)
         guard gains.allSatisfy({ $0 >= 0 }) else {
             return [Finding(.stateDiffers, "the score fell from \(score)")]
@@ -40,7 +40,7 @@ extension MatchState {
             found.compare("commitment", later.commitment, commitment)
             if !isContinued(by: later) { found.append("moves of hand \(hand) are undone") }
         }
-        if newDeals(before: later) > 0 { found += lostSeats(in: later, leaving: leaving) }
+        if newDeals(before: later) > 0 { found += lostSeats(in: later, released: released) }
         return found.map { Finding(.stateDiffers, $0) }
     }
 
@@ -65,9 +65,9 @@ extension MatchState {
             && (later.tricks != tricks || later.trick.starts(with: trick))
     }
 
-    private func lostSeats(in later: MatchState, leaving: Set<Int>) -> [String] {
+    private func lostSeats(in later: MatchState, released: Set<Int>) -> [String] {
         chart.seats.indices.compactMap { seat in
-            guard let old = chart[seat], !old.isBot, !old.hasLeft, !leaving.contains(seat)
+            guard let old = chart[seat], !old.isBot, !old.hasLeft, !released.contains(seat)
             else { return nil }
             // With stand-ins, a spectator may take the seat of an absent player.
             if let new = later.chart[seat], !new.isBot, new.name == old.name || chart.hasStandIns {

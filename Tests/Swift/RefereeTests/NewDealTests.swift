@@ -14,7 +14,7 @@ import Testing
         var referee = MatchReferee()
         private var joins = 0
 
-        init() throws {
+        init(joined: [Seat] = Array(Seat.all)) throws {
             table = Table(
                 identity: TableIdentity(
                     room: try #require(RoomCode("K7M2QX")), options: TableOptions(),
@@ -24,7 +24,7 @@ import Testing
                 _ = referee.addViewer()
             }
             try table.apply(.start, by: Seat.all[0], at: 0)
-            try rejoin()
+            for seat in joined { try rejoin(seat) }
         }
 
         /// All players lose their connections, and get the state on new ones.
@@ -139,6 +139,27 @@ import Testing
         for _ in 0..<versions { try stage.table.apply(.say("hi"), by: Seat.all[0], at: 0) }
         try stage.rejoin()
         #expect(stage.faults == [versions == 0 ? .versionOrder : .stateDiffers])
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func `a new deal may lack only a player whose request got no seat`(
+        isRefused: Bool, hasSeat: Bool
+    ) throws {
+        var stage = try Stage(joined: Seat.all.filter { hasSeat || $0.index != 1 })
+        if isRefused {
+            stage.referee.sent(["type": "join", "room": "K7M2QX", "name": "p1", "id": 1], by: 1)
+            stage.referee.received(
+                ["type": "error", "re": 1, "code": "unavailable", "message": "try again"], by: 1)
+        }
+        try stage.restore(stage.table)
+        for seat in Seat.all { stage.referee.disconnected(seat.index) }
+        try stage.rejoin(Seat.all[0]) { state in
+            var seats = state["seats"]?.array ?? []
+            seats[1]["bot"] = true
+            state["seats"] = .array(seats)
+        }
+        let expected = isRefused && !hasSeat ? [] : ["p1 lost seat 1 in a new deal"]
+        #expect(stage.referee.faults.map(\.detail) == expected)
     }
 
     @Test(arguments: ["hakem", "commitment", "hand", "target", "seats"])

@@ -9,18 +9,27 @@ internal import Store
 /// to some batch, so the former's newest entries show it. An entry is rightly missing in two cases: its batch
 /// has never committed, or the store has pruned it since.
 struct RefillCheck {
-    let former: StoreTables
-    let refill: StoreTables
-    let entryBytesMax: Int
+    /// The newest orders and results that the former file has committed.
+    private let committed: [StoredEntry]
 
     private static let stages: [StoredEntry.Stage] = [.order, .scheduled, .settled, .pruned]
     /// Of each stage. The store may have got some of the lost entries again, from matches that it has restored.
     private static let comparedMax = 64
 
-    func findsLoss() throws(StoreProblem) -> Bool {
+    /// A primary prepares commands only after its earlier batches have committed, and sends only committed
+    /// events. So the entries of the last batch alone are in doubt, until they are sent.
+    init(former: StoreTables) throws(StoreProblem) {
+        let last = try Self.newest(in: former, before: .max, limit: 1)
+        let sent = last.filter { $0.entry.isDelivered || $0.waited > 0 }
+        let earlier = try Self.newest(
+            in: former, before: last.map(\.storedAt).max() ?? .min, limit: Self.comparedMax)
+        committed = (sent + earlier).filter { $0.entry.isOrder || $0.entry.isResult }
+    }
+
+    func findsLoss(in refill: StoreTables, entryBytesMax: Int) throws(StoreProblem) -> Bool {
         let expiry = refill.summary.header.time - StoredEntry.keptTime
-        let prunedUntil = try prunedUntil()
-        for stored in try newestCommitted() where stored.storedAt >= expiry {
+        let prunedUntil = try Self.prunedUntil(in: refill, entryBytesMax: entryBytesMax)
+        for stored in committed where stored.storedAt >= expiry {
             let old = stored.entry
             if let new = try refill.entry(old.key)?.entry {
                 let isKept = old.isOrder || new.isResult && new.fingerprint == old.fingerprint
@@ -32,21 +41,11 @@ struct RefillCheck {
         return false
     }
 
-    /// A primary prepares commands only after its earlier batches have committed, and sends only committed
-    /// events. So the entries of the last batch alone are in doubt, until they are sent.
-    private func newestCommitted() throws(StoreProblem) -> [StoredEntry] {
-        let last = try newest(before: .max, limit: 1)
-        guard let time = last.map(\.storedAt).max() else { return [] }
-        let sent = last.filter { $0.entry.isDelivered || $0.waited > 0 }
-        return try (sent + newest(before: time, limit: Self.comparedMax)).filter {
-            $0.entry.isOrder || $0.entry.isResult
-        }
-    }
-
-    private func newest(before time: Milliseconds, limit: Int) throws(StoreProblem) -> [StoredEntry]
+    private static func newest(in former: StoreTables, before time: Milliseconds, limit: Int)
+        throws(StoreProblem) -> [StoredEntry]
     {
         var found: [StoredEntry] = []
-        for stage in Self.stages {
+        for stage in stages {
             found += try former.entries(
                 "INDEXED BY ages WHERE stage = ? AND stored_at < ? ORDER BY stored_at DESC LIMIT ?",
                 [.number(stage.rawValue), .integer(time), .number(limit)])
@@ -55,11 +54,10 @@ struct RefillCheck {
     }
 
     /// The time up to which results may have been deleted for space. Those of orders leave their IDs.
-    private func prunedUntil() throws(StoreProblem) -> Milliseconds {
+    private static func prunedUntil(in refill: StoreTables, entryBytesMax: Int) throws(StoreProblem)
+        -> Milliseconds
+    {
         guard refill.summary.usage.excessBytes > entryBytesMax / 2 else { return .min }
-        return try refill.entries(
-            "INDEXED BY ages WHERE stage = ? ORDER BY stored_at LIMIT 1",
-            [.number(StoredEntry.Stage.settled.rawValue)]
-        ).first?.storedAt ?? .max
+        return try refill.oldest(.settled, before: .max, limit: 1).first?.storedAt ?? .max
     }
 }

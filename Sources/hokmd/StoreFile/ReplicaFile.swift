@@ -132,9 +132,9 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
     package func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int)
         throws(LedgerFailure) -> [StoredEntry]
     {
-        try entries(
-            "INDEXED BY ages WHERE stage = ? AND stored_at < ? ORDER BY stored_at, key LIMIT ?",
-            [.number(stage.rawValue), .integer(before), .number(limit)])
+        try reading { tables throws(StoreProblem) in
+            try tables.oldest(stage, before: before, limit: limit)
+        }
     }
 
     package func batches(after: StorePosition, bytesMax: Int) throws(LedgerFailure) -> [StoreBatch]?

@@ -96,7 +96,7 @@ final class ReplicaFolder {
             try retireForeignFile()
             former = nil
         } else if try draftLacksCommits(entryBytesMax: entryBytesMax) {
-            try retireForeignFile()
+            try retire(as: ForeignFile.label)
             former = nil
             loss =
                 "\(ReplicaFile.name) had orders or results that the store has lost; the node adds them"
@@ -122,10 +122,10 @@ final class ReplicaFolder {
 
     private func draftLacksCommits(entryBytesMax: Int) throws(StoreProblem) -> Bool {
         guard let refill = draft?.tables else { return false }
-        return try attempt { open throws(StoreProblem) in
-            try RefillCheck(former: open.tables, refill: refill, entryBytesMax: entryBytesMax)
-                .findsLoss()
+        // A problem of the draft must not cause a repair of the former file.
+        let check = try attempt { open throws(StoreProblem) in try RefillCheck(former: open.tables)
         }
+        return try check.findsLoss(in: refill, entryBytesMax: entryBytesMax)
     }
 
     func isForeign(to lineage: UInt64) throws(StoreProblem) -> Bool {
@@ -133,21 +133,24 @@ final class ReplicaFolder {
         return !Lineage.areRelated(position.lineage, lineage)
     }
 
-    /// Turns the file into a `ForeignFile`, which leaves the disk empty.
+    /// Turns the file of another cluster into a `ForeignFile`.
     func retireForeignFile() throws(StoreProblem) {
         let summary = try connect().tables.summary
         let isEmpty = summary.usage.rooms + summary.entryRows == 0
+        try retire(as: isEmpty ? Self.replacedLabel : ForeignFile.label)
+        guard summary.usage.rooms > 0, !summary.state.isDamaged else { return }
+        loss = "\(ReplicaFile.name) belongs to another cluster; its results stay, but not its rooms"
+    }
+
+    /// Renames the file, which leaves the disk empty.
+    private func retire(as label: String) throws(StoreProblem) {
         disconnect()
         removeReplaced()
         do throws(SystemError) {
-            try FormerFile.putAside(
-                files.path, as: isEmpty ? Self.replacedLabel : ForeignFile.label,
-                companions: Self.companions)
+            try FormerFile.putAside(files.path, as: label, companions: Self.companions)
             try Folder.sync(Folder.containing(files.path))
         } catch { throw StoreProblem(error) }
         removeReplaced()
-        guard summary.usage.rooms > 0, !summary.state.isDamaged else { return }
-        loss = "\(ReplicaFile.name) belongs to another cluster; its results stay, but not its rooms"
     }
 
     func discardRooms(because reason: String) throws(StoreProblem) {

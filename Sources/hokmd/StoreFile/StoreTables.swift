@@ -51,6 +51,14 @@ final class StoreTables {
         try read("SELECT * FROM entries " + clauses, values, StoredEntry.init(row:))
     }
 
+    func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int) throws(StoreProblem)
+        -> [StoredEntry]
+    {
+        try entries(
+            "INDEXED BY ages WHERE stage = ? AND stored_at < ? ORDER BY stored_at, key LIMIT ?",
+            [.number(stage.rawValue), .integer(before), .number(limit)])
+    }
+
     func entry(_ key: String) throws(StoreProblem) -> StoredEntry? {
         try entries("WHERE key = ?", [.text(key)]).first
     }

@@ -43,40 +43,34 @@ extension EndToEnd {
                     ["--policy", file, "--audit-log", "\(path)/\(name).log"])
             }
             try await withCluster { add in
-                let nodes = [try await start("s1")]
-                add(nodes[0])
-                try await nodes[0].wait("listening", "admin=")
-                // The second scaler may become the active one, so no action may be pending when it
-                // starts.
-                try await nodes[0].wait(until: "two servers are ready") {
-                    try await nodes[0].metric(#"hokmd_scaler_instances{state="ready"}"#) == 2
+                let other = try await start("s1")
+                add(other)
+                try await other.wait("listening", "admin=")
+                // s2 becomes the active scaler, so no action may be pending when it starts.
+                try await other.wait(until: "two servers are ready") {
+                    try await other.metric(#"hokmd_scaler_instances{state="ready"}"#) == 2
                 }
-                let second = try await start("s2", join: nodes[0])
-                add(second)
-                try await second.wait("listening", "admin=")
-                // With fewer voters, the cluster would not survive the first scaler.
-                try await second.wait("view installed", "serving=2", "voters=3")
-                var acting = ""
-                try await second.wait(until: "one of two acts, of two servers that are ready") {
-                    let (one, two) = (try await nodes[0].scaling(), try await second.scaling())
-                    guard let name = one["acting"]?.string, two["acting"]?.string == name else {
-                        return false
-                    }
-                    acting = name
-                    let shown = (name == "s1" ? one : two)["instances"]?.array ?? []
-                    return shown.count == 2 && shown.allSatisfy { $0["state"] == "ready" }
+                let active = try await start("s2", join: other)
+                add(active)
+                try await active.wait("listening", "admin=")
+                // With fewer voters, the cluster would not survive a scaler.
+                try await active.wait("view installed", "serving=2", "voters=3")
+                // s2 has the lower ID. Both name s1 only until s2 has the cluster's policy.
+                try await active.wait(until: "s2 acts, with two servers that are ready") {
+                    let (one, two) = (try await other.scaling(), try await active.scaling())
+                    let shown = two["instances"]?.array ?? []
+                    return one["acting"] == "s2" && two["acting"] == "s2" && shown.count == 2
+                        && shown.allSatisfy { $0["state"] == "ready" }
                 }
-                let first = acting == "s1" ? nodes[0] : second
-                let other = acting == "s1" ? second : nodes[0]
 
                 try servers.hold()
-                for node in [first, other] { node.forget() }
+                for node in [active, other] { node.forget() }
                 _ = try policy(servers, min: 3)
-                try await first.wait("scaling", "action=launch:auto-3")
+                try await active.wait("scaling", "action=launch:auto-3")
                 try await poll(until: "the launch is under way") {
                     servers.calls.contains("launch auto-3 ")
                 }
-                #expect(try await first.end(by: SIGKILL) == .signal(SIGKILL))
+                #expect(try await active.end(by: SIGKILL) == .signal(SIGKILL))
                 try await other.wait("scaling", "action=launch:auto-3")
                 servers.resume()
                 try await other.wait("view installed", "serving=3")
@@ -92,7 +86,7 @@ extension EndToEnd {
                 }
                 try await poll(until: "a server knows who acts") { try await told() == other.name }
 
-                // The second scaler knows the first two servers well enough to replace one, under a
+                // The other scaler knows the first two servers well enough to replace one, under a
                 // new name.
                 try await other.wait(forMetric: #"hokmd_scaler_instances{state="ready"}"#, toBe: 3)
                 kill(try #require(servers.running["auto-1"]), SIGKILL)
@@ -109,7 +103,7 @@ extension EndToEnd {
 
                 // Each action is recorded once, except the one that was pending during the
                 // takeover: both scalers recorded it.
-                let before = try actions(in: "\(path)/\(first.name).log")
+                let before = try actions(in: "\(path)/\(active.name).log")
                 let after = try actions(in: "\(path)/\(other.name).log")
                 let all = Set(before.keys).union(after.keys)
                 #expect(all == Set((1...4).map { "launch:auto-\($0)" }))

@@ -82,7 +82,12 @@ struct ClusterStatus {
         replicated.announced(map.number, by: server, among: map.servers)
     }
 
-    func requestMissingViews(from peer: ServerInstance, in turn: inout RoomsTurn) {
+    /// Also asks the servers outside of the view. One that has just restarted may be the only one with them.
+    func requestMissingViews(in turn: inout RoomsTurn) {
+        for peer in connected.sorted() { requestMissingViews(from: peer, in: &turn) }
+    }
+
+    private func requestMissingViews(from peer: ServerInstance, in turn: inout RoomsTurn) {
         guard isConnected(peer), let missing = map.missing else { return }
         turn.send(.viewsRequested(from: missing.lowerBound, through: missing.upperBound), to: peer)
     }

@@ -276,7 +276,7 @@ public struct RoomManager {
             &rooms, after: previous, missedNone: missedNone, cluster, in: &turn)
         for code in owned { takeovers.begin(code) }
         copies.offer(to: cluster.others, ended: rooms.ended, cluster, in: &turn)
-        for peer in cluster.others { cluster.requestMissingViews(from: peer, in: &turn) }
+        cluster.requestMissingViews(in: &turn)
         for each in deferred.takePeerFrames(of: view.number) {
             receive(each.frame, from: each.peer, view: each.view, now: now)
         }

@@ -79,6 +79,16 @@ import Testing
         #expect(stage.servers[own]?.manager.map.missing == nil)
     }
 
+    @Test func `a room continues if only a server outside of the view has a skipped view`() {
+        let stage = ClusterStage.hosting(code, servers: 2)
+        let holders = stage.gatewayMap.holders(of: code)
+        let (own, other) = (holders[0], holders[1])
+        agree(stage, on: serving([own]), at: [other])
+        agree(stage, on: serving([own]), at: [other, own])
+        #expect(stage.servers[own]?.manager.map.missing == nil)
+        #expect(stage.servers[own]?.manager.rooms[code] != nil)
+    }
+
     @Test func `a parked server still sends its tombstones`() {
         let stage = ClusterStage(servers: 2)
         let (own, other) = (stage.instances[0], stage.instances[1])

@@ -120,6 +120,17 @@ import Testing
         #expect(world.disagreement == nil && world.violation == nil)
     }
 
+    @Test func `a node that is added to a stopped cluster gets its present key`() throws {
+        var world = World(seed: 11)
+        world.usesStore = true
+        let first = world.addNode(founders: 1)
+        let key = try #require(Key(bytes: [UInt8](repeating: 99, count: 32)))
+        world.nodes[first].keyring = Keyring(primary: key)
+        world.nodes[first].lifecycle = .departed
+        let added = world.addNode(founders: 0)
+        #expect(world.nodes[added].keyring.primary == key)
+    }
+
     @Test func `a run that injected nothing is a failure`() {
         #expect(caught(.idle, seeds: 1..<2) == .injectedNothing)
     }

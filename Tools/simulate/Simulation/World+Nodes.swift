@@ -19,8 +19,9 @@ extension World {
         guard let key = Key(bytes: World.keyBytes) else {
             preconditionFailure("a key must have 32 bytes")
         }
-        // Replacements join late, when the cluster may have removed its first key.
-        let keyrings = usesStore ? nodes.filter { !$0.hasGone }.map(\.keyring) : []
+        // Replacements join late, when the cluster may have removed its first key, or be stopped.
+        let staying = nodes.filter { !$0.hasGone }
+        let keyrings = usesStore ? (staying.isEmpty ? nodes : staying).map(\.keyring) : []
         let keyring = keyrings.max { $0.generation < $1.generation } ?? Keyring(primary: key)
         let swim = SWIM(
             SWIMConfiguration(

@@ -277,7 +277,8 @@ final class KeeperClient: RoomStore {
         let (own, map, now) = (manager.instance, manager.map, manager.turn.now)
         let (horizon, wasWaiting) = (restorer.horizon, restorer.isWaiting)
         let outdated = restorer.review(
-            at: own, in: map, seesMajority: manager.cluster.seesMajority, now: now)
+            at: own, in: map, seesMajority: manager.cluster.seesMajority,
+            hasAllOffers: manager.takeovers.hasAllOffers(in: map, at: own), now: now)
         guard let view = map.view, !manager.isParked else { return }
         // No view can be chosen without the only voter, so that node needs no lease.
         if view.voters.members.map(\.node) == [own.id] {

@@ -46,6 +46,7 @@ struct Restorer {
 
     /// Keepers answer within milliseconds, unless their link is broken.
     private static let answerWaitMax: Milliseconds = 3_000
+    private static let offersReviewInterval: Milliseconds = 100
 
     /// Whether no room can return any more, from a keeper or with a server that was cut off.
     func hasAllRooms(in map: ServerMap) -> Bool { horizon?.view == map.number && departed.isEmpty }
@@ -110,7 +111,8 @@ struct Restorer {
     ///
     /// - Returns: the orphans that are outdated, in the order of their codes.
     mutating func review(
-        at own: ServerInstance, in map: ServerMap, seesMajority: Bool, now: Milliseconds
+        at own: ServerInstance, in map: ServerMap, seesMajority: Bool, hasAllOffers: Bool,
+        now: Milliseconds
     ) -> [StoredRoom] {
         deadline = nil
         guard let view = map.view, map.contains(own) else { return [] }
@@ -141,7 +143,15 @@ struct Restorer {
         {
             (horizon, incompleteSince, voided) = (Horizon(view), nil, [:])
         }
-        return sortOrphans(of: answers)
+        let outdated = sortOrphans(of: answers)
+        // An inventory also lacks a room whose record is from a server of the view. If that server has died,
+        // the next view makes the record an orphan, so nothing is deleted before all servers have answered.
+        guard hasAllOffers || outdated.isEmpty else {
+            requestReview(at: now + Self.offersReviewInterval)
+            return []
+        }
+        discard(outdated)
+        return outdated
     }
 
     /// - Returns: whether that time is still to come. If so, a review follows then.
@@ -204,8 +214,12 @@ struct Restorer {
                         }
                 }
         }
+        for each in outdated { orphans[each.room] = nil }
+        return outdated.sorted { $0.room.number < $1.room.number }
+    }
+
+    private mutating func discard(_ outdated: [StoredRoom]) {
         for each in outdated {
-            orphans[each.room] = nil
             if voided[each.room].map(each.isOlder) != true { voided[each.room] = each }
             // An inventory for the next view may have a newer record already.
             for link in Array(inventories.keys)
@@ -213,6 +227,5 @@ struct Restorer {
                 inventories[link]?.orphans[each.room] = nil
             }
         }
-        return outdated.sorted { $0.room.number < $1.room.number }
     }
 }

@@ -329,4 +329,21 @@ import Testing
         let next = choice.next(synced: [list.replicas[0].node: 1], blocking: []) { _ in false }
         #expect(next?.minimum == listed)
     }
+
+    @Test func `a single replica commits nothing alone once it has requested a second one`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 3_000)
+        (stage.holdsRequests, stage.unlisted) = (true, [])
+        stage.choose([stage.replicas[0]], minimum: 1)
+        stage.run(for: 500)
+        stage.post("m1")
+        stage.run(for: 500)
+        #expect(stage.seen["m1"] == nil)
+        stage.holdsRequests = false
+        stage.choose(stage.replicas)
+        stage.run(for: 3_000)
+        stage.post("m1")
+        stage.run(for: 500)
+        #expect(stage.seen["m1"] != nil)
+    }
 }

@@ -72,12 +72,13 @@ final class StoreStage {
         if view != nil { choose(replicas) }
     }
 
-    func choose(_ replicas: [StoreView.Replica], floor: StoreView.Floor = .init()) {
+    func choose(_ replicas: [StoreView.Replica], floor: StoreView.Floor = .init(), minimum: Int = 2)
+    {
         let renewed = replicas.map {
             node($0.node).instance == $0.instance
                 ? $0 : .init(node: $0.node, instance: node($0.node).instance, state: .restarted)
         }
-        var store = StoreView(replicas: renewed, minimum: 2)
+        var store = StoreView(replicas: renewed, minimum: minimum)
         store.unlisted = unlisted
         store.floor = max(floor, view?.store?.floor ?? .init())
         if view?.store?.hasHadTwoDisks == true { store.hasHadTwoDisks = true }

@@ -27,9 +27,11 @@ struct ReplicaSet: CommitTarget {
 
     var deadline: Milliseconds? { followers.compactMap(\.deadline).min() }
 
-    /// The voters may drop founders, so these commit nothing that counts.
+    /// The voters may drop founders, so these commit nothing that counts. A higher minimum holds
+    /// from its request on, since the voters may have chosen it already.
     var allowsCommands: Bool {
-        list.replicas.count >= list.minimum && list.replicas[0].state != .founding
+        list.replicas.count >= max(list.minimum, requested?.minimum ?? 0)
+            && list.replicas[0].state != .founding
     }
 
     private var answers: [NodeID: DiskState] {

@@ -330,16 +330,17 @@ import Testing
         #expect(next?.minimum == listed)
     }
 
-    @Test func `a single replica commits nothing alone once it has requested a second one`() {
+    @Test(arguments: [true, false])
+    func `a single replica commits nothing alone beside two other machines`(canRequest: Bool) {
         let stage = StoreStage(seed: 1)
         stage.run(for: 3_000)
-        (stage.holdsRequests, stage.unlisted) = (true, [])
+        (stage.holdsRequests, stage.seesMajority, stage.unlisted) = (true, canRequest, [])
         stage.choose([stage.replicas[0]], minimum: 1)
         stage.run(for: 500)
         stage.post("m1")
         stage.run(for: 500)
         #expect(stage.seen["m1"] == nil)
-        stage.holdsRequests = false
+        (stage.holdsRequests, stage.seesMajority) = (false, true)
         stage.choose(stage.replicas)
         stage.run(for: 3_000)
         stage.post("m1")

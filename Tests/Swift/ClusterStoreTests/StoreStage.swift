@@ -54,6 +54,8 @@ final class StoreStage {
     var unlisted: [NodeID] = []
     /// Whether the voters leave the primary's requests undecided.
     var holdsRequests = false
+    /// Nodes learn this with the next view.
+    var seesMajority = true
     var servers: [View.Server] = []
     var isServing: Bool { nodes.contains { $0.machine.status.servingView != nil } }
     var replicas: [StoreView.Replica] { view.store!.replicas }
@@ -110,7 +112,8 @@ final class StoreStage {
                             failed.contains(each.id) ? .failed : .alive, metadata)
                     }
                     node.view = next.number
-                    node.machine.update(view: next, roster: roster, seesMajority: true, now: now)
+                    node.machine.update(
+                        view: next, roster: roster, seesMajority: seesMajority, now: now)
                 }
             ))
     }

@@ -8,7 +8,7 @@ struct ReplicaChoice {
     /// The best usable disks that stay, in different regions, zones and machines where possible.
     private(set) var desired: [NodeID] = []
     /// The number of machines that a commit needs.
-    private let minimum: Int
+    let minimum: Int
 
     /// - Parameter isUsable: false for a disk that is out of reach, or has failed lately.
     init(_ list: StoreView, in view: View, _ roster: StoreRoster, isUsable: (NodeID) -> Bool) {

@@ -28,9 +28,9 @@ struct ReplicaSet: CommitTarget {
     var deadline: Milliseconds? { followers.compactMap(\.deadline).min() }
 
     /// The voters may drop founders, so these commit nothing that counts. A higher minimum holds
-    /// from its request on, since the voters may have chosen it already.
+    /// as soon as it is due, since its request may have to wait. A requested one may be chosen already.
     var allowsCommands: Bool {
-        list.replicas.count >= max(list.minimum, requested?.minimum ?? 0)
+        list.replicas.count >= max(list.minimum, choice.minimum, requested?.minimum ?? 0)
             && list.replicas[0].state != .founding
     }
 

@@ -109,7 +109,9 @@ struct PrimaryConnection<Purpose> {
         case .reply(let number, let reply) where unanswered.first?.number == number:
             let command = unanswered.removeFirst()
             waitingSince = unanswered.isEmpty ? nil : now
-            if unanswered.isEmpty || now - command.sentAt < Self.patience { isStalled = false }
+            // Commands that earlier replies of this turn have caused are no backlog.
+            let hasCaughtUp = unanswered.first?.sentAt ?? now == now
+            if hasCaughtUp || now - command.sentAt < Self.patience { isStalled = false }
             return (command.purpose, reply)
         case .reply, .check, .command, .peers, .flushed, .migration: break
         }

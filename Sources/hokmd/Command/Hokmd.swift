@@ -30,7 +30,7 @@ struct Hokmd: AsyncParsableCommand {
         ],
         defaultSubcommand: RunCommand.self)
 
-    static let version = "0.4.0"
+    static let version = "0.5.0"
 
     static func main() async {
         FirstProcess.acceptSignals()

@@ -10,6 +10,7 @@ from typing import Any
 from support.keys import write_secret
 from support.nodes import BareNode, Node, agree, cluster
 from support.player import Player
+from support.releases import WITH_KEEPERS, release
 from support.waiting import PATIENCE, wait
 
 WITHOUT_STORE = ("0.1.0", "0.2.0")
@@ -23,8 +24,14 @@ def site_flags(folder: str) -> list[str]:
 
 
 def downgrade(program: str, node: BareNode) -> None:
-    """Prepares the cluster of a node, which runs today's program, for an earlier release."""
+    """Prepares the cluster of a node, which runs today's program, for a release without the store."""
     subprocess.check_output([program, "downgrade", "--admin", node.admin_address, "--wait", str(PATIENCE)])
+
+
+def prepare_return(program: str, released: str, node: BareNode) -> None:
+    """Does what the manual asks for before a node goes back to the previous release."""
+    if release(released) == WITH_KEEPERS:
+        downgrade(program, node)
 
 
 def order(node: BareNode, name: str) -> None:
@@ -102,7 +109,7 @@ def check_cluster(folder: str, program: str, released: str) -> None:
         wait("all are ready", lambda: agree(nodes))
         assert not [*Path(folder).glob("*/rooms.db*"), *Path(folder).glob("*/results.db*")], "old files exist"
         ending, lasting = open_table(balancer), open_table(balancer)
-        downgrade(program, servers[0])
+        prepare_return(program, released, servers[0])
         replace_servers(released)
         joined = ask(balancer, ("resume", {"token": ending["token"], "version": 0}), ("leave", {}))
         assert joined["type"] == "joined", joined

@@ -1,3 +1,4 @@
+import ClusterStore
 import Core
 import Game
 import JSON
@@ -57,10 +58,10 @@ import Testing
         }
     }
 
-    @Test(arguments: zip(GoldenFiles.all, [nil, nil, 2] as [UInt16?]))
-    func `only the previous release's hello leads to a link`(files: GoldenFiles, version: UInt16?)
-        throws
-    {
+    @Test(arguments: zip(GoldenFiles.all, [nil, nil, 2, 3] as [UInt16?]))
+    func `only a supported release's hello leads to a link`(
+        files: GoldenFiles, version: UInt16?
+    ) throws {
         for (node, bytes) in try files.payloads(.hello) {
             var reader = WireReader(bytes.span.bytes)
             let hello = try Hello(from: &reader)
@@ -72,13 +73,22 @@ import Testing
             #expect((outdated.refusal(of: hello, ours: .ours) == nil) == (version != nil))
             var writer = WireWriter()
             hello.encode(into: &writer)
-            #expect(hello.capabilities == .ofRelease03)
+            let announced: Capabilities = [.taggedRequests, .wholeProfiles, .tombstones, .store]
+            #expect(hello.capabilities == [.ofRelease03, files.hasStore ? announced : []])
             let again = writer.bytes
             #expect(again.starts(with: bytes))
         }
     }
 
-    @Test(arguments: GoldenFiles.all.dropFirst(2))
+    @Test(arguments: GoldenFiles.all.filter(\.hasStore))
+    func `the frames of the store keep their format`(files: GoldenFiles) throws {
+        let frames: [StoreFrame] = try files.batched(.store)
+        #expect(frames.contains { if case .command = $0 { true } else { false } })
+        #expect(frames.contains { if case .reply = $0 { true } else { false } })
+        #expect(frames.contains { if case .relayed = $0 { true } else { false } })
+    }
+
+    @Test(arguments: [GoldenFiles(release: "0.3.0")])
     func `the frames of keepers and of the ledger keep their format`(files: GoldenFiles) throws {
         let feed: [FeedFrame] = try files.batched(.feed)
         let answers: [KeeperFrame] = try files.batched(.keeper)
@@ -99,7 +109,9 @@ import Testing
     func `reports grow only at their ends`(files: GoldenFiles) throws {
         for (_, bytes) in try files.payloads(.load) {
             let load = try NodeReport.Load(decoding: bytes.span.bytes)
-            #expect(load.capacity == 5_000 && load.encode().starts(with: bytes))
+            // Since 0.4.0, the capacity follows from the resources of the recording machine.
+            #expect(load.capacity == (files.release == "0.4.0" ? 100_000 : 5_000))
+            #expect(load.encode().starts(with: bytes))
         }
         for (_, bytes) in try files.payloads(.nodeReport) {
             let again = try NodeReport(decoding: bytes.span.bytes).encode()

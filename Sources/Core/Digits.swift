@@ -30,8 +30,9 @@ extension [UInt8] {
     package init?(hexText text: some StringProtocol) {
         let digits = text.utf8.compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
         guard digits.count == text.utf8.count, digits.count.isMultiple(of: 2) else { return nil }
-        self = stride(from: 0, to: digits.count, by: 2).map { index in
-            UInt8(digits[index] << 4 | digits[index + 1])
+        self = stride(from: 0, to: digits.count, by: 2).map { (index: Int) -> UInt8 in
+            let high: Int = digits[index] << 4
+            return UInt8(high | digits[index + 1])
         }
     }
 }

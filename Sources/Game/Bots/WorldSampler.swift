@@ -94,8 +94,9 @@ struct WorldSampler {
     }
 
     /// 0! … 13!
-    private static let factorial: [Double] = (1...13).reduce(into: [1]) {
-        $0.append($0[$1 - 1] * Double($1))
+    private static let factorial: [Double] = (1...13).reduce(into: [1]) { table, number in
+        let previous: Double = table[table.count - 1]
+        table.append(previous * Double(number))
     }
 
     /// A random world: the situation with the cards of all seats.

@@ -14,14 +14,23 @@ struct PortOwner: CustomStringConvertible {
     init?(of address: HostPort) {
         // The states LISTEN and, for a UDP socket without a peer, CLOSE.
         let tables = [("tcp", "0A"), ("tcp6", "0A"), ("udp", "07"), ("udp6", "07")]
-        let sockets = tables.lazy.flatMap { table, state in
-            Self.lines("self/net/\(table)").map { $0.split(separator: " ") }
-                .filter { $0.count > 9 && $0[3] == state && Self.overlaps($0[1], address) }
-        }
+        let sockets = tables.compactMap { Self.socket(in: $0, state: $1, at: address) }
         guard let socket = sockets.first, let id = uid_t(socket[7]) else { return nil }
         user = getpwuid(id).map { String(cString: $0.pointee.pw_name) } ?? "\(id)"
         let processes = ((try? Folder.names(in: "/proc")) ?? []).filter { Int($0) != nil }
         process = processes.first { Self.process($0, hasSocket: socket[9]) }
+    }
+
+    /// The columns of the first socket in a table of `/proc/net` that has this state and address.
+    private static func socket(
+        in table: String, state: String, at address: HostPort
+    ) -> [Substring]? {
+        for line in lines("self/net/\(table)") {
+            let columns = line.split(separator: " ")
+            guard columns.count > 9, columns[3] == state else { continue }
+            if overlaps(columns[1], address) { return columns }
+        }
+        return nil
     }
 
     /// "taken", and by which process if that is known.

@@ -10,8 +10,8 @@ struct NameList {
 
     init(_ texts: [String]) {
         var seen: Set<Substring> = []
-        names = texts.flatMap { $0.split { $0 == "," || $0.isWhitespace } }
-            .filter { seen.insert($0).inserted }.map(String.init)
+        let words: [Substring] = texts.flatMap { $0.split { $0 == "," || $0.isWhitespace } }
+        names = words.filter { seen.insert($0).inserted }.map { String($0) }
     }
 
     /// The list as a field of a request to the admin port; nil if it is empty.

@@ -100,7 +100,8 @@ import Testing
         let stage = ClusterStage.hosting(code, servers: 3)
         start(on: stage)
         installView(on: stage, draining: stage.owner(of: code))
-        #expect(stage.servers.values.map(\.manager.counters.roomsTakenOver).reduce(0, +) == 1)
+        let takeovers = stage.servers.values.map(\.manager.counters.roomsTakenOver).reduce(0, +)
+        #expect(takeovers == 1)
         #expect(counts(stage.servers.values.map(\.manager.counters)) == [1, 0, 0, 0])
     }
 

@@ -1,3 +1,4 @@
+internal import Core
 internal import EmbeddedFiles
 internal import Glibc
 internal import JSON
@@ -146,9 +147,9 @@ struct BrandColor: Equatable, Sendable {
     private var channels: [Double]
 
     init?(_ text: String) {
-        let digits = text.dropFirst().compactMap { $0.isASCII ? $0.hexDigitValue : nil }
-        guard text.first == "#", text.count == 7, digits.count == 6 else { return nil }
-        channels = [0, 2, 4].map { Double(digits[$0] * 16 + digits[$0 + 1]) }
+        guard text.first == "#", let bytes = [UInt8](hexText: text.dropFirst()), bytes.count == 3
+        else { return nil }
+        channels = bytes.map { Double($0) }
     }
 
     var text: String {

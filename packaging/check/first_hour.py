@@ -33,13 +33,18 @@ def say(text):
 
 def examples(machine):
     machine.run("useradd", "--create-home", "reader")
+    machine.write("/README.md", (DOCS.parent / "README.md").read_text())
+    machine.write("/readme", (DOCS.parent / "Tests/System/Docs/readme").read_text())
+    scripts = ["bash /readme /README.md"]
     for page in sorted(path.name for path in DOCS.glob("*.md")):
         if blocks(page, "run") and (page != "scaling.md" or "--load-tests" in sys.argv):
-            # The unit ends what the example leaves running.
-            machine.write("/example", "set -meuo pipefail\ncd $(mktemp -d)\n" + "".join(blocks(page, "run")))
-            output = machine.run("systemd-run", "--quiet", "--wait", "--pipe", "--uid=reader",
-                                 "-p", "KillSignal=KILL", "-p", "RuntimeMaxSec=300", "bash", "/example")
-            assert "is taken" not in output, output
+            scripts.append("".join(blocks(page, "run")))
+    for script in scripts:
+        # The unit ends what the example leaves running.
+        machine.write("/example", "set -meuo pipefail\ncd $(mktemp -d)\n" + script)
+        output = machine.run("systemd-run", "--quiet", "--wait", "--pipe", "--uid=reader",
+                             "-p", "KillSignal=KILL", "-p", "RuntimeMaxSec=300", "bash", "/example")
+        assert "is taken" not in output, output
     assert '"action"' not in machine.run("cat", "/var/lib/hokmd/audit.log"), "an example has changed the service"
     process = machine.show("hokmd", "MainPID")["MainPID"]
     assert f"taken by hokmd (process {process}, hokmd.service)" in (text := machine.run("hokmd", fails=True)), text
@@ -129,8 +134,8 @@ def main():
     with contextlib.ExitStack() as stack:
         first = boot(stack, sys.argv[1], "first", FIRST, sys.argv[3])
         second = boot(stack, sys.argv[2], "second", SECOND, sys.argv[3])
-        for machine in (first, second):
-            follow(machine, "installing.md", "install")
+        follow(first, "../README.md", "install")
+        follow(second, "installing.md", "install")
         assert "<html" in second.run("curl", "-fsS", f"http://{FIRST}:8080/")
         examples(first)
 

@@ -1,4 +1,4 @@
-# `make run` to play, `make test` before you send a change. CONTRIBUTING.md says more.
+# `make help` lists the usual targets, and CONTRIBUTING.md has the others.
 
 SOURCES := Package.swift Sources Tests Examples Tools
 # All release builds have the same flags, so that they can share a folder. docs/decisions/packaging.md
@@ -36,10 +36,36 @@ SIMULATE_SECONDS ?= 90
 # Random tests draw the same numbers in every run, unless you name another seed.
 export SEED ?= 1
 
-.PHONY: run site debug simulate simulate-clusters simulate-campaign profile fuzz bench mutations release deb image check-package \
-	lint check-api format clean dependencies package-dependencies test-dependencies image-dependencies \
+.PHONY: help run site debug simulate simulate-clusters simulate-campaign profile fuzz bench mutations release deb image check-package \
+	lint check-api format clean dependencies package-dependencies check-dependencies image-dependencies \
 	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability bench-tokens bench-site budgets \
-	site-dependencies model-dependencies webkit-dependencies firefox-dependencies check-model check-year
+	site-dependencies model-dependencies webkit-dependencies firefox-dependencies release-dependencies \
+	check-model check-year
+
+define HELP
+Play
+  make run            build hokmd and start it on http://127.0.0.1:8080; more options: FLAGS='--echo'
+  make site           start an example site with a league on http://127.0.0.1:8000
+
+Test
+  make test           the unit tests, and a few on real processes; only some: FILTER=Lobby
+  make check          the linters, and the slower tests of the debug build; CI runs both
+  make check-release  all else: the optimised build, the package, simulators, browsers, engines
+  make simulate       whole clusters on virtual time, with fixed and fresh seeds
+  make lint           check the layout, the scripts and their types
+  make format         correct the layout of the Swift files
+
+Ship
+  make release        the optimised program, artifacts/hokmd
+  make deb            the Debian package, in artifacts
+  make image          the container image, in artifacts
+  make clean          remove all that was built, and the games of make run
+
+CONTRIBUTING.md lists the parts of each tier of tests, and the benchmarks.
+endef
+
+help:
+	@$(info $(HELP)):
 
 run: debug
 	@exec Tools/run .build/debug/hokmd $(STATE) $(FLAGS)
@@ -53,7 +79,7 @@ debug: dependencies
 
 include Tests/steps.mk
 
-# Every mode of the simulator: the seeds that CI runs, and then fresh ones. A failure stops no other mode.
+# Every mode of the simulator: the fixed seeds, and then fresh ones. A failure stops no other mode.
 simulate: dependencies
 	$(BUILD_RELEASE) $(SIMULATE)
 	@STEP_SECONDS_MAX=$$((4800 + 10 * $(SIMULATE_SECONDS))) $(MAKE) $(AT_ONCE) simulation/clusters simulation/gossip
@@ -141,12 +167,12 @@ bench-site: bench release
 
 # A restore, a backup and a refill of 300,000 results, and the moves meanwhile.
 .PHONY: bench-backup
-bench-backup: test-dependencies release
+bench-backup: check-dependencies release
 	Tools/bench/cluster/backup $(PROGRAM) $(FLAGS)
 
 # The store in PostgreSQL beside the built-in one, and with three million results.
 .PHONY: bench-postgres
-bench-postgres: test-dependencies release
+bench-postgres: check-dependencies release
 	Tools/bench/cluster/postgres $(PROGRAM) $(FLAGS)
 
 # The CPU time of a new wss connection, without a token and with one of each algorithm.
@@ -213,7 +239,7 @@ check-ecs:
 
 # Three regions with delayed links. One case: make check-regions FLAGS='--round-trip 100 --copies other'
 .PHONY: check-regions
-check-regions: test-dependencies release
+check-regions: check-dependencies release
 	Tests/System/Regions/run artifacts/hokmd $(FLAGS)
 
 # Installs the package in a bare Debian 12 and 13 and does there what its users do.
@@ -225,13 +251,13 @@ check-package: package-dependencies deb
 check-year: package-dependencies released-packages deb
 	EARLIER=$$(tail -n 1 .build/released/list) packaging/check/installation bookworm $(ARTIFACT).deb
 
-lint: test-dependencies
+lint: check-dependencies
 	swift format lint --strict --parallel --recursive $(SOURCES)
 	Tools/lint/scripts
 
 # Fails if the libraries' API has a breaking change since the release. For a new release, change the name and
 # run: make check-api FLAGS='--record Game PlayerProtocol'
-API_BASELINE := Tests/Fixtures/API/0.3.0
+API_BASELINE := Tests/Fixtures/API/0.4.0
 CHECK_API = Tools/lint/api $(API_BASELINE) .build/debug/Modules
 check-api: dependencies
 	@swift build --target PlayerProtocol
@@ -246,6 +272,6 @@ clean:
 dependencies:
 	@packaging/install-build-dependencies
 
-package-dependencies test-dependencies image-dependencies engines-dependencies bench-dependencies ci-dependencies \
-		site-dependencies model-dependencies webkit-dependencies firefox-dependencies:
+package-dependencies check-dependencies image-dependencies engines-dependencies bench-dependencies ci-dependencies \
+		site-dependencies model-dependencies webkit-dependencies firefox-dependencies release-dependencies:
 	@packaging/install-build-dependencies $(@:-dependencies=)

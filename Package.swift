@@ -170,9 +170,10 @@ var tools: [Target] = [
         "hokmd-simulate", "Tools/simulate/Command",
         ["CAllocations", "CMalloc", "ClusterSimulation", "ArgumentParser"]),
 
+    .module("Mocks", "Tools/mocks", ["CSodium", "Load", "NIOHTTP1"] + io),
     .program(
         "hokmd-bench", "Tools/bench",
-        ["CMalloc", "Gateway", "Load", "Policy", "ArgumentParser", "NIOWebSocket"],
+        ["CMalloc", "Gateway", "Load", "Mocks", "Policy", "ArgumentParser", "NIOWebSocket"],
         exclude: ["cluster", "crowd", "peers", "strong"]),
 
     .module("FuzzTargets", "Tools/fuzz/Targets", ["Gateway", "Rooms", "Scaler", "Simulation"]),
@@ -207,8 +208,12 @@ if isFuzzing {
 
 // MARK: Tests
 
-let tests: [Target] = [
+/// The tests of `make test` and of a plain `swift test`. They need no simulator and no benchmark.
+var tests: [Target] = [
     .module("TestSupport", "Tests/Swift/TestSupport"),
+    .module(
+        "EndToEndSupport", "Tests/Swift/EndToEndSupport",
+        ["FaultInjection", "Load", "TestSupport", "NIOHTTP1", "NIOWebSocket"]),
     .tests("PlatformTests", ["Platform"]),
     .tests("CoreTests", ["Core"]),
     .tests("JSONTests", ["Core", "JSON"]),
@@ -218,9 +223,9 @@ let tests: [Target] = [
     .tests("PlayerProtocolTests", ["PlayerProtocol"]),
     .tests("PolicyTests", ["Policy"]),
     .tests("GossipTests", ["Gossip"]),
-    .tests("LinkTests", ["Link", "hokmd-bench", "NIOEmbedded"]),
+    .tests("LinkTests", ["Link", "NIOEmbedded"]),
     .tests("StoreTests", ["Store"]),
-    .tests("LedgerTests", ["Ledger", "hokmd-bench"]),
+    .tests("LedgerTests", ["Ledger", "Mocks"]),
     .tests("ClusterStoreTests", ["ClusterStore"]),
     .tests("StoreFileTests", ["Postgres"]),
     .tests("RoomsTests", ["Rooms"]),
@@ -231,12 +236,19 @@ let tests: [Target] = [
     .tests("LoadTests", ["Load"]),
     .tests("hokmdTests", ["hokmd"]),
     .tests("FaultInjectionTests", ["Core"]),
-    .tests("SimulationTests", ["CAllocations", "Simulation"]),
-    .tests("ClusterSimulationTests", ["ClusterSimulation"]),
-    .tests("FuzzTests", ["FuzzTargets"]),
     .tests("RepositoryTests", ["hokmd"]),
-    .tests("EndToEnd", ["Load", "hokmd-bench", "NIOHTTP1", "NIOWebSocket"]),
+    .tests("SmokeTests", ["EndToEndSupport"]),
 ]
+
+// The further tests of the later tiers; see Tests/Swift/TestSupport/Tier.swift.
+if Context.environment["TEST_TIER"] ?? "test" != "test" {
+    tests += [
+        .tests("SimulationTests", ["CAllocations", "Simulation"]),
+        .tests("ClusterSimulationTests", ["ClusterSimulation"]),
+        .tests("FuzzTests", ["FuzzTargets"]),
+        .tests("EndToEnd", ["EndToEndSupport", "hokmd-bench"]),
+    ]
+}
 
 // SwiftPM builds a target again only when a direct dependency changes. But its code also depends on
 // the layout of the types of indirect ones, and would corrupt memory. So all become direct.
@@ -249,6 +261,18 @@ for target in sources + tools + tests where target.swiftSettings != nil {
     let indirect = Set(direct.flatMap { modulesBelow[$0] ?? [] }).subtracting(direct)
     target.dependencies += indirect.sorted().map(dependency)
     modulesBelow[target.name] = direct.union(indirect)
+}
+
+// Flags that shorten debug builds; docs/decisions/build-flags.md explains them. They stand here, so
+// that `make` and a plain `swift build` share their objects. The libraries get none.
+let libraries = modulesBelow["PlayerProtocol", default: []].union(["PlayerProtocol"])
+let quickCompiling = ["-driver-batch-size-limit", "200", "-Xfrontend", "-disable-llvm-verify"]
+for target in sources + tools + tests
+where target.swiftSettings != nil && !libraries.contains(target.name) {
+    target.swiftSettings?.append(.unsafeFlags(quickCompiling, .when(configuration: .debug)))
+    if target.type == .regular { continue }
+    let quickLinking = LinkerSetting.unsafeFlags(["-use-ld=lld"], .when(configuration: .debug))
+    target.linkerSettings = (target.linkerSettings ?? []) + [quickLinking]
 }
 
 let package = Package(

@@ -1,4 +1,4 @@
-# The steps of the tests. CONTRIBUTING.md says what each target covers and how long it takes.
+# The three tiers of tests, and their steps. CONTRIBUTING.md says what each covers.
 #
 # Most steps wait for sockets and timers, so several run at a time. Tests/step keeps them apart.
 
@@ -6,111 +6,124 @@
 JOBS ?= 5
 AT_ONCE = --no-print-directory --jobs=$(JOBS) --keep-going --output-sync=target
 STEP = @Tests/step $@ $(if $(filter $@,$(ALONE)),--alone) $(if $(filter $@,$(CALM)),--calm)
-
-# Packages of earlier releases, for the tests of upgrades. A release without one is built from its commit.
-RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
-
-.PHONY: test build-tests test-steps browser-tests webkit-tests firefox-tests conformance example check-docs upgrades long-tests \
-	brief-engines optimised ci FORCE
-FORCE:
-
-# MARK: make test
-
-# `swift test` would load the package again for each step.
-SWIFT_TESTS := env SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=2 \
-	.build/debug/hokmdPackageTests.xctest --testing-library swift-testing
-# CPU-bound tests have a process of their own. They would hold the threads that tests with timers need.
-COMPUTING := (ClusterStore|Core|Game|JSON|PlayerProtocol|Policy|Referee|Repository|Simulation|Text|YAML)Tests|RandomFailoverTests|StormTests
-COMPUTING := $(COMPUTING)|(RandomCompany|RandomRooms|ViewMachine|SWIM|NameConflict|Migration|StoredRoom)Tests
-# An exit test of Swift Testing never ends while its process has another zombie child. So these suites run with
-# the CPU-bound tests, which start no programs.
-EXITING := FailedWriteTests|BadResultsFileTests|ReplicaFaultTests
-END_TO_END := ^EndToEnd\.EndToEnd/([A-Za-z]+)/
-SUITES_END_TO_END = $(or $(shell $(SWIFT_TESTS) --list-tests | sed -nE 's,$(END_TO_END).*,\1,p' | sort -u),\
-	$(error the test program lists no end-to-end suite))
 # These steps measure pauses and rates of a whole cluster, which other steps distort on a slow machine.
 # The calm ones need less than a core together, so they run beside each other.
 CALM := docs/commands end-to-end/FiguresTests
 ALONE := end-to-end/Failover
-# The longest suites start early, so that none of them runs by itself at the end.
-LONG := $(addprefix end-to-end/,GarbageTests LoadTests FullStops Partitions BrokenPaths LargeFiles SurroundingsTests)
-BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines store returns users backups joins figures)
+
+# The tier decides which Swift tests are built and run: see Tests/Swift/TestSupport/Tier.swift.
+export TEST_TIER ?= check
+test: export TEST_TIER := test
+check-rounds check-release: export TEST_TIER := check-release
+
+.PHONY: test check check-release build-tests FORCE
+FORCE:
+
+# MARK: The tiers
 
 ifdef FILTER
-test: build-tests
-	@$(SWIFT_TESTS) --filter "$$FILTER" || \
-		{ code=$$?; [ $$code != 69 ] || echo "make test: no test matches FILTER=$$FILTER" >&2; exit $$code; }
+test check check-release: build-tests
+	@$(SWIFT_TESTS) --filter "$$FILTER" || { code=$$?; [ $$code != 69 ] || \
+		echo "make $@: no test of this tier matches FILTER=$$FILTER" >&2; exit $$code; }
+check check-release: check-dependencies
 else
-test: test-dependencies
-	@$(MAKE) --no-print-directory --jobs=3 -o test-dependencies build-tests lint/sources site-packages
-	@$(MAKE) --no-print-directory -o build-tests test-steps
+test: build-tests
+	@$(MAKE) $(AT_ONCE) $(UNIT) smoke
 	@echo 'No test has failed.'
+
+# A step with a network of its own can't reach PyPI, so the packages come first.
+check: check-dependencies
+	@$(MAKE) --no-print-directory --jobs=4 -o dependencies -o check-dependencies \
+		build-tests lint/sources site-packages released-packages PACKAGES_FLAGS=--at-hand
+	@$(MAKE) --no-print-directory check-steps
+	@echo 'No check has failed.'
+
+# The parts run one after the other, since most of them measure or need both cores.
+check-release: release-dependencies
+	@failed=; for part in $(RELEASE_PARTS); do \
+		began=$$(date +%s); \
+		$(MAKE) --no-print-directory $$part || failed="$$failed $$part"; \
+		echo "make $$part took $$(($$(date +%s) - began)) s"; \
+	done; \
+	[ -z "$$failed" ] || { echo "These parts have failed:$$failed" >&2; exit 1; }
+	@echo 'No check of the release has failed.'
 endif
 
-build-tests: test-dependencies
-	@swift build --build-tests
+RELEASE_PARTS := check-package check-optimised budgets simulate check-model check-rounds check-fuzzers \
+	browser-tests webkit-tests firefox-tests check-year check-regions check-engines check-workflow
 
-# Make would start a step with an unfinished prerequisite after all others, so the packages come first.
-test-steps: build-tests site-packages
-	@$(MAKE) $(AT_ONCE) -o site-packages unit/computing unit/waiting first-use/make-run browser/basics $(BAD_DAYS) \
-		$(LONG) example/site harness/scripts \
-		$(filter-out $(LONG) $(CALM) $(ALONE),$(SUITES_END_TO_END:%=end-to-end/%)) $(CALM) $(ALONE)
+# `swift build --build-tests` would also build the tools that no test of the tier uses.
+build-tests: dependencies
+	@swift build --product hokmdPackageTests
 
-lint/sources: FORCE
-	$(STEP) --idle $(MAKE) -o test-dependencies lint
-harness/scripts: FORCE
-	$(STEP) Tests/System/Harness/run
+# MARK: Swift tests
+
+# `swift test` would load the package again for each step.
+SWIFT_TESTS := .build/debug/hokmdPackageTests.xctest --testing-library swift-testing
+UNIT := unit/computing unit/waiting
+# The tests of these targets wait for no socket and no timer, so they can take the CPU time that other steps leave.
+COMPUTING := $(addsuffix Tests,ClusterSimulation ClusterStore Core FaultInjection Fuzz Game JSON PlayerProtocol Policy \
+	Referee Repository Rooms Simulation Text YAML)
+END_TO_END = $(addprefix end-to-end/,$(or $(shell $(SWIFT_TESTS) --list-tests | \
+	sed -nE 's,^EndToEnd\.EndToEnd/([A-Za-z]+)/.*,\1,p' | sort -u),$(error the test program lists no end-to-end suite)))
+
 unit/computing: FORCE
-	$(STEP) --idle $(SWIFT_TESTS) --filter '$(COMPUTING)|$(EXITING)' --skip '$(END_TO_END)'
+	$(STEP) --idle $(SWIFT_TESTS) $(COMPUTING:%=--filter '^%\.')
 unit/waiting: FORCE
-	$(STEP) --own-network $(SWIFT_TESTS) --skip '$(COMPUTING)|$(EXITING)|$(END_TO_END)'
+	$(STEP) --own-network $(SWIFT_TESTS) $(patsubst %,--skip '^%\.',$(COMPUTING) SmokeTests EndToEnd)
+smoke: FORCE
+	$(STEP) --own-network $(SWIFT_TESTS) --filter '^SmokeTests\.'
 end-to-end/%: FORCE
 	$(STEP) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
-bad-days/%: FORCE
-	$(STEP) --own-network Tests/System/BadDays/run $*
-docs/commands: FORCE
-	$(STEP) --own-network Tests/System/Docs/run
+
+# MARK: make check
+
+.PHONY: check-steps conformance example check-docs upgrades ci
+
+ci:
+	@.ci/run
+
+# The longest steps start early, so that none of them runs by itself at the end.
+LONG = $(UNIT) $(POSTGRES) $(UPGRADES) first-use/make-run browser/basics $(BAD_DAYS) \
+	$(addprefix end-to-end/,GarbageTests LoadTests FullStops Partitions BrokenPaths LargeFiles SurroundingsTests)
+check-steps:
+	@$(MAKE) $(AT_ONCE) -o dependencies -o site-packages -o released-packages $(LONG) $(CONFORMANCE) \
+		example example/site harness/scripts lint/api lint/faults \
+		$(filter-out $(LONG) $(CALM) $(ALONE),$(END_TO_END)) $(CALM) $(ALONE)
+
+lint/sources: FORCE
+	$(STEP) --idle $(MAKE) -o check-dependencies lint
+lint/api: FORCE
+	$(STEP) $(CHECK_API)
+lint/faults: FORCE
+	$(STEP) --idle Tests/System/Lint/run
+harness/scripts: FORCE
+	$(STEP) Tests/System/Harness/run
 first-use/make-run: FORCE
 	$(STEP) Tests/System/FirstUse/run
-example/site: site-packages FORCE
-	$(STEP) --own-network Tests/System/Site/run
-# A step with a network of its own can't reach PyPI.
-site-packages: FORCE
-	@Tools/install-python-packages Examples/Site/requirements.txt .build/site-packages
 browser/basics: FORCE
 	$(STEP) Tests/System/Browser/run files linked unloaded words units languages back_again restarted
 
-# MARK: Long tests
+BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines store returns users backups joins figures)
+bad-days/%: FORCE
+	$(STEP) --own-network Tests/System/BadDays/run $*
 
-BROWSER = browser/dashboard $(addprefix browser/,$(or $(shell Tests/System/Browser/run --list-groups),\
-	$(error the browser tests list no group)))
+# Runs the commands of the documents.
+check-docs: check-dependencies debug
+	Tests/System/Docs/run
+docs/commands: FORCE
+	$(STEP) --own-network Tests/System/Docs/run
+
+# Builds Examples/Bot as a package that depends on hokmd's libraries by URL and version, and runs it.
+example: dependencies
+	$(STEP) --idle Examples/check
+example/site: site-packages FORCE
+	$(STEP) --own-network Tests/System/Site/run
+site-packages: FORCE
+	@Tools/install-python-packages Examples/Site/requirements.txt .build/site-packages
+
 CONFORMANCE := conformance/autobahn conformance/tls conformance/proxies conformance/prometheus conformance/interfaces
-
-# Each browser keeps most of a core busy.
-browser-tests: test-dependencies debug site-packages released-packages
-	@$(MAKE) $(AT_ONCE) --jobs=2 -o site-packages -o released-packages $(BROWSER)
-browser/%: site-packages FORCE
-	$(STEP) Tests/System/Browser/run $*
-browser/dashboard: FORCE
-	$(STEP) Tests/System/Dashboard/run
-browser/releases: released-packages
-# The part of the group `phones` that CI has time for.
-browser/lag: FORCE
-	$(STEP) Tests/System/Browser/run bad_link at_once last_second navigated_away old_browser
-
-webkit-tests firefox-tests: %-tests: %-dependencies debug
-	@$(MAKE) --no-print-directory browser/$*
-browser/webkit: FORCE
-	$(STEP) Tests/System/Browser/run --engine webkit
-# Debian 12 has no driver for Firefox.
-GECKODRIVER := .build/geckodriver-0.37.1
-browser/firefox: $(GECKODRIVER) FORCE
-	$(STEP) env PATH="$(abspath $(GECKODRIVER))/bin:$$PATH" Tests/System/Browser/run --engine firefox
-$(GECKODRIVER):
-	@command -v micromamba >/dev/null || { echo 'the tests in Firefox need micromamba' >&2; exit 1; }
-	micromamba create --quiet --yes --prefix $(abspath $@) --channel conda-forge $(subst -,=,$(@F))
-
-conformance: test-dependencies debug
+conformance: check-dependencies debug
 	@$(MAKE) $(AT_ONCE) $(CONFORMANCE)
 conformance/autobahn conformance/tls: FORCE
 	$(STEP) Tests/System/Conformance/$(@F)
@@ -121,34 +134,22 @@ conformance/interfaces: FORCE
 conformance/prometheus: FORCE
 	$(STEP) packaging/monitoring/check
 
-# Builds Examples/Bot as a package that depends on hokmd's libraries by URL and version, and runs it.
-example: dependencies
-	$(STEP) --idle Examples/check
-
-# Plays MATCHES ordered matches, by default 5,000, on the store through random faults. It is too long for CI.
-# With FROM, the package of the release before, the nodes are upgraded meanwhile.
-store-soak: test-dependencies $(if $(BINARY),,debug) FORCE
-	Tests/System/BadDays/soak $(or $(MATCHES),5000) $(FROM)
-
 # The store in PostgreSQL, on servers that the tests start.
-POSTGRES := postgres/matches bad-days/postgres_faults bad-days/postgres_use
-postgres-tests: build-tests FORCE
+POSTGRES := bad-days/postgres_faults bad-days/postgres_use
+postgres-tests: check-dependencies $(if $(BINARY),,debug) FORCE
 	@$(MAKE) $(AT_ONCE) $(POSTGRES)
-postgres/matches: FORCE
-	$(STEP) --own-network env MATCHES=2000 $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/SiteResults/.*PostgreSQL'
 
-# Runs the commands of the documents.
-check-docs: test-dependencies debug
-	Tests/System/Docs/run
+# Packages of earlier releases. A release without one is built from its commit, except by `make check`.
+RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
+RELEASES = $$(cat .build/released/list)
+released-packages: FORCE
+	@mkdir -p .build/released && Tests/System/Upgrade/packages $(PACKAGES_FLAGS) $(RELEASED_PACKAGES) >.build/released/list
 
 # What docs/upgrading.md promises for each earlier release; then rollouts and restarts.
 UPGRADES := $(addprefix upgrade/,releases mixed admin rollouts incompatible handover rolling placement)
 UPGRADED = $(or $(BINARY),.build/debug/hokmd)
-RELEASES = $$(cat .build/released/list)
-upgrades: test-dependencies released-packages $(if $(BINARY),,debug)
+upgrades: check-dependencies released-packages $(if $(BINARY),,debug)
 	@$(MAKE) $(AT_ONCE) -o released-packages $(UPGRADES)
-released-packages: FORCE
-	@mkdir -p .build/released && Tests/System/Upgrade/packages $(RELEASED_PACKAGES) >.build/released/list
 upgrade/releases: released-packages FORCE
 	$(STEP) --own-network Tests/System/Upgrade/run $(UPGRADED) $(RELEASES)
 upgrade/admin upgrade/incompatible upgrade/mixed upgrade/placement: released-packages FORCE
@@ -160,56 +161,69 @@ upgrade/rollouts: FORCE
 upgrade/handover: released-packages FORCE
 	$(STEP) --own-network Tests/System/Handover/run $(UPGRADED) $(RELEASES)
 
-# What CI has no time for on a slow machine: all rounds of the random unit tests, the fuzzers, the models, all
-# scenarios in a browser, and the image in real engines.
-long-tests: build-tests model-dependencies
-	@ROUNDS=all $(MAKE) $(AT_ONCE) --jobs=2 unit/computing unit/waiting fuzz/fixed-inputs model/store
-	@$(MAKE) --no-print-directory browser-tests firefox-tests deb
-	@BINARY=$(abspath $(PROGRAM)) $(MAKE) --no-print-directory engines/brief
-# For so few inputs, optimising the fuzzers takes much longer than it saves.
-fuzz/fixed-inputs: FORCE
-	$(STEP) --idle $(MAKE) fuzz FUZZ_CONFIGURATION=debug FUZZ_SANITIZER=none RUNS=20000
-model/store: FORCE
-	$(STEP) --idle $(MAKE) check-model
-engines/brief: FORCE
-	$(STEP) $(MAKE) brief-engines
+# MARK: make check-release
 
-# The quicker part of `make check-engines`.
-brief-engines: engines-dependencies
-	packaging/make-image $(ARTIFACT).deb
-	$(MAKE) --jobs=1 -o image check-image check-kubernetes
-	Tests/System/Engines/compose/run $(IMAGE) --brief
-	Tests/System/Engines/ecs/lint $(abspath $(PROGRAM))
+.PHONY: check-optimised check-rounds check-fuzzers check-workflow browser-tests webkit-tests firefox-tests brief-engines
 
-# MARK: The stages of .ci/run
-
-.PHONY: ci-debug ci-optimised
-
-ci:
-	@.ci/run
-
-build/optimised: FORCE
-	$(STEP) --idle $(MAKE) optimised
-optimised: deb
-	$(BUILD_RELEASE) $(SIMULATE)
-lint/api: FORCE
-	$(STEP) $(CHECK_API)
-lint/faults: FORCE
-	$(STEP) --idle Tests/System/Lint/run
-
-ci-debug:
-	@$(MAKE) $(AT_ONCE) --jobs=2 browser/webkit browser/lag lint/api lint/faults $(CONFORMANCE) example
-
-# Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
-ci-optimised: released-packages
-	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 -o released-packages SIMULATE_SECONDS=0 \
-		package/bookworm simulation/clusters simulation/gossip $(POSTGRES) $(UPGRADES) browser/releases \
-		end-to-end/Partitions cost/budgets crowd/overload end-to-end/Failover
+# Upgrades, PostgreSQL, failovers and overload with the program that ships. The debug build is too slow for some of
+# their numbers.
+check-optimised: export TEST_TIER := check
+check-optimised: check-dependencies release build-tests released-packages
+	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) -o released-packages postgres/matches $(POSTGRES) $(UPGRADES) \
+		end-to-end/Partitions crowd/overload end-to-end/Failover
+postgres/matches: FORCE
+	$(STEP) --own-network env MATCHES=2000 $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/SiteResults/.*PostgreSQL'
 crowd/overload: FORCE
 	$(STEP) --own-network Tests/System/Crowd/run $(PROGRAM)
+
+# All rounds of the random unit tests.
+check-rounds: check-dependencies build-tests
+	@STEP_SECONDS_MAX=9600 $(MAKE) $(AT_ONCE) $(UNIT)
+
+# For so few inputs, optimising the fuzzers takes much longer than it saves.
+check-fuzzers:
+	$(STEP) --idle $(MAKE) fuzz FUZZ_CONFIGURATION=debug FUZZ_SANITIZER=none RUNS=20000
+
 simulation/gossip simulation/clusters: FORCE
 	$(STEP) --idle Tests/System/Simulation/$(@F) $(SIMULATOR) $(SIMULATE_SECONDS)
-cost/budgets: FORCE
-	$(STEP) --own-network Tools/bench/cluster/budgets $(PROGRAM)
-package/bookworm: FORCE
-	$(STEP) $(MAKE) -o deb check-package SUITES=bookworm
+
+# Each browser keeps most of a core busy.
+BROWSER = browser/dashboard $(addprefix browser/,$(or $(shell Tests/System/Browser/run --list-groups),\
+	$(error the browser tests list no group)))
+browser-tests: check-dependencies debug site-packages released-packages
+	@$(MAKE) $(AT_ONCE) --jobs=2 -o site-packages -o released-packages $(BROWSER)
+browser/%: site-packages FORCE
+	$(STEP) Tests/System/Browser/run $*
+browser/dashboard: FORCE
+	$(STEP) Tests/System/Dashboard/run
+browser/releases: released-packages
+
+# Debian 12 lacks these programs.
+GECKODRIVER := .build/conda/geckodriver-0.37.1
+ACTIONLINT := .build/conda/actionlint-1.7.12
+$(GECKODRIVER) $(ACTIONLINT):
+	@command -v micromamba >/dev/null || { echo 'micromamba is missing, which installs $(@F)' >&2; exit 1; }
+	micromamba create --quiet --yes --prefix $(abspath $@) --channel conda-forge $(subst -,=,$(@F))
+
+webkit-tests firefox-tests: %-tests: %-dependencies debug
+	@$(MAKE) --no-print-directory browser/$*
+browser/webkit: FORCE
+	$(STEP) Tests/System/Browser/run --engine webkit
+browser/firefox: $(GECKODRIVER) FORCE
+	$(STEP) env PATH="$(abspath $(GECKODRIVER))/bin:$$PATH" Tests/System/Browser/run --engine firefox
+
+check-workflow: $(ACTIONLINT)
+	$(ACTIONLINT)/bin/actionlint
+
+# MARK: In no tier
+
+# Plays MATCHES ordered matches, by default 5,000, on the store through random faults.
+# With FROM, the package of the release before, the nodes are upgraded meanwhile.
+store-soak: check-dependencies $(if $(BINARY),,debug) FORCE
+	Tests/System/BadDays/soak $(or $(MATCHES),5000) $(FROM)
+
+# The quicker part of `make check-engines`.
+brief-engines: engines-dependencies image
+	$(MAKE) --jobs=1 -o image check-image check-kubernetes
+	BINARY=$(abspath $(PROGRAM)) Tests/System/Engines/compose/run $(IMAGE) --brief
+	Tests/System/Engines/ecs/lint $(abspath $(PROGRAM))

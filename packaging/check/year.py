@@ -4,7 +4,7 @@
 
 A site orders matches all the time, and must get exactly one result of each. Refereed players sit through each step.
 After each step, no alarm may stand. With the package of the release before, the cluster begins on that release, loses
-each machine in turn, renames one, and uses HTTPS at the end. Without it, the test is short enough for CI.
+each machine in turn, renames one, and uses HTTPS at the end.
 """
 
 import contextlib

@@ -2,12 +2,13 @@ import Core
 import FaultInjection
 import Gossip
 import Ledger
+import TestSupport
 import Testing
 
 @testable import ClusterStore
 
 @Suite struct StoreReplicationTests {
-    @Test(arguments: TestSeed.series(count: 12))
+    @Test(arguments: TestSeed.series(count: Rounds.share(of: 120)))
     func `a result is never lost, changed or denied under random faults`(seed: UInt64) {
         let stage = StoreStage(seed: seed)
         stage.run(for: 1_000)

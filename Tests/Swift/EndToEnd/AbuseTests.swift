@@ -1,6 +1,8 @@
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     @Suite struct AbuseTests {
         private let create =

@@ -2,6 +2,8 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of the admin port and of the operators' commands.
     @Suite struct AdminTests {

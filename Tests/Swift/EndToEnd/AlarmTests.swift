@@ -2,6 +2,8 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of the alarms that every node shows when something is wrong with one node of the
     /// cluster.
@@ -77,8 +79,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow))
-        func `other nodes show the scaler's alarms, and miss it when it dies`() async throws {
+        @Test func `other nodes show the scaler's alarms, and miss it when it dies`() async throws {
             let folder = try TemporaryFolder()
             let file = "\(folder.path)/policy.yaml"
             try writePolicy(

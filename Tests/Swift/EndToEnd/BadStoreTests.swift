@@ -3,9 +3,11 @@ import JSON
 import Load
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of stores that a node cannot use.
-    @Suite(.tags(.slow)) struct BadStores {
+    @Suite struct BadStores {
         private func run(_ script: String, in folder: String) async throws {
             let shell = try await ServerProcess.spawn(
                 ["-ec", "cd \(folder); \(script)"], program: "/bin/sh")

@@ -4,9 +4,11 @@ import NIOCore
 import Referee
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of a balancer whose servers are killed or suspended.
-    @Suite(.tags(.slow)) struct BalancerTests {
+    @Suite struct BalancerTests {
         private func withFleet(
             servers: Int, _ flags: [String], _ body: (Fleet, _ port: Int) async throws -> Void
         ) async throws {

@@ -3,10 +3,12 @@ import Load
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of firewalls and paths that stay broken while gossip reports all nodes as alive.
     @Suite(
-        .serialized, .tags(.slow),
+        .serialized,
         .enabled("needs root and network namespaces") { await VirtualNetwork.isAllowed })
     struct BrokenPaths {
         private func withPlayers(

@@ -2,6 +2,8 @@ import Glibc
 import Load
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests that `hokmd check` and the start of a node accept and refuse the same configurations.
     @Suite struct CheckTests {

@@ -5,6 +5,8 @@ import NIOWebSocket
 import Referee
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of the codes with which the server closes WebSocket connections.
     @Suite struct ClosingTests {
@@ -60,7 +62,7 @@ extension EndToEnd {
             return Array(frame.dropLast(2)) + pad + Array("\"}".utf8)
         }
 
-        @Test(.tags(.slow)) func `a client without a seat is closed with 4003 after ten seconds`()
+        @Test func `a client without a seat is closed with 4003 after ten seconds`()
             async throws
         {
             try await withServer { server in

@@ -2,11 +2,13 @@ import Glibc
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of clusters whose nodes are processes: they find each other, detect failures, and
     /// announce when they leave.
     @Suite struct ClusterTests {
-        @Test(.tags(.slow)) func `five nodes agree, notice a death, and are told of a leave`()
+        @Test func `five nodes agree, notice a death, and are told of a leave`()
             async throws
         {
             try await withCluster { add in
@@ -43,7 +45,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow)) func `a node that was killed comes back by its state directory`()
+        @Test func `a node that was killed comes back by its state directory`()
             async throws
         {
             let folder = try TemporaryFolder()
@@ -120,7 +122,7 @@ extension EndToEnd {
             for file in [path, path + ".key"] { #expect(access(file, F_OK) != 0, "\(file)") }
         }
 
-        @Test(.tags(.slow)) func `a key file lets nodes in, and must be its owner's alone`()
+        @Test func `a key file lets nodes in, and must be its owner's alone`()
             async throws
         {
             let folder = try TemporaryFolder()

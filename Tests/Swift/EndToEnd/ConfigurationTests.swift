@@ -2,6 +2,8 @@ import Glibc
 import TestSupport
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of the configuration file.
     @Suite struct ConfigurationTests {

@@ -2,6 +2,8 @@ import Glibc
 import Load
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of the program under the conditions of a container: in its own namespaces, with few
     /// other files on the disk.
@@ -138,8 +140,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow))
-        func `as process 1 a node reaps orphans, runs its scripts, and ends on SIGINT`()
+        @Test func `as process 1 a node reaps orphans, runs its scripts, and ends on SIGINT`()
             async throws
         {
             let (folder, servers) = (try TemporaryFolder(), try ScriptedServers())

@@ -3,9 +3,11 @@ import Load
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of the loss of a zone that has the majority of the voters.
-    @Suite(.tags(.slow)) struct Disasters {
+    @Suite struct Disasters {
         private func recover(at node: Node, lost: String? = nil) async throws -> String {
             let admin = try #require(node.address(of: "admin"))
             let result = try await hokmd(

@@ -4,6 +4,8 @@ import JSON
 import Referee
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of every error code in docs/protocol.md except `unavailable`, which needs a cluster of
     /// several nodes.

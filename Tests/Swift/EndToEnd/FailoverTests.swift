@@ -6,10 +6,12 @@ import TestSupport
 import Testing
 import hokmd_bench
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of clusters of processes in which nodes are killed, suspended, added and removed while
     /// clients play.
-    @Suite(.serialized, .tags(.slow)) struct Failover {
+    @Suite(.serialized) struct Failover {
         /// How many servers the test kills. The environment variable `KILLS` overrides it.
         private static let kills =
             getenv("KILLS").flatMap { Int(String(cString: $0)) } ?? Rounds.share(of: 3)

@@ -4,6 +4,8 @@ import Load
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests that the figures for operators tell what happened to the players.
     @Suite struct FiguresTests {
@@ -203,7 +205,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow))
+        @Test
         func `a test cluster keeps up a rate of errors, for a rule of any policy`() async throws {
             let folder = try Folder()
             let policy = folder.write(

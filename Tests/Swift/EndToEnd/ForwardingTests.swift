@@ -2,6 +2,8 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests that every admin port answers for the scalers and for the other nodes.
     @Suite struct ForwardingTests {
@@ -24,8 +26,7 @@ extension EndToEnd {
                 name, join: join, mode: "scaler", ["--policy", file])
         }
 
-        @Test(.tags(.slow))
-        func `a balancer answers from the acting scaler, and from the standby after a kill`()
+        @Test func `a balancer answers from the acting scaler, and from the standby after a kill`()
             async throws
         {
             try await withCluster { add in

@@ -1,9 +1,11 @@
 import Load
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests that rooms outlive the end of all nodes of a cluster.
-    @Suite(.tags(.slow)) struct FullStops {
+    @Suite struct FullStops {
         enum StopOrder: CaseIterable {
             case together, serversFirst, serversLast
 

@@ -3,6 +3,8 @@ import JSON
 import Referee
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests that invalid input from one client does not affect the other clients.
     @Suite struct GarbageTests {
@@ -169,7 +171,7 @@ extension EndToEnd {
             return words.withUnsafeBytes { Array($0[..<count]) }
         }
 
-        @Test(.tags(.slow)) func `the server's memory does not grow under garbage`() async throws {
+        @Test func `the server's memory does not grow under garbage`() async throws {
             try await withServer { server in
                 var generator = SplitMix64(seed: seed)
                 // The first rounds fill the allocator's arenas and the server's tables.

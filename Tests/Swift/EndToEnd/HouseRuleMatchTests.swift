@@ -4,11 +4,12 @@ import NIOCore
 import Referee
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Matches with house rules on real processes, judged by the referee.
     @Suite struct HouseRuleMatchTests {
-        @Test(.tags(.slow)) func `each house rule is played through a killed server`() async throws
-        {
+        @Test func `each house rule is played through a killed server`() async throws {
             var options = SimulatedClients.Options()
             options.tables = 2
             try await withStorm(options) { storm in

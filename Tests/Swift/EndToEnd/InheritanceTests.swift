@@ -2,6 +2,8 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of what launched servers get from their scaler.
     @Suite struct InheritanceTests {
@@ -40,7 +42,7 @@ extension EndToEnd {
             #expect(try await hokmd(["audit", "verify", audit]).ending == .exit(0))
         }
 
-        @Test(.tags(.slow)) func `a launched process has the token, the audit log and the options`()
+        @Test func `a launched process has the token, the audit log and the options`()
             async throws
         {
             try await withCluster { add in
@@ -65,8 +67,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow))
-        func `a server of a script inherits too, and is locked where the tokens are missing`()
+        @Test func `a server of a script inherits too, and is locked where the tokens are missing`()
             async throws
         {
             // The test starts the server, with the variables that the script has saved.

@@ -2,6 +2,8 @@ import JSON
 import Referee
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests that replace the cluster's keys while players sit at their tables.
     @Suite struct KeyRotationTests {
@@ -37,7 +39,7 @@ extension EndToEnd {
             return (report["keys"]?.array ?? []).compactMap { $0["id"]?.string }
         }
 
-        @Test(.tags(.slow)) func `players who sat down before a change of keys come back after it`()
+        @Test func `players who sat down before a change of keys come back after it`()
             async throws
         {
             let folder = try TemporaryFolder()
@@ -62,7 +64,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow)) func `a balancer that joined after the change lets them back`()
+        @Test func `a balancer that joined after the change lets them back`()
             async throws
         {
             let folder = try TemporaryFolder()

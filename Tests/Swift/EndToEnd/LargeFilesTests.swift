@@ -2,6 +2,8 @@ import Platform
 import TestSupport
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests that a command's memory does not depend on the shape of a file. The files are far
     /// below the commands' limits, since a debug build is slow, and the memory is limited to match.

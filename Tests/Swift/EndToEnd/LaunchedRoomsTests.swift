@@ -3,10 +3,12 @@ import JSON
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of the rooms of launched servers, which have no disk and never return under their names.
     @Suite struct LaunchedRoomsTests {
-        @Test(.tags(.slow))
+        @Test
         func `after all processes are killed, the scaler proves their end and the rooms return`()
             async throws
         {

@@ -1,12 +1,14 @@
 import Glibc
 import JSON
 import Load
+import Mocks
 import Testing
-import hokmd_bench
+
+@testable import EndToEndSupport
 
 extension EndToEnd {
     /// Tests of the nodes that store results and post events, and of their commands.
-    @Suite(.tags(.slow)) struct Ledgers {
+    @Suite struct Ledgers {
         private let site: MockSite
         private let office: SiteOffice
 

@@ -2,6 +2,8 @@ import Glibc
 import Load
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of the options with which a node opens its ports.
     @Suite struct ListeningTests {

@@ -4,6 +4,8 @@ import Load
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of `hokmd load` with few players.
     @Suite(.serialized) struct LoadTests {
@@ -257,7 +259,6 @@ extension EndToEnd {
         }
 
         @Test(
-            .tags(.slow),
             arguments: [
                 // Each rule asks for more servers than the rules that hold at the same time, so
                 // that it decides.
@@ -308,8 +309,7 @@ extension EndToEnd {
                 !outcomes.isEmpty && outcomes.allSatisfy { ["acted", "held_back"].contains($0) })
         }
 
-        @Test(.tags(.slow))
-        func `continuity kills, drains, adds and scales servers, and nothing is lost`()
+        @Test func `continuity kills, drains, adds and scales servers, and nothing is lost`()
             async throws
         {
             let outcome = try await load([

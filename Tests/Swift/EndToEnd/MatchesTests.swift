@@ -3,10 +3,11 @@ import Referee
 import TestSupport
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     @Suite struct MatchesTests {
-        @Test(.tags(.slow))
-        func `many matches to seven at once have no fault`() async throws {
+        @Test func `many matches to seven at once have no fault`() async throws {
             print("seed \(seed)")
             let matches = Rounds.share(of: 100)
             try await withServer { server in
@@ -28,25 +29,6 @@ extension EndToEnd {
                     #expect(faults == [], "match \(number) of seed \(seed)")
                     #expect(score.contains { $0 >= 7 })
                 }
-            }
-        }
-
-        /// A server with a player port of its own needs no balancer.
-        @Test(arguments: ["all", "server"])
-        func `a match with bots and a spectator has no fault`(mode: String) async throws {
-            try await withServer(["--drain-spread", "0"], mode: mode) { server in
-                var party = Party(port: server.port)
-                let host = try await party.arrive()
-                let joined = try await party.ask(
-                    host, ["type": "create", "name": "Sara", "options": ["target": 2]])
-                let spectator = try await party.arrive()
-                let watched = try await party.ask(
-                    spectator, ["type": "watch", "room": joined["room"] ?? nil])
-                #expect(watched["seat"]?.isNull == true)
-                #expect(try await party.ask(host, ["type": "bots"])["type"] == "ok")
-                try await party.play()
-                try await party.expectNoFaults()
-                #expect(party.referee.score.contains { $0 >= 2 })
             }
         }
 

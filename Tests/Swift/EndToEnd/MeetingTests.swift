@@ -2,8 +2,10 @@ import JSON
 import Load
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
-    @Suite(.tags(.slow)) struct MeetingTests {
+    @Suite struct MeetingTests {
         private func quick(_ name: String, _ fields: String, at port: Int) async throws
             -> (caller: Caller, joined: JSONValue)
         {

@@ -1,6 +1,8 @@
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of named tokens, their roles, and what the audit log records about them.
     @Suite struct OperatorTests {

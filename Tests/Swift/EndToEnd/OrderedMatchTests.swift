@@ -1,13 +1,15 @@
 import JSON
 import Load
+import Mocks
 import Platform
 import Referee
 import Testing
-import hokmd_bench
+
+@testable import EndToEndSupport
 
 extension EndToEnd {
     /// Tests of the admin port's API for sites.
-    @Suite(.tags(.slow)) struct OrderedMatches {
+    @Suite struct OrderedMatches {
         private static let siteToken = "site-0123456789abcdef"
         private static let operatorToken = "operate-0123456789abcdef"
 

@@ -3,6 +3,8 @@ import JSON
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of failures of many nodes at once, from which a cluster has to recover by itself.
     @Suite struct OutageTests {
@@ -30,7 +32,7 @@ extension EndToEnd {
             #expect(time < Self.readyMax)
         }
 
-        @Test(.tags(.slow))
+        @Test
         func `after a power cut a node is ready soon, whatever it had launched`() async throws {
             let state = "\(try folder.get().path)/state"
             let scope = "hokm in \(state)"
@@ -63,8 +65,7 @@ extension EndToEnd {
         }
 
         /// With three silent members or more, a node first assumes that it is the one that is cut off.
-        @Test(.tags(.slow))
-        func `a node replaces many launched servers that die together`() async throws {
+        @Test func `a node replaces many launched servers that die together`() async throws {
             let state = "\(try folder.get().path)/state"
             let scope = "hokm in \(state)"
             defer { for pid in Instances.of(scope: scope).values { kill(pid, SIGKILL) } }
@@ -83,7 +84,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow)) func `servers that crash after they joined keep no other out`()
+        @Test func `servers that crash after they joined keep no other out`()
             async throws
         {
             try await withCluster { add in

@@ -2,6 +2,8 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests that the figures of one node reach the status and the history of the others.
     @Suite struct OverviewTests {

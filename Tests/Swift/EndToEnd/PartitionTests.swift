@@ -2,11 +2,13 @@ import Load
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of network partitions between processes. Each node has its own network namespace, as
     /// on a separate machine.
     @Suite(
-        .serialized, .tags(.slow),
+        .serialized,
         .enabled("needs root and network namespaces") { await VirtualNetwork.isAllowed })
     struct Partitions {
         /// Cuts these connections until `isSeen` holds, and for one more second. Then the network

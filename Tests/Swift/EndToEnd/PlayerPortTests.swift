@@ -1,5 +1,7 @@
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of what the player port accepts and refuses below the level of messages.
     @Suite struct PlayerPortTests {

@@ -2,6 +2,8 @@ import JSON
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests that every node of the cluster reports which policy is in force.
     @Suite struct PolicyReportTests {

@@ -2,6 +2,8 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of the program's flags, environment variables and HTTP answers.
     @Suite struct ProcessTests {

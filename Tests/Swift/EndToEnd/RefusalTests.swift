@@ -2,9 +2,11 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests that a node reports why the cluster doesn't admit it or gives it no rooms.
-    @Suite(.tags(.slow)) struct RefusalTests {
+    @Suite struct RefusalTests {
         private static let isFast = ["--time-scale", "0.2"]
 
         private func start(

@@ -3,6 +3,8 @@ import JSON
 import TestSupport
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests that the current program reads the files that nodes of earlier releases stored.
     @Suite struct ReleasedStateTests {
@@ -11,13 +13,14 @@ extension EndToEnd {
         private static let releases = [
             ("0.1.0", []), ("0.2.0", ["--region", "eu", "--zone", "z1"]),
             ("0.3.0", ["--region", "eu", "--zone", "z1"]),
+            ("0.4.0", ["--region", "eu", "--zone", "z1"]),
         ]
         private static let stored =
             Checkout.fixtures + "/Released"
 
         /// The files are from a single node that was killed together with the two servers that its
         /// scaler had launched.
-        @Test(.tags(.slow), arguments: releases)
+        @Test(arguments: releases)
         func `a node starts on a release's state and keeps the history, the keys and the audit log`(
             release: String, flags: [String]
         ) async throws {
@@ -61,9 +64,9 @@ extension EndToEnd {
         }
 
         /// Rooms and results expire, so the node's clock is set to `stoppedAt`, in Unix seconds.
-        @Test(.tags(.slow), arguments: [("0.3.0", 1_798_515_830)])
+        @Test(arguments: [("0.3.0", 1_798_515_830, "C35R7F"), ("0.4.0", 1_798_917_301, "B9K1T5")])
         func `a node keeps a release's orders and undelivered results`(
-            release: String, stoppedAt: Int
+            release: String, stoppedAt: Int, room: String
         ) async throws {
             let folder = try TemporaryFolder()
             let files = try await copy(release, to: folder)
@@ -103,7 +106,7 @@ extension EndToEnd {
                     order = try await ask("/v1/matches/open")
                     return order["state"] == "waiting"
                 }
-                #expect(order["room"] == "C35R7F" && order["ref"]?["stake"] == 50)
+                #expect(order["room"]?.string == room && order["ref"]?["stake"] == 50)
                 #expect(try await ask("/v1/matches")["matches"]?.array == results)
                 #expect(try await ask("/v1/webhooks")["undelivered"] == 19)
             }

@@ -3,6 +3,8 @@ import JSON
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of how the scaler replaces servers that failed, how quickly, and when it must not.
     @Suite struct RepairTests {
@@ -19,8 +21,7 @@ extension EndToEnd {
             return try await ClusterNode.startScaling(["--policy", file] + flags)
         }
 
-        @Test(.tags(.slow))
-        func `from a server's death, and from a rule's crossing, to one more that serves`()
+        @Test func `from a server's death, and from a rule's crossing, to one more that serves`()
             async throws
         {
             try await withCluster { add in
@@ -68,8 +69,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow))
-        func `while the audit log cannot be written nothing is done, and then it goes on`()
+        @Test func `while the audit log cannot be written nothing is done, and then it goes on`()
             async throws
         {
             let audit = "\(try folder.get().path)/audit.log"

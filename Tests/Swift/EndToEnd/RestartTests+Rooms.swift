@@ -3,6 +3,8 @@ import JSON
 import Load
 import Testing
 
+@testable import EndToEndSupport
+
 /// Tests that rooms outlive the process of a single node.
 extension EndToEnd.Restarts {
     /// `RESTARTS=100` in the environment makes the test longer.

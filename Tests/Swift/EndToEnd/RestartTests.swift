@@ -3,9 +3,11 @@ import JSON
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of nodes and clusters that end and start again.
-    @Suite(.tags(.slow)) struct Restarts {
+    @Suite struct Restarts {
         private func start(
             _ name: String, in folder: TemporaryFolder, join: ClusterNode?
         ) async throws -> ClusterNode {

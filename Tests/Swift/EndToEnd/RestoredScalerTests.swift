@@ -2,13 +2,14 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of a scaler whose state was copied to another directory, as from a backup.
     @Suite struct RestoredScalerTests {
         private let folder = Result { try TemporaryFolder() }
 
-        @Test(.tags(.slow))
-        func `servers of the former state directory serve on, and none is reported as ended`()
+        @Test func `servers of the former state directory serve on, and none is reported as ended`()
             async throws
         {
             let path = try folder.get().path

@@ -2,6 +2,8 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of how the scaler returns to the former release when a new one does not work.
     @Suite struct RollBackTests {
@@ -46,7 +48,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow)) func `a release that never gets ready is rolled back and recorded`()
+        @Test func `a release that never gets ready is rolled back and recorded`()
             async throws
         {
             try await withBadRelease(doing: "exec sleep 1000") { node, servers, audit in
@@ -71,8 +73,7 @@ extension EndToEnd {
         }
 
         /// The server ends before it can report its version.
-        @Test(.tags(.slow))
-        func `after a release that exits at its start the previous one is launched`()
+        @Test func `after a release that exits at its start the previous one is launched`()
             async throws
         {
             try await withBadRelease(doing: "exit 1") { node, servers, _ in

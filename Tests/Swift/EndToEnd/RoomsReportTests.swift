@@ -3,6 +3,8 @@ import Load
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of what the admin port of each node reports about the cluster's rooms.
     @Suite struct RoomsReportTests {

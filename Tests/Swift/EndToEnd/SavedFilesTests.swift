@@ -1,10 +1,12 @@
 import Glibc
 import HTTPClient
+import Mocks
 import NIOCore
 import NIOPosix
 import Platform
 import Testing
-import hokmd_bench
+
+@testable import EndToEndSupport
 
 extension EndToEnd {
     /// Tests of files and requests as users' editors and tools save them.

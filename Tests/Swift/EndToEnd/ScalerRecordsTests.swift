@@ -3,6 +3,8 @@ import JSON
 import TestSupport
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of what running scalers record and share.
     @Suite struct ScalerRecordsTests {
@@ -28,7 +30,7 @@ extension EndToEnd {
             try JSONValue.parse(Array(try await node.page(path).utf8))
         }
 
-        @Test(.tags(.slow))
+        @Test
         func `a switched policy adds a server, and the decision shows its result`() async throws {
             try await withCluster { add in
                 let node = try await ClusterNode.startScaling(["--policy", policy])
@@ -60,8 +62,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow))
-        func `a backtest reads the history from a directory or from a node`() async throws {
+        @Test func `a backtest reads the history from a directory or from a node`() async throws {
             let state = "\(folder.path)/state"
             // So few players need two servers at all times, which cost two cents a minute.
             let generator = try await ServerProcess.spawn(

@@ -3,6 +3,8 @@ import JSON
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of a scaler whose servers are processes on the same machine, as with `make run`.
     @Suite struct ScalingTests {
@@ -16,7 +18,7 @@ extension EndToEnd {
             return file
         }
 
-        @Test(.tags(.slow))
+        @Test
         func `servers come, one that dies is replaced, the file is followed, and none is left`()
             async throws
         {
@@ -74,7 +76,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow))
+        @Test
         func `launched servers survive SIGTERM as processes named hokmd, and end after SIGINT`()
             async throws
         {
@@ -107,8 +109,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow))
-        func `servers scale with the players, and remaining players notice nothing`()
+        @Test func `servers scale with the players, and remaining players notice nothing`()
             async throws
         {
             let file = try policy("{min: 1, max: 6, maxUp: 6, maxDown: 6}", players: 2)
@@ -161,8 +162,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow))
-        func `without a state directory servers go with a scaler that is killed`()
+        @Test func `without a state directory servers go with a scaler that is killed`()
             async throws
         {
             let file = try policy("{min: 2, max: 5}")
@@ -176,8 +176,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow))
-        func `with a state directory servers stay, and the restarted scaler finds them`()
+        @Test func `with a state directory servers stay, and the restarted scaler finds them`()
             async throws
         {
             let file = try policy("{min: 2, max: 5}")

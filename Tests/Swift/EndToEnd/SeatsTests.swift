@@ -2,6 +2,8 @@ import JSON
 import Referee
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of joining, leaving and reconnecting.
     @Suite struct SeatsTests {
@@ -119,7 +121,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow)) func `a turn that runs out is played by a bot, the seat stays`()
+        @Test func `a turn that runs out is played by a bot, the seat stays`()
             async throws
         {
             try await withServer { server in

@@ -2,6 +2,8 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of a node under a service manager: notifications, signals, logs and files.
     @Suite struct ServiceManagerTests {

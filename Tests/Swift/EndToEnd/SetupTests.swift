@@ -1,6 +1,8 @@
 import Glibc
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of invitations, the redirect port and `dry-run`. Those with systemd are in
     /// `packaging/check`.

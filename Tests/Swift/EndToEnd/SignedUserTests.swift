@@ -3,6 +3,8 @@ import JSON
 import Load
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     @Suite struct SignedUserTests {
         /// Starts a balancer that requires tokens, and these servers.

@@ -1,6 +1,8 @@
 import Load
+import Mocks
 import Testing
-import hokmd_bench
+
+@testable import EndToEndSupport
 
 extension EndToEnd {
     /// Tests of the forms in which sites answer a webhook.

@@ -1,16 +1,18 @@
 import Glibc
 import JSON
 import Load
+import Mocks
 import NIOCore
 import Platform
 import Synchronization
 import TestSupport
 import Testing
-import hokmd_bench
+
+@testable import EndToEndSupport
 
 extension EndToEnd {
     /// Tests that a site gets one true result for each ordered match, whatever fails.
-    @Suite(.tags(.slow)) struct SiteResults {
+    @Suite struct SiteResults {
         /// `MATCHES=2000` gives the full size: 50 killed servers, and a site that is down for a
         /// minute.
         private static let matches = getenv("MATCHES").flatMap { Int(String(cString: $0)) } ?? 48

@@ -2,9 +2,11 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of voters whose disks take long for an `fsync`.
-    @Suite(.tags(.slow)) struct SlowDisks {
+    @Suite struct SlowDisks {
         private static let syncTime = Duration.seconds(1)
 
         /// Builds a library that delays each `fsync` while the file `slow` exists in the folder.

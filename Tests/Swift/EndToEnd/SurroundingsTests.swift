@@ -3,6 +3,8 @@ import JSON
 import TestSupport
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of a node whose log, clock or threads misbehave.
     @Suite struct SurroundingsTests {
@@ -26,7 +28,7 @@ extension EndToEnd {
             try write("\(value)", to: "\(folder.path)/\(fault)")
         }
 
-        @Test(.tags(.slow)) func `both ports report an event loop that hangs`() async throws {
+        @Test func `both ports report an event loop that hangs`() async throws {
             try await withServer(environment: try await preload()) { server in
                 func expectHealth(_ status: Int) async throws {
                     for port in [server.adminPort, server.port] {
@@ -125,7 +127,7 @@ extension EndToEnd {
             lines(of: "\(folder.path)/state/history/\(name)")
         }
 
-        @Test(.tags(.slow)) func `a clock that is a year ahead deletes no history`() async throws {
+        @Test func `a clock that is a year ahead deletes no history`() async throws {
             try await withHistory(startingAt: 0) { node, setClock in
                 // The first measurement at the new time ends the minute of the former one.
                 for (days, former) in [(366, "2027-03-02"), (0, "2028-03-02")] {
@@ -142,7 +144,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow), arguments: [-3_650, 366])
+        @Test(arguments: [-3_650, 366])
         func `a scaler that started with a wrong clock finds its history`(days: Int) async throws {
             try await withHistory(startingAt: days) { node, setClock in
                 try setClock(0)

@@ -1,5 +1,7 @@
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// The player port's TLS, with Python's client.
     @Suite struct TLSTests {

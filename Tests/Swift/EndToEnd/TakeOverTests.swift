@@ -2,6 +2,8 @@ import Glibc
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of two scalers, of which the active one is killed during an action.
     @Suite struct TakeOverTests {
@@ -30,7 +32,7 @@ extension EndToEnd {
             return found
         }
 
-        @Test(.tags(.slow))
+        @Test
         func `when the active scaler is killed in a launch, the other completes only that one`()
             async throws
         {

@@ -3,6 +3,8 @@ import Load
 import NIOCore
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of `--time-scale`, with which tests make a node's time run faster or slower.
     @Suite struct TimeScaleTests {
@@ -25,7 +27,7 @@ extension EndToEnd {
             #expect(text.contains("--hold") && !text.contains("time-scale"))
         }
 
-        @Test(.tags(.slow)) func `turns of five minutes run out in three seconds`() async throws {
+        @Test func `turns of five minutes run out in three seconds`() async throws {
             let flags = ["--time-scale", "0.01"]
             try await withServer(flags, environment: Self.isTest) { server in
                 var party = Party(port: server.port)
@@ -41,7 +43,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow)) func `at time scale 4 a suspended node is detected four times as late`()
+        @Test func `at time scale 4 a suspended node is detected four times as late`()
             async throws
         {
             let fleet = try await Fleet(binary: ServerProcess.binary, timeScale: 4)

@@ -1,6 +1,8 @@
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 extension EndToEnd {
     /// Tests of the traffic rates that a scaler computes from a server's reports.
     @Suite struct TrafficTests {

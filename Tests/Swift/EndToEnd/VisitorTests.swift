@@ -1,6 +1,8 @@
 import JSON
 import Testing
 
+@testable import EndToEndSupport
+
 /// A connection that sends one message at a time.
 private struct Page {
     private let mailbox = Mailbox<ProtocolClient.Arrival>()

@@ -2,14 +2,16 @@ import Glibc
 import Gossip
 import JSON
 import Load
+import Mocks
 import NIOCore
 import Sockets
 import Testing
-import hokmd_bench
+
+@testable import EndToEndSupport
 
 extension EndToEnd {
     /// Tests of a node whose site's webhook misbehaves.
-    @Suite(.tags(.slow)) struct Webhooks {
+    @Suite struct Webhooks {
         enum Trouble: String, CaseIterable {
             // Each with the reason that the alarm must name.
             case down = "cannot connect: Connection refused"

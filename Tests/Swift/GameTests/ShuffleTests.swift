@@ -1,4 +1,5 @@
 import Core
+import TestSupport
 import Testing
 
 @testable import Game
@@ -42,7 +43,8 @@ import Testing
         #expect(Shuffle.deck(from: seed.subkey(1)) != deck)
     }
 
-    @Test func `each seat gets the first ace as often as theory predicts`() {
+    @Test(.tier(.check))
+    func `each seat gets the first ace as often as theory predicts`() {
         var generator = SplitMix64(seed: 13)
         let draws = 40_000
         var (first, byDistance) = ([0, 0, 0, 0], [0, 0, 0, 0])
@@ -59,7 +61,8 @@ import Testing
         for count in first { #expect(abs(Double(count) / Double(draws) - 0.25) < 0.0087) }
     }
 
-    @Test func `14.5 percent of the first packets have neither court cards nor aces`() {
+    @Test(.tier(.check))
+    func `14.5 percent of the first packets have neither court cards nor aces`() {
         var generator = SplitMix64(seed: 14)
         let deals = 30_000
         let plain = (0..<deals).count { _ in

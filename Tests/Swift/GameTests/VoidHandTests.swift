@@ -1,6 +1,7 @@
 import Core
 import JSON
 import PlayerProtocol
+import TestSupport
 import Testing
 
 @testable import Game
@@ -41,7 +42,7 @@ import Testing
         try #require(isRestarted)
     }
 
-    @Test(arguments: everyRule, [false, true])
+    @Test(.tier(.check), arguments: everyRule, [false, true])
     func `the hand is dealt anew, and the match goes on from its snapshots`(
         rules: HouseRules, isLevel2: Bool
     ) throws {

@@ -1,10 +1,11 @@
 import Glibc
 import Load
 import Logging
+import Mocks
 import NIOCore
 import Platform
+import TestSupport
 import Testing
-import hokmd_bench
 
 @testable import Ledger
 
@@ -69,22 +70,24 @@ import hokmd_bench
         #expect(site.posts.map(\.id) == ["a", "b", "b", "c", "c"])
     }
 
-    @Test(arguments: [
-        (MockSite.Manner.status(500), "the site answered 500"),
-        (.status(308, "Location: /b"), "the site answered 308; redirects are not followed"),
-        (.answer("SSH-2.0\r\n"), "the response is not valid HTTP"),
-        (.endlessBody(status: 500), "the site answered 500"),
-        (
-            .endless(
-                start: "HTTP/1.1 500 No\r\n\r\n", rest: String(repeating: "x", count: 1 << 16)),
-            "the site answered 500"
-        ),
-        (
-            .endless(
-                start: "HTTP/1.1 200 OK\r\n", rest: String(repeating: "A: b\r\n", count: 1_000)),
-            "the response is not valid HTTP"
-        ),
-    ])
+    @Test(
+        .tier(.check),
+        arguments: [
+            (MockSite.Manner.status(500), "the site answered 500"),
+            (.status(308, "Location: /b"), "the site answered 308; redirects are not followed"),
+            (.answer("SSH-2.0\r\n"), "the response is not valid HTTP"),
+            (.endlessBody(status: 500), "the site answered 500"),
+            (
+                .endless(
+                    start: "HTTP/1.1 500 No\r\n\r\n", rest: String(repeating: "x", count: 1 << 16)),
+                "the site answered 500"
+            ),
+            (
+                .endless(
+                    start: "HTTP/1.1 200 OK\r\n", rest: String(repeating: "A: b\r\n", count: 1_000)),
+                "the response is not valid HTTP"
+            ),
+        ])
     func `a bad answer is a failure, and the next request works`(
         manner: MockSite.Manner, reason: String
     ) async throws {
@@ -118,7 +121,8 @@ import hokmd_bench
         try await until("no connection") { site.openCount == 0 }
     }
 
-    @Test func `a site may go on working after it has sent its status`() async throws {
+    @Test(.tier(.check))
+    func `a site may go on working after it has sent its status`() async throws {
         site.behave { $0 == 1 ? .answer("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n") : .accept }
         let sender = try sender()
         for id in ["a", "b"] { #expect(await sender.post(id) == .accepted) }

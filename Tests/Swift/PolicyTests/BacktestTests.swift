@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import Policy
@@ -38,7 +39,8 @@ import Testing
         #expect(result.overShare > 0.4 && abs(result.days - 5) < 0.01)
     }
 
-    @Test func `the forecast needs fewer instances than the buffer and is not short`() throws {
+    @Test(.tier(.check))
+    func `the forecast needs fewer instances than the buffer and is not short`() throws {
         var test = try backtest("buffer")
         test.step = .seconds(30)
         test.warmUp = .seconds(2 * 86_400)
@@ -50,7 +52,8 @@ import Testing
         #expect(predictive.directionChangesPerDay <= 1)
     }
 
-    @Test func `the same seed makes the same result, and another seed a different one`() throws {
+    @Test(.tier(.check))
+    func `the same seed makes the same result, and another seed a different one`() throws {
         var test = try backtest("buffer")
         let one = test.run(Self.days)
         #expect(one == test.run(Self.days))

@@ -1,4 +1,5 @@
 import Core
+import TestSupport
 import Testing
 
 @testable import Policy
@@ -89,7 +90,8 @@ import Testing
         #expect(abs(forecast.demandOut - 800) < 5 && abs(forecast.demandIn - 800) < 5)
     }
 
-    @Test func `a season is learned, and what rises at this time is expected to rise`() throws {
+    @Test(.tier(.check))
+    func `a season is learned, and what rises at this time is expected to rise`() throws {
         // Nearly all minutes: the rarest errors are those of the hours in which the tent turns.
         let forecaster = try fed(days: 8, quantile: 0.99) { Self.tent($0) }
         // Midnight: half way down, so it falls.
@@ -107,7 +109,8 @@ import Testing
         for minute in 0..<4000 {
             forecaster.observe(minute % 97 == 0 ? 100_000 : 10, at: monday + .seconds(60 * minute))
         }
-        #expect(forecaster.forecast(from: 10).demandOut <= 10 * 1.6 + 60)
+        let bound: Double = 10 * 1.6 + 60
+        #expect(forecaster.forecast(from: 10).demandOut <= bound)
     }
 
     @Test func `a gap is unknown and not zero`() throws {

@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import Policy
@@ -22,7 +23,7 @@ import Testing
         return test.run(Trace(samples: samples))
     }
 
-    @Test(arguments: [(300, 0.07), (45, 0.06)])
+    @Test(.tier(.check), arguments: [(300, 0.07), (45, 0.06)])
     func `ordinary days need few idle servers`(startSeconds: Int, overMax: Double) throws {
         let result = try backtest(days: 4, startSeconds: startSeconds)
         #expect(result.minutesShort == 0)

@@ -8,7 +8,7 @@ import Testing
 @Suite struct FaultlessTests {
     @Test func `a match by the rules has no faults`() {
         var words: Set<String> = []
-        for seed in UInt64(1)...20 where Rounds.areAll || words.count < 3 {
+        for seed in UInt64(1)...20 where Tier.checkRelease.isIncluded || words.count < 3 {
             let steps = transcript(seed: seed)
             #expect(faults(in: steps) == [], "seed \(seed)")
             for step in steps {

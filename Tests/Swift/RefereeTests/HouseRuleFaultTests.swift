@@ -1,5 +1,6 @@
 import Game
 import JSON
+import TestSupport
 import Testing
 
 @testable import Referee
@@ -22,7 +23,9 @@ import Testing
         return []
     }
 
-    @Test(arguments: 2...4) func `the game's matches have no fault`(players: Int) throws {
+    @Test(.tier(.check), arguments: 2...4) func `the game's matches have no fault`(players: Int)
+        throws
+    {
         var missing: Set = ["trump", "saras", "naras", "tak_naras", "redeal"]
         for seed in UInt8(1)...100 where !missing.isEmpty {
             let script = try match(players: players, seed: seed)

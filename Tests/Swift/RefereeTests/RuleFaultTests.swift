@@ -1,4 +1,5 @@
 import JSON
+import TestSupport
 import Testing
 
 @testable import Referee
@@ -15,77 +16,79 @@ import Testing
         var testDescription: String { "\(requirement) by \(type)" }
     }
 
-    @Test(arguments: [
-        Case(requirement: .hakemDraw, type: "hakem") { $0["draw"] = [] },
-        Case(requirement: .hakemDraw, type: "hakem") {
-            $0["seat"] = .int((Int64($0.seat("seat")!) + 1) % 4)
-        },
-        Case(requirement: .hakemDraw, type: "hakem") {
-            $0["draw"] = .array($0["draw"]!.array! + [["seat": 0, "card": "2S"]])
-        },
-        Case(requirement: .hakemDraw, type: "hakem") {
-            $0["draw"] = .array(
-                $0["draw"]!.array!.dropLast() + [["seat": $0["seat"]!, "card": "2S"]])
-        },
-        Case(requirement: .hakemDraw, type: "hakem", count: 2) {
-            $0["draw"] = [["seat": 0, "card": "AS"]]
-        },
-        Case(requirement: .hakemRotation, type: "hakem", count: 2) {
-            $0["seat"] = .int((Int64($0.seat("seat")!) + 2) % 4)
-        },
-        Case(requirement: .eventOrder, type: "hakem") { $0 = nil },
-        Case(requirement: .eventOrder, type: "deal", count: 2) { $0 = nil },
-        Case(requirement: .eventOrder, type: "turn", count: 5) { $0 = nil },
-        Case(requirement: .eventOrder, type: "trick", count: 2) { $0 = nil },
-        Case(requirement: .eventOrder, type: "trump") { $0 = nil },
-        Case(requirement: .eventOrder, type: "played", count: 4) { $0 = nil },
-        Case(requirement: .eventOrder, type: "hand") { $0 = nil },
-        Case(requirement: .eventOrder, type: "match") { $0 = nil },
-        Case(requirement: .handNumber, type: "deal") { $0["hand"] = 5 },
-        Case(requirement: .handNumber, type: "deal", count: 2) { $0["hand"] = 1 },
-        Case(requirement: .commitment, type: "deal") { $0["commitment"] = nil },
-        Case(requirement: .commitment, type: "deal") { $0["commitment"] = "xyz" },
-        Case(requirement: .reveal, type: "hand") { $0["reveal"] = nil },
-        Case(requirement: .turn, type: "turn", count: 3) {
-            $0["seat"] = .int((Int64($0.seat("seat")!) + 1) % 4)
-        },
-        Case(requirement: .turn, type: "turn", count: 3) { $0["ply"] = 51 },
-        Case(requirement: .turn, type: "turn", count: 3) { $0["hand"] = 9 },
-        Case(requirement: .turn, type: "turn", count: 3) { $0["action"] = "trump" },
-        Case(requirement: .deadline, type: "turn", count: 3) { $0["deadline_ms"] = 300_001 },
-        Case(requirement: .trump, type: "trump") {
-            $0["seat"] = .int((Int64($0.seat("seat")!) + 1) % 4)
-        },
-        Case(requirement: .turn, type: "played", count: 6) {
-            $0["seat"] = .int((Int64($0.seat("seat")!) + 2) % 4)
-        },
-        Case(requirement: .trickWinner, type: "trick", count: 2) {
-            $0["winner"] = .int((Int64($0.seat("winner")!) + 2) % 4)
-        },
-        Case(requirement: .trickCount, type: "trick", count: 2) { $0["tricks"] = [3, 3] },
-        Case(requirement: .handResult, type: "hand") { $0["points"] = 4 },
-        Case(requirement: .handResult, type: "hand") { $0["kot"] = "half" },
-        Case(requirement: .handResult, type: "hand") { $0["score"] = [5, 5] },
-        Case(requirement: .handResult, type: "hand") {
-            $0["winner"] = .int(1 - Int64($0["winner"]!.int!))
-        },
-        Case(requirement: .matchResult, type: "match") {
-            $0["winner"] = .int(1 - Int64($0["winner"]!.int!))
-        },
-        Case(requirement: .matchResult, type: "match") { $0["score"] = [1, 1] },
-        Case(requirement: .seating, type: "seated", count: 3) { $0["seat"] = 0 },
-        Case(requirement: .malformed, type: "played", count: 2) { $0["card"] = "1S" },
-        Case(requirement: .malformed, type: "played", count: 2) { $0["seat"] = 4 },
-        Case(requirement: .malformed, type: "said") { $0["text"] = nil },
-        Case(requirement: .leak, type: "turn", count: 4) { $0["next"] = ["cards": ["AS"]] },
-        Case(requirement: .dealing, type: "cards") {
-            $0["cards"] = .array(Array($0["cards"]!.array!.dropLast()))
-        },
-        Case(requirement: .dealing, type: "cards", count: 3) {
-            $0["cards"] = .array(Array($0["cards"]!.array!.dropLast()))
-        },
-        Case(requirement: .dealing, type: "cards", count: 3) { $0 = nil },
-    ])
+    @Test(
+        .tier(.check),
+        arguments: [
+            Case(requirement: .hakemDraw, type: "hakem") { $0["draw"] = [] },
+            Case(requirement: .hakemDraw, type: "hakem") {
+                $0["seat"] = .int((Int64($0.seat("seat")!) + 1) % 4)
+            },
+            Case(requirement: .hakemDraw, type: "hakem") {
+                $0["draw"] = .array($0["draw"]!.array! + [["seat": 0, "card": "2S"]])
+            },
+            Case(requirement: .hakemDraw, type: "hakem") {
+                $0["draw"] = .array(
+                    $0["draw"]!.array!.dropLast() + [["seat": $0["seat"]!, "card": "2S"]])
+            },
+            Case(requirement: .hakemDraw, type: "hakem", count: 2) {
+                $0["draw"] = [["seat": 0, "card": "AS"]]
+            },
+            Case(requirement: .hakemRotation, type: "hakem", count: 2) {
+                $0["seat"] = .int((Int64($0.seat("seat")!) + 2) % 4)
+            },
+            Case(requirement: .eventOrder, type: "hakem") { $0 = nil },
+            Case(requirement: .eventOrder, type: "deal", count: 2) { $0 = nil },
+            Case(requirement: .eventOrder, type: "turn", count: 5) { $0 = nil },
+            Case(requirement: .eventOrder, type: "trick", count: 2) { $0 = nil },
+            Case(requirement: .eventOrder, type: "trump") { $0 = nil },
+            Case(requirement: .eventOrder, type: "played", count: 4) { $0 = nil },
+            Case(requirement: .eventOrder, type: "hand") { $0 = nil },
+            Case(requirement: .eventOrder, type: "match") { $0 = nil },
+            Case(requirement: .handNumber, type: "deal") { $0["hand"] = 5 },
+            Case(requirement: .handNumber, type: "deal", count: 2) { $0["hand"] = 1 },
+            Case(requirement: .commitment, type: "deal") { $0["commitment"] = nil },
+            Case(requirement: .commitment, type: "deal") { $0["commitment"] = "xyz" },
+            Case(requirement: .reveal, type: "hand") { $0["reveal"] = nil },
+            Case(requirement: .turn, type: "turn", count: 3) {
+                $0["seat"] = .int((Int64($0.seat("seat")!) + 1) % 4)
+            },
+            Case(requirement: .turn, type: "turn", count: 3) { $0["ply"] = 51 },
+            Case(requirement: .turn, type: "turn", count: 3) { $0["hand"] = 9 },
+            Case(requirement: .turn, type: "turn", count: 3) { $0["action"] = "trump" },
+            Case(requirement: .deadline, type: "turn", count: 3) { $0["deadline_ms"] = 300_001 },
+            Case(requirement: .trump, type: "trump") {
+                $0["seat"] = .int((Int64($0.seat("seat")!) + 1) % 4)
+            },
+            Case(requirement: .turn, type: "played", count: 6) {
+                $0["seat"] = .int((Int64($0.seat("seat")!) + 2) % 4)
+            },
+            Case(requirement: .trickWinner, type: "trick", count: 2) {
+                $0["winner"] = .int((Int64($0.seat("winner")!) + 2) % 4)
+            },
+            Case(requirement: .trickCount, type: "trick", count: 2) { $0["tricks"] = [3, 3] },
+            Case(requirement: .handResult, type: "hand") { $0["points"] = 4 },
+            Case(requirement: .handResult, type: "hand") { $0["kot"] = "half" },
+            Case(requirement: .handResult, type: "hand") { $0["score"] = [5, 5] },
+            Case(requirement: .handResult, type: "hand") {
+                $0["winner"] = .int(1 - Int64($0["winner"]!.int!))
+            },
+            Case(requirement: .matchResult, type: "match") {
+                $0["winner"] = .int(1 - Int64($0["winner"]!.int!))
+            },
+            Case(requirement: .matchResult, type: "match") { $0["score"] = [1, 1] },
+            Case(requirement: .seating, type: "seated", count: 3) { $0["seat"] = 0 },
+            Case(requirement: .malformed, type: "played", count: 2) { $0["card"] = "1S" },
+            Case(requirement: .malformed, type: "played", count: 2) { $0["seat"] = 4 },
+            Case(requirement: .malformed, type: "said") { $0["text"] = nil },
+            Case(requirement: .leak, type: "turn", count: 4) { $0["next"] = ["cards": ["AS"]] },
+            Case(requirement: .dealing, type: "cards") {
+                $0["cards"] = .array(Array($0["cards"]!.array!.dropLast()))
+            },
+            Case(requirement: .dealing, type: "cards", count: 3) {
+                $0["cards"] = .array(Array($0["cards"]!.array!.dropLast()))
+            },
+            Case(requirement: .dealing, type: "cards", count: 3) { $0 = nil },
+        ])
     func `a server with wrong rules is found`(example: Case) {
         let steps = transcript(tamper: once(example.type, example.count, example.change))
         let found = faults(in: steps)

@@ -1,4 +1,5 @@
 import Glibc
+import TestSupport
 import Testing
 
 @testable import hokmd
@@ -48,7 +49,8 @@ import Testing
         }
     }
 
-    @Test func `no file lies about that nobody uses`() {
+    @Test(.tier(.check))
+    func `no file lies about that nobody uses`() {
         let findings = DeadFiles.findings(
             in: repository.sources(
                 below: "Sources", "Tools/simulate/Simulation", "Tools/simulate/ClusterSimulation"),
@@ -69,7 +71,7 @@ import Testing
         }
     }
 
-    @Test(arguments: ["README.md", "CONTRIBUTING.md", "CHANGELOG.md"])
+    @Test(arguments: ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md"])
     func `links in what people read lead somewhere`(path: String) throws {
         let text = try #require(repository.text(path))
         for part in text.split(separator: "](").dropFirst() {

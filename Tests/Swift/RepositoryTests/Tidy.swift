@@ -35,10 +35,6 @@ enum Tidy {
             !$0.hasPrefix("Sources/Gossip/") && !$0.hasPrefix("Tools/simulate/Simulation/")
                 || $0.hasPrefix("Sources/Gossip/Network/")
         },
-        Rule("processExitsWith", "it can hang; see EXITING in Tests/steps.mk") {
-            !$0.hasSuffix("/FailedWriteTests.swift") && !$0.hasSuffix("/BadResultsFileTests.swift")
-                && !$0.hasSuffix("/ReplicaFaultTests.swift")
-        },
         Rule("import Foundation", "it triples the binary; FoundationEssentials where needed") { _ in
             true
         },
@@ -124,11 +120,14 @@ enum Tidy {
         let bytes = Array(line.utf8)
         let word = Array(word.utf8)
         guard bytes.count >= word.count else { return false }
-        return (0...bytes.count - word.count).contains { start in
-            bytes[start] == word[0] && bytes[start..<start + word.count].elementsEqual(word)
-                && (start == 0 || !isWord(bytes[start - 1]) || !isWord(word[0]))
-                && (start + word.count == bytes.count || !isWord(bytes[start + word.count])
-                    || !isWord(word[word.count - 1]))
+        return (0...bytes.count - word.count).contains { (start: Int) in
+            let end: Int = start + word.count
+            guard bytes[start] == word[0], bytes[start..<end].elementsEqual(word) else {
+                return false
+            }
+            let startsInside = start > 0 && isWord(bytes[start - 1]) && isWord(bytes[start])
+            let endsInside = end < bytes.count && isWord(bytes[end]) && isWord(bytes[end - 1])
+            return !startsInside && !endsInside
         }
     }
 

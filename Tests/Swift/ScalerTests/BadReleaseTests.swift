@@ -1,4 +1,5 @@
 import Policy
+import TestSupport
 import Testing
 
 @testable import Scaler
@@ -139,7 +140,8 @@ import Testing
         #expect(!fixture.takeEffects().contains { if case .weigh = $0 { true } else { false } })
     }
 
-    @Test func `an hour after a roll-back the newest version is tried once more`() throws {
+    @Test(.tier(.check))
+    func `an hour after a roll-back the newest version is tried once more`() throws {
         var fixture = try fixture()
         fixture.version = "2.0"
         fixture.kill("auto-1")

@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import Policy
+import TestSupport
 import Testing
 
 @testable import Scaler
@@ -96,7 +97,8 @@ import Testing
         #expect(trace.samples.map(\.at) == [monday, monday + .seconds(120)])
     }
 
-    @Test func `five weeks of minutes are kept, in a few megabytes`() throws {
+    @Test(.tier(.check))
+    func `five weeks of minutes are kept, in a few megabytes`() throws {
         var table = MinuteTable()
         let weeks = Int64(35 * 1_440)
         for minute in 0..<weeks + 1 {

@@ -1,5 +1,6 @@
 import Link
 import Policy
+import TestSupport
 import Testing
 
 @testable import Scaler
@@ -169,7 +170,8 @@ import Testing
         #expect(fixture.machine.report.alarms == [])
     }
 
-    @Test func `a server that failed and was replaced is given up on after an hour`() throws {
+    @Test(.tier(.check))
+    func `a server that failed and was replaced is given up on after an hour`() throws {
         var fixture = try fixture()
         fixture.run(10)
         fixture.kill("auto-1")

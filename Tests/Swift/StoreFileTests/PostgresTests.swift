@@ -7,7 +7,7 @@ import Postgres
 import TestSupport
 import Testing
 
-@Suite struct PostgresTests {
+@Suite(.tier(.check)) struct PostgresTests {
     private let code = RoomCode(number: 9)!
 
     @Test func `a former primary can neither write nor read`() throws {

@@ -11,7 +11,7 @@ import Testing
 
 @testable import ClusterStore
 
-@Suite struct RandomCommandTests {
+@Suite(.tier(.check)) struct RandomCommandTests {
     private static let users = ["u1", "it's", "مینا", "a\0b", "a\u{FFFD}b"]
 
     private var random: SplitMix64

@@ -114,7 +114,8 @@ import Testing
         #expect(try file.read(minutes, []) { $0.integer(1) } == [3])
     }
 
-    @Test func `results that are pruned by the usage fit into the size`() throws {
+    @Test(.tier(.check))
+    func `results that are pruned by the usage fit into the size`() throws {
         let file = disk.open(sizeMax: 4 << 20)
         for round: Int64 in 0..<150 {
             var rows = (0..<20).map {

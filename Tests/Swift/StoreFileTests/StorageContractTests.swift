@@ -7,11 +7,12 @@ import TestSupport
 import Testing
 
 @Suite struct StorageContractTests {
-    enum Kind: CaseIterable {
+    enum Kind {
         case memory, file, postgres
 
         /// These also have a log and a draft.
         static let replicas = [memory, file]
+        static let ofThisTier = Tier.check.isIncluded ? replicas + [postgres] : replicas
     }
 
     private let disk: Disk
@@ -31,8 +32,8 @@ import Testing
         return Subject(try database.open(), in: database)
     }
 
-    @Test(arguments: Kind.allCases) func `queries return the rows in their order`(kind: Kind) throws
-    {
+    @Test(arguments: Kind.ofThisTier)
+    func `queries return the rows in their order`(kind: Kind) throws {
         let subject = try subject(kind)
         defer { withExtendedLifetime(subject) {} }
         let storage = subject.contents
@@ -51,7 +52,7 @@ import Testing
             ])
     }
 
-    @Test(arguments: Kind.allCases)
+    @Test(arguments: Kind.ofThisTier)
     func `a batch applies only to its base, and its last row of a key wins`(kind: Kind) throws {
         let subject = try subject(kind)
         try subject.append([.room(1), .entry("a", .order), .room(1, bytes: 5), .entry("a", nil)])

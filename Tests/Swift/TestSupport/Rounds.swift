@@ -1,13 +1,17 @@
-internal import Glibc
-
-/// How often a random test repeats. A debug build is slow, so the default is a tenth of the rounds.
+/// How often a random test repeats. A debug build is slow, so only the last tier runs all rounds.
 package enum Rounds {
-    /// Whether the environment has `ROUNDS=all`, as it does in `make long-tests`.
-    package static let areAll = getenv("ROUNDS").map { String(cString: $0) } == "all"
+    private static var divisor: Int {
+        switch Tier.current {
+        case .test: 100
+        case .check: 10
+        case .checkRelease: 1
+        }
+    }
 
-    /// This run's share of a number of rounds, or of a count that grows with the rounds.
+    /// This run's share of a number of rounds, or of a count that grows with the rounds. It is
+    /// rounded up, so each test has at least one round.
     package static func share<Count: BinaryInteger>(of all: Count) -> Count {
-        areAll ? all : (all + 9) / 10
+        (all + Count(divisor - 1)) / Count(divisor)
     }
 
     /// This run's share of some cases, of which each takes a search through many seeds.

@@ -14,7 +14,7 @@ COMPLETE = {
 }
 NO_SODIUM = {"dpkg-query": '[ "$4" = libsodium-dev ] || echo install ok installed'}
 NO_ROOT = {"id": "echo 1000", "sudo": "exit 1"}
-BUILDS = ("run", "test", "deb", "lint", "simulate", "ci")
+BUILDS = ("run", "test", "check", "check-release", "deb", "lint", "simulate", "ci")
 # The targets, the programs that differ from a complete machine's (None: absent), and parts of the first line.
 CASES: list[tuple[tuple[str, ...], dict[str, str | None], list[str]]] = [
     (BUILDS, {"swift": None}, ["Swift is missing", "https://www.swift.org/install"]),
@@ -25,8 +25,8 @@ CASES: list[tuple[tuple[str, ...], dict[str, str | None], list[str]]] = [
     (("run",), {**NO_SODIUM, "swift": "echo 'Swift version 6.10 (x)'"}, ["apt-get installs them now"]),
     (("run",), {"dpkg-query": None}, ["pkg-config is missing", "install this system's"]),
     (("run",), {"dpkg-query": None, "pkg-config": '[ "$2" != libsodium ]'}, ["headers of libsodium", "libsodium-dev"]),
-    (("ci",), {**NO_ROOT}, ["root is missing", "sudo"]),
-    (("ci",), {}, ["micromamba is missing", "https://"]),
+    (("ci", "check-release"), {**NO_ROOT}, ["root is missing", "sudo"]),
+    (("check-release",), {}, ["micromamba is missing", "https://"]),
 ]
 
 

@@ -1,6 +1,7 @@
 import ArgumentParser
 import JSON
 import Load
+import Mocks
 import NIOCore
 import Platform
 

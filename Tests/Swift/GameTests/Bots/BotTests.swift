@@ -1,10 +1,11 @@
 import Core
+import TestSupport
 import Testing
 
 @testable import Game
 
 @Suite struct BotTests {
-    @Test(arguments: BotStrength.allCases)
+    @Test(.tier(.check), arguments: BotStrength.allCases)
     func `a bot plays whole matches with legal moves only`(_ strength: BotStrength) throws {
         var generator = SplitMix64(seed: testSeed)
         let bot = Bot(strength)

@@ -1,4 +1,5 @@
 import Core
+import TestSupport
 import Testing
 
 @testable import Game
@@ -72,7 +73,7 @@ import Testing
         #expect(try share(of: .normal, against: .easy, players: players, hands: 100) >= shareMin)
     }
 
-    @Test(arguments: HouseRules.playersRange)
+    @Test(.tier(.check), arguments: HouseRules.playersRange)
     func `the strong bot makes legal moves and wins hands`(players: Int) throws {
         #expect(try share(of: .strong, against: .easy, players: players, hands: 2) > 0)
     }

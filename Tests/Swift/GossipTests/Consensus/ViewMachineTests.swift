@@ -97,7 +97,8 @@ import Testing
         }
     }
 
-    @Test func `the checks find a promise that is not written to disk`() {
+    @Test(.tier(.check))
+    func `the checks find a promise that is not written to disk`() {
         let found = (0..<3_000 as Range<UInt64>).first { seed in
             !storm(count: 3, seed: seed, mistake: .promiseNotWrittenDown).faults.isEmpty
         }

@@ -150,7 +150,8 @@ import Testing
         #expect(failures.isEmpty)
     }
 
-    @Test func `with a fifth of the packets lost no member fails in ten minutes`() {
+    @Test(.tier(.check))
+    func `with a fifth of the packets lost no member fails in ten minutes`() {
         var network = cluster(of: 6, seed: 8, lossPercent: 20)
         network.run(for: .seconds(600))
         let failures = network.nodes.flatMap(\.events).filter {

@@ -1,6 +1,7 @@
 import Core
 import NIOCore
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Gossip
@@ -8,7 +9,8 @@ import Testing
 /// Tests of gossip services with real sockets. They run one after the other, since they measure
 /// real time.
 @Suite(.serialized) struct MembershipShellTests {
-    @Test func `nodes that join one of them see all, and agree on a view`() async throws {
+    @Test(.tier(.check))
+    func `nodes that join one of them see all, and agree on a view`() async throws {
         try await TestCluster.run { cluster in
             let nodes = try await cluster.start(count: 5)
             let views = try await withThrowingTaskGroup(of: View?.self) { tasks in
@@ -56,7 +58,8 @@ import Testing
         }
     }
 
-    @Test func `all members see a leaving node as left, never as failed`() async throws {
+    @Test(.tier(.check))
+    func `all members see a leaving node as left, never as failed`() async throws {
         try await TestCluster.run { cluster in
             let nodes = try await cluster.start(count: 4)
             let failures = Mutex<[String]>([])

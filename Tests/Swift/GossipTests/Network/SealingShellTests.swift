@@ -3,6 +3,7 @@ import Glibc
 import NIOCore
 import NIOPosix
 import Platform
+import TestSupport
 import Testing
 
 @testable import Gossip
@@ -95,7 +96,8 @@ import Testing
         }
     }
 
-    @Test func `a flood of garbage costs counters and one line`() async throws {
+    @Test(.tier(.check))
+    func `a flood of garbage costs counters and one line`() async throws {
         try await TestCluster.run { cluster in
             let nodes = try await cluster.start(count: 2)
             let target = try #require(nodes[0].boundAddress.socketAddress)

@@ -1,5 +1,6 @@
 import Core
 import FaultInjection
+import TestSupport
 import Testing
 
 @testable import Gossip
@@ -66,7 +67,8 @@ import Testing
         }
     }
 
-    @Test func `a conflict ends when it is not seen again`() async throws {
+    @Test(.tier(.check))
+    func `a conflict ends when it is not seen again`() async throws {
         try await TestCluster.run { cluster in
             let node = try await cluster.start("n0") { $0.timeScale = TimeScale(0.1) }
             try await node.poll(for: "a conflict") {

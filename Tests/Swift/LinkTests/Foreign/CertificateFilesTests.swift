@@ -2,10 +2,11 @@ import COpenSSL
 import Gossip
 import Link
 import Sockets
+import TestSupport
 import Testing
 
 /// Certificates and keys in the forms in which operators get them.
-@Suite struct CertificateFilesTests {
+@Suite(.tier(.check)) struct CertificateFilesTests {
     private let folder: Certificates
 
     /// Makes `leaf`, which `middle` has signed, which `root` has signed.

@@ -1,10 +1,11 @@
 import Gossip
 import Link
 import Sockets
+import TestSupport
 import Testing
 
 /// Tests of what the port for links reveals to OpenSSL's client.
-@Suite struct ForeignPeerTests {
+@Suite(.tier(.check)) struct ForeignPeerTests {
     private func outsider(_ server: TLSServer, _ flags: [String]) async throws -> Tool {
         try await Tool.run(
             ["openssl", "s_client", "-connect", "127.0.0.1:\(server.port)", "-ign_eof"] + flags,

@@ -1,8 +1,9 @@
 import Glibc
+import TestSupport
 import Testing
 
 /// Tests how much memory a player takes who is connected but idle.
-@Suite struct IdleHeapTests {
+@Suite(.tier(.check)) struct IdleHeapTests {
     @Test(arguments: ["TLSv1_3", "TLSv1_2"])
     func `an idle TLS connection holds no more than 16 KiB of heap beyond NIO's`(
         version: String

@@ -1,10 +1,11 @@
 import Gossip
 import Link
 import Sockets
+import TestSupport
 import Testing
 
 /// Tests of the player port's TLS with third-party programs.
-@Suite struct PlayerTLSTests {
+@Suite(.tier(.check)) struct PlayerTLSTests {
     private let certificates: Certificates
     private let tickets = TicketKeys(keyring: Keyring(primary: key(1)), day: 20_000)
 

@@ -1,10 +1,11 @@
 import Gossip
 import Link
 import Sockets
+import TestSupport
 import Testing
 
 /// Tests with Python's `ssl` module, for what `openssl s_client` can't be made to do.
-@Suite struct PythonTLSTests {
+@Suite(.tier(.check)) struct PythonTLSTests {
     private let certificates: Certificates
     private let current: TLSCertificates
 

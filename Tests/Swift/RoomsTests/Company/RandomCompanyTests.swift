@@ -12,7 +12,7 @@ import Testing
 /// Two rooms get the same random requests. One of them moves to a new owner after every step, and
 /// loses frames on the way. Its clients must notice nothing.
 @Suite struct RandomCompanyTests {
-    @Test(arguments: 0..<Rounds.share(of: 2))
+    @Test(.tier(.check), arguments: 0..<Rounds.share(of: 2))
     func `a takeover after every step changes nothing for the clients`(run: Int) throws {
         let seed = testSeed &+ UInt64(run)
         var seeds = SplitMix64(seed: seed)

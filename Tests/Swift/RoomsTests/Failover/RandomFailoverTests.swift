@@ -26,15 +26,16 @@ import Testing
 
     /// Seeds that find the rare bugs, for which a search takes ten to hundreds of runs.
     private static let knownSeeds: [InjectedBug: [UInt64]] = [
-        .ownCopyPreferred: [10_891_817], .stalePromoted: [17_803_931],
-        .offersNotAwaited: [93_627_727], .acknowledgedBeforeTheSuccessor: [2_618_226],
+        .ownCopyPreferred: [10_891_817], .stalePromoted: [42_834_162],
+        .offersNotAwaited: [52_364_501], .acknowledgedBeforeTheSuccessor: [942_562],
         .toldBeforeTheCommit: [2_618_226], .acknowledgedAndNotKept: [2_618_226],
-        .indexNotInTheRecord: [2_618_226], .pairNotChecked: [3_141_871],
+        .indexNotInTheRecord: [2_618_226], .pairNotChecked: [81_164_976],
         .committedAlone: [3_141_871], .droppedWhenOffered: [942_562],
+        .replayNotRecognised: [209_459], .inputsNotSentAgain: [1], .versionRunsAhead: [1],
     ]
 
     /// A change of the code can outdate a known seed. The test then searches, and prints a new one.
-    @Test(arguments: InjectedBug.allCases)
+    @Test(.tier(.check), arguments: InjectedBug.allCases)
     func `each injected bug is found`(bug: InjectedBug) throws {
         let seeds = Self.knownSeeds[bug, default: []] + TestSeed.series(count: 6_000, step: 104_729)
         let found = BugSearch.first(in: seeds) {

@@ -3,6 +3,7 @@ import Game
 import Gossip
 import JSON
 import Link
+import TestSupport
 import Testing
 
 @testable import ClusterStore
@@ -66,7 +67,7 @@ private struct Cluster {
         #expect(["delivered", "owed", "m1"].allSatisfy { cluster.state(of: $0) == "ended" })
     }
 
-    @Test(arguments: directions)
+    @Test(.tier(.check), arguments: directions)
     func `a crash of all at any step loses nothing`(direction: StorePhase) {
         for step in 0... {
             let cluster = Cluster(before: direction, servers: 1)

@@ -1,6 +1,7 @@
 import JSON
 import Link
 import Policy
+import TestSupport
 import Testing
 
 @testable import Scaler
@@ -58,7 +59,7 @@ import Testing
         #expect(rollup.window(at: 89).allSatisfy { rollup.steps[$0] != nil })
     }
 
-    @Test(arguments: [true, false])
+    @Test(.tier(.check), arguments: [true, false])
     func `an operator's choice of a policy ends by a new time only if that lasts`(returns: Bool)
         throws
     {

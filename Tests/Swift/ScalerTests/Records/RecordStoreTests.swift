@@ -46,7 +46,10 @@ import Testing
         #expect(try #require(fixture.ask(.costs)["today"]?.double) > 0.1)
     }
 
-    @Test(arguments: [("0.2.0", "2026-12-25T23:30Z"), ("0.3.0", "2026-12-29T04:00Z")])
+    @Test(arguments: [
+        ("0.2.0", "2026-12-25T23:30Z"), ("0.3.0", "2026-12-29T04:00Z"),
+        ("0.4.0", "2027-01-02T19:30Z"),
+    ])
     mutating func `the events and costs of a release are those that it answered`(
         release: String, time: String
     ) throws {
@@ -133,8 +136,8 @@ import Testing
         return event
     }
 
-    @Test mutating func `history and events stay within their sizes for more than 35 days`() throws
-    {
+    @Test(.tier(.check))
+    mutating func `history and events stay within their sizes for more than 35 days`() throws {
         let figures = minuteFigures(players: 150, servers: 2, policy: policy)
         let start = monday.minute - 38 * 1_440
         var records = ClusterRecords()

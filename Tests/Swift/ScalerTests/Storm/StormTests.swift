@@ -23,7 +23,8 @@ import Testing
         }
     }
 
-    @Test func `rollouts end on one version and never on a failing one, whatever faults happen`()
+    @Test(.tier(.check))
+    func `rollouts end on one version and never on a failing one, whatever faults happen`()
         throws
     {
         var counts: [String: Int] = [:]
@@ -32,13 +33,17 @@ import Testing
             storm.execute()
             #expect(storm.stage.oracle.faults == [], "SEED=\(seed)")
             counts.merge(storm.stage.oracle.counts, uniquingKeysWith: +)
-            if !Rounds.areAll, counts["completed"] != nil, counts["rolled-back"] != nil { break }
+            if !Tier.checkRelease.isIncluded, counts["completed"] != nil,
+                counts["rolled-back"] != nil
+            {
+                break
+            }
         }
         #expect(counts["completed"] != nil && counts["rolled-back"] != nil)
     }
 
     /// Regression: a server that became ready while no scaler was active was ended with its rooms.
-    @Test(arguments: [97, 63_422] as [UInt64])
+    @Test(.tier(.check), arguments: [97, 63_422] as [UInt64])
     func `a seed that failed once passes`(seed: UInt64) throws {
         var storm = try Storm(seed: seed)
         storm.execute()
@@ -47,7 +52,7 @@ import Testing
 
     private static let counts = Mutex<[String: Int]>([:])
 
-    @Test(arguments: Rounds.share(of: InjectedBug.allCases))
+    @Test(.tier(.check), arguments: Rounds.share(of: InjectedBug.allCases))
     func `each injected bug is found`(bug: InjectedBug) throws {
         let found = try BugSearch.first(in: TestSeed.series(count: 40, step: 104_729)) {
             try Storm(seed: $0, seconds: 600, bug: $1 ? bug : nil)

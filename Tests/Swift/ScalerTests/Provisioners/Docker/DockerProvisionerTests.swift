@@ -1,4 +1,5 @@
 import JSON
+import TestSupport
 import Testing
 
 @testable import Scaler
@@ -20,7 +21,7 @@ import Testing
         }?.description
     }
 
-    @Test(arguments: EngineContract.allCases)
+    @Test(.tier(.check), arguments: EngineContract.allCases)
     func `it keeps the contract`(clause: EngineContract) async throws {
         try await clause.check(FakeDocker.self)
     }

@@ -1,6 +1,7 @@
 import JSON
 import NIOCore
 import Policy
+import TestSupport
 import Testing
 import YAML
 
@@ -16,7 +17,7 @@ import YAML
         ecs = try rig.provisioner()
     }
 
-    @Test(arguments: EngineContract.allCases)
+    @Test(.tier(.check), arguments: EngineContract.allCases)
     func `it keeps the contract`(clause: EngineContract) async throws {
         try await clause.check(FakeECS.self)
     }

@@ -1,6 +1,7 @@
 import Gossip
 import JSON
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Scaler
@@ -24,7 +25,7 @@ import Testing
         }
     }
 
-    @Test(arguments: EngineContract.allCases)
+    @Test(.tier(.check), arguments: EngineContract.allCases)
     func `it keeps the contract`(clause: EngineContract) async throws {
         try await clause.check(FakeKubernetes.self)
     }

@@ -1,4 +1,5 @@
 import JSON
+import TestSupport
 import Testing
 
 @testable import Scaler
@@ -13,7 +14,7 @@ import Testing
         nomad = try rig.provisioner()
     }
 
-    @Test(arguments: EngineContract.allCases)
+    @Test(.tier(.check), arguments: EngineContract.allCases)
     func `it keeps the contract`(clause: EngineContract) async throws {
         try await clause.check(FakeNomadClients.self)
     }

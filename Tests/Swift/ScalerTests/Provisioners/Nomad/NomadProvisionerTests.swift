@@ -1,5 +1,6 @@
 import JSON
 import Policy
+import TestSupport
 import Testing
 import YAML
 
@@ -14,7 +15,7 @@ import YAML
         nomad = try rig.provisioner()
     }
 
-    @Test(arguments: EngineContract.allCases)
+    @Test(.tier(.check), arguments: EngineContract.allCases)
     func `it keeps the contract`(clause: EngineContract) async throws {
         try await clause.check(FakeNomad.self)
     }

@@ -53,12 +53,14 @@ def policy_keys(schema: Any, path: str = "") -> set[str]:
 
 def check_files(program: str, package: str) -> None:
     """The package's configuration must pass `check`, with free ports and paths of the test."""
-    policy = f"{package}/etc/hokmd/policy.yaml"
+    # Packages before 0.4.0 have these files in /etc.
+    [folder] = [path for name in ("usr/share/hokmd/defaults", "etc/hokmd") if (path := Path(package, name)).exists()]
+    policy = f"{folder}/policy.yaml"
     subprocess.check_output([program, "policy", "check", policy])
     flags = ["--state-dir", package, "--audit-log", f"{package}/audit.log", "--policy", policy]
     for port in ("gossip", "link", "admin", "players"):
         flags += [f"--{port}", "127.0.0.1:0"]
-    subprocess.check_output([program, "check", "--config", f"{package}/etc/hokmd/hokmd.yaml", *flags])
+    subprocess.check_output([program, "check", "--config", f"{folder}/hokmd.yaml", *flags])
 
 
 def provisioner_calls(program: str, folder: str) -> set[str]:

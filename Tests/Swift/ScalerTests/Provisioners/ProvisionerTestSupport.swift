@@ -1,5 +1,6 @@
 import Glibc
 import NIOPosix
+import Platform
 import Testing
 
 /// A folder for a test's scripts. It is deleted with this object.
@@ -15,9 +16,17 @@ final class ScriptFolder: Sendable {
     deinit { remove(path, depth: 0) }
 
     /// Writes a shell script with these lines, and returns its path.
+    ///
+    /// Another process creates the executable file. A child that a parallel test starts has all of
+    /// this process's descriptors until its exec, and Linux runs no file that is open for writing.
     func script(_ name: String, _ lines: String) throws -> String {
         let file = "\(path)/\(name)"
-        try write("#!/bin/sh\n\(lines)\n", to: file, mode: 0o755)
+        let draft = "\(file).draft"
+        try write("#!/bin/sh\n\(lines)\n", to: draft)
+        defer { unlink(draft) }
+        let installer = Spawning(program: "install", arguments: [draft, file], environment: [])
+        ChildProcesses.waitForEnd(of: try installer.start())
+        try #require(access(file, X_OK) == 0)
         return file
     }
 

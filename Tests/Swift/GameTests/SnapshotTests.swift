@@ -57,7 +57,7 @@ import Testing
         var generator = SplitMix64(seed: 2)
         let originals = try tables(seed: 3).map { $0.snapshot(at: 40) }
         var accepted = 0
-        for _ in 0..<Rounds.share(of: 100_000) {
+        for _ in 0..<Rounds.sample(of: 100_000) {
             var bytes = originals.randomElement(using: &generator)!
             let headBytes = 7
             for _ in 0..<Int.random(in: 1...3, using: &generator) {
@@ -82,7 +82,7 @@ import Testing
             _ = table.snapshot(at: 0)
         }
         // Some changes are valid, for example those of a name or the seed.
-        #expect(accepted > Rounds.share(of: 1_000))
+        #expect(accepted > Rounds.sample(of: 1_000))
     }
 
     @Test(arguments: ["n", "ن"])

@@ -121,7 +121,7 @@ import Testing
         let whole = Array(sample.utf8)
         let tokens = Array(#"{}[]",:\/ue0-+.1tfn"#.utf8) + [0, 0x1F, 0x80, 0xC3, 0xE2, 0xED, 0xF4]
         var accepted = 0
-        for round in 0..<Rounds.share(of: 100_000) {
+        for round in 0..<Rounds.sample(of: 100_000) {
             var mutant = whole
             for _ in 0...Int.random(in: 0..<3, using: &generator) {
                 let index = Int.random(in: 0..<mutant.count, using: &generator)
@@ -137,6 +137,6 @@ import Testing
             let again = try JSONValue.parse(value.bytes)
             #expect(again == value, "round \(round) of seed \(seed)")
         }
-        #expect(accepted > Rounds.share(of: 1_000))
+        #expect(accepted > Rounds.sample(of: 1_000))
     }
 }

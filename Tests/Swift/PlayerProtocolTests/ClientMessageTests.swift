@@ -225,7 +225,7 @@ import Testing
         let tokens = ["{", "}", "[", "]", "\"", ":", ",", "null", "-", "1e9", "\\u0000", "\\"]
             .map { Array($0.utf8) }
         var (readable, refused) = (0, 0)
-        for _ in 0..<Rounds.share(of: 100_000) {
+        for _ in 0..<Rounds.sample(of: 100_000) {
             var bytes = seeds.randomElement(using: &generator)!
             for _ in 0..<Int.random(in: 1...3, using: &generator) {
                 let place = Int.random(in: 0...bytes.count, using: &generator)
@@ -245,6 +245,6 @@ import Testing
                 readable += 1
             } catch { refused += 1 }
         }
-        #expect(min(readable, refused) > Rounds.share(of: 1_000))
+        #expect(min(readable, refused) > Rounds.sample(of: 1_000))
     }
 }

@@ -14,6 +14,12 @@ package enum Rounds {
         (all + Count(divisor - 1)) / Count(divisor)
     }
 
+    /// Like `share`, but at least a tenth. A test that counts its outcomes needs so many rounds
+    /// that no seed misses the expected count by chance.
+    package static func sample(of all: Int) -> Int {
+        max(share(of: all), (all + 9) / 10)
+    }
+
     /// This run's share of some cases, of which each takes a search through many seeds.
     package static func share<Case>(of all: [Case]) -> [Case] {
         Array(all.prefix(share(of: all.count)))

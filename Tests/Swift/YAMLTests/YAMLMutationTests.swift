@@ -29,7 +29,7 @@ import YAML
         var generator = SplitMix64(seed: seed)
         var accepted = 0
         var refused = 0
-        for _ in 0..<Rounds.share(of: 20_000) {
+        for _ in 0..<Rounds.sample(of: 20_000) {
             var bytes = Array((Self.samples.randomElement(using: &generator) ?? "").utf8)
             for _ in 0..<Int.random(in: 1...6, using: &generator) {
                 Self.mutate(&bytes, using: &generator)
@@ -50,7 +50,8 @@ import YAML
             }
         }
         #expect(
-            min(accepted, refused) > Rounds.share(of: 1000), "SEED=\(seed): \(accepted), \(refused)"
+            min(accepted, refused) > Rounds.sample(of: 1000),
+            "SEED=\(seed): \(accepted), \(refused)"
         )
     }
 

@@ -14,7 +14,7 @@ import Testing
     @Test func `every input counts once, every event comes once, every message has one reply`() {
         let seed = testSeed()
         var faults = 0
-        for round in 0..<Rounds.share(of: 150) {
+        for round in 0..<Rounds.sample(of: 150) {
             var run = FailoverRun(seed: seed &+ UInt64(round))
             run.execute()
             faults += run.faults
@@ -23,7 +23,8 @@ import Testing
             }
             if !run.findings.isEmpty { return }
         }
-        #expect(faults > Rounds.share(of: 1_000), "too little went wrong for this to mean anything")
+        #expect(
+            faults > Rounds.sample(of: 1_000), "too little went wrong for this to mean anything")
     }
 }
 

@@ -50,7 +50,7 @@ import Testing
     }
 
     @Test(.tier(.check))
-    func `no file lies about that nobody uses`() {
+    func `each source file declares something that another file uses`() {
         let findings = DeadFiles.findings(
             in: repository.sources(
                 below: "Sources", "Tools/simulate/Simulation", "Tools/simulate/ClusterSimulation"),

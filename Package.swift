@@ -83,7 +83,7 @@ extension Target {
 
 /// The folders in `Sources/hokmd` that are not part of the target `hokmd`.
 let otherFolders = [
-    "Admin", "ClusterStore", "Dashboard", "EmbeddedFiles", "Gateway", "HTTPClient", "Ledger",
+    "Admin", "ClusterStore", "Dashboard", "EmbeddedFiles", "Gateway", "HTTPClient", "Delivery",
     "Link", "Load", "Postgres", "Referee", "Rooms", "Scaler", "Sockets", "Store", "StoreFile",
     "WebClient",
 ]
@@ -127,8 +127,8 @@ let sources: [Target] = [
     .module("HTTPClient", "Sources/hokmd/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
     .module("Link", "Sources/hokmd/Link", ["CLZ4", "PlayerProtocol", "Sockets"] + io),
     .module("Store", "Sources/hokmd/Store", ["CSQLite", "Gossip"]),
-    .module("Ledger", "Sources/hokmd/Ledger", ["HTTPClient", "Link", "Store"] + io),
-    .module("ClusterStore", "Sources/hokmd/ClusterStore", ["Ledger", "DequeModule"]),
+    .module("Delivery", "Sources/hokmd/Delivery", ["HTTPClient", "Link", "Store"] + io),
+    .module("ClusterStore", "Sources/hokmd/ClusterStore", ["Delivery", "DequeModule"]),
     .module("StoreFile", "Sources/hokmd/StoreFile", ["ClusterStore"]),
     .module("Postgres", "Sources/hokmd/Postgres", ["StoreFile"]),
     .module(
@@ -225,7 +225,7 @@ var tests: [Target] = [
     .tests("GossipTests", ["Gossip"]),
     .tests("LinkTests", ["Link", "NIOEmbedded"]),
     .tests("StoreTests", ["Store"]),
-    .tests("LedgerTests", ["Ledger", "Mocks"]),
+    .tests("DeliveryTests", ["Delivery", "Mocks"]),
     .tests("ClusterStoreTests", ["ClusterStore"]),
     .tests("StoreFileTests", ["Postgres"]),
     .tests("RoomsTests", ["Rooms"]),

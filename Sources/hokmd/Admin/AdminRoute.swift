@@ -1,5 +1,5 @@
+internal import Delivery
 internal import Game
-internal import Ledger
 internal import Link
 
 /// The paths of the admin port. This is their only list: the node and the commands both use it, and

@@ -1,5 +1,5 @@
+internal import Delivery
 internal import JSON
-internal import Ledger
 
 /// The rows that follow from changed entries: the index of users, and the columns of the site's views.
 ///
@@ -21,7 +21,7 @@ struct DerivedRows {
             }
     }
 
-    mutating func replace(_ former: LedgerEntry?, by new: LedgerEntry?) {
+    mutating func replace(_ former: SiteEntry?, by new: SiteEntry?) {
         guard (former?.event, former?.time, former?.data) != (new?.event, new?.time, new?.data)
         else { return }
         if let former {
@@ -33,9 +33,9 @@ struct DerivedRows {
         if new.isResult, let fields = Self.fields(of: new.data) { add(fields, of: new) }
     }
 
-    private mutating func add(_ result: JSONValue, of entry: LedgerEntry) {
+    private mutating func add(_ result: JSONValue, of entry: SiteEntry) {
         let (id, winner) = (Self.text(.string(entry.key)), Self.integer(result["winner"]))
-        let end = result["ended_at"]?.string.map { _ in LedgerEntry.text(seconds: entry.timestamp) }
+        let end = result["ended_at"]?.string.map { _ in SiteEntry.text(seconds: entry.timestamp) }
         matches.append([
             "id": id, "room": Self.text(result["room"]), "pool": Self.text(result["pool"]),
             "reason": Self.text(result["reason"]), "winner": winner,
@@ -55,7 +55,7 @@ struct DerivedRows {
         }
     }
 
-    private static func mentions(in entry: LedgerEntry) -> [JSONValue] {
+    private static func mentions(in entry: SiteEntry) -> [JSONValue] {
         entry.users.map {
             [
                 "user_hash": .int(Int64(bitPattern: $0)), "time": .int(Int64(clamping: entry.time)),

@@ -1,6 +1,6 @@
 package import ClusterStore
+package import Delivery
 internal import Game
-package import Ledger
 package import StoreFile
 
 /// Answers the queries of the site and the operator from PostgreSQL. It needs no claim.
@@ -15,19 +15,19 @@ package struct PostgresReader: StoreReader {
 
     package func usage() -> StoreUsage { store.usage() }
 
-    package func hasResult(_ id: String) throws(LedgerFailure) -> Bool {
+    package func hasResult(_ id: String) throws(StoreFailure) -> Bool {
         try !entries("WHERE key = $1 AND event = 'match.ended'", [.text(id)]).isEmpty
     }
 
-    package func results(after start: StoredLedger.Position, limit: Int) throws(LedgerFailure)
-        -> [LedgerEntry]
+    package func results(after start: StoredLedger.Position, limit: Int) throws(StoreFailure)
+        -> [SiteEntry]
     {
         try entries("WHERE event = 'match.ended' AND \(Self.page)", Self.page(start, limit))
             .map(\.entry)
     }
 
     package func events(after start: StoredLedger.Position, undeliveredOnly: Bool, limit: Int)
-        throws(LedgerFailure) -> [StoredLedger.Position]
+        throws(StoreFailure) -> [StoredLedger.Position]
     {
         try store.session.query(
             """
@@ -39,7 +39,7 @@ package struct PostgresReader: StoreReader {
 
     package func events(
         of user: String, after start: StoredLedger.Position, resultsOnly: Bool, limit: Int
-    ) throws(LedgerFailure) -> [StoredEntry] {
+    ) throws(StoreFailure) -> [StoredEntry] {
         try store.session.query(
             """
             SELECT \(StoredEntry.columns) FROM hokmd.mentions JOIN hokmd.entries USING (time, key)
@@ -48,7 +48,7 @@ package struct PostgresReader: StoreReader {
         ).map(StoredEntry.init(_:))
     }
 
-    package func eventCounts(in seconds: Range<Int64>) throws(LedgerFailure) -> [MinuteCount] {
+    package func eventCounts(in seconds: Range<Int64>) throws(StoreFailure) -> [MinuteCount] {
         try store.session.query(
             """
             SELECT time / 60, count(*) FROM hokmd.entries
@@ -57,7 +57,7 @@ package struct PostgresReader: StoreReader {
         ).map { ($0.integer(0), $0.integer(1)) }
     }
 
-    package func revocations(after start: Revocation, limit: Int) throws(LedgerFailure)
+    package func revocations(after start: Revocation, limit: Int) throws(StoreFailure)
         -> [Revocation]
     {
         try revocations(
@@ -65,12 +65,12 @@ package struct PostgresReader: StoreReader {
             [.integer(start.storedAt), .integer(start.user), .integer(limit)])
     }
 
-    package func backlog() throws(LedgerFailure) -> LedgerTotals.Backlog? {
+    package func backlog() throws(StoreFailure) -> LedgerTotals.Backlog? {
         try entries("WHERE event IS NOT NULL AND NOT delivered ORDER BY time, key LIMIT 1", [])
             .first?.backlog(of: usage().undelivered, at: store.header().time)
     }
 
-    package func rows(after start: StoreRow.Key?, bytesMax: Int) throws(LedgerFailure) -> [StoreRow]
+    package func rows(after start: StoreRow.Key?, bytesMax: Int) throws(StoreFailure) -> [StoreRow]
     {
         let range = Self.rowsPerQuery
         let count = min(max(bytesMax / Self.typicalRowBytes, range.lowerBound), range.upperBound)
@@ -88,7 +88,7 @@ package struct PostgresReader: StoreReader {
     }
 
     /// Some rows of the first table that has any after this key.
-    private func rows(after key: StoreRow.Key?, _ limit: PostgresValue) throws(LedgerFailure)
+    private func rows(after key: StoreRow.Key?, _ limit: PostgresValue) throws(StoreFailure)
         -> [StoreRow]
     {
         var (code, user, text): (Int64?, Int64?, String) = (nil, nil, "")
@@ -104,7 +104,7 @@ package struct PostgresReader: StoreReader {
             found = try store.session.query(
                 "SELECT code, sealed FROM hokmd.rooms WHERE code > $1 ORDER BY code LIMIT $2",
                 [.integer(code), limit]
-            ).map { row throws(LedgerFailure) in
+            ).map { row throws(StoreFailure) in
                 try .room(RoomCode(row), store.seals.open(row.bytes(1), of: RoomCode(row)))
             }
         }
@@ -123,7 +123,7 @@ package struct PostgresReader: StoreReader {
         [.integer(start.time), .text(start.key), .integer(limit)]
     }
 
-    private func entries(_ clauses: String, _ values: [PostgresValue]) throws(LedgerFailure)
+    private func entries(_ clauses: String, _ values: [PostgresValue]) throws(StoreFailure)
         -> [StoredEntry]
     {
         try store.session.query(
@@ -132,7 +132,7 @@ package struct PostgresReader: StoreReader {
         .map(StoredEntry.init(_:))
     }
 
-    private func revocations(_ clauses: String, _ values: [PostgresValue]) throws(LedgerFailure)
+    private func revocations(_ clauses: String, _ values: [PostgresValue]) throws(StoreFailure)
         -> [Revocation]
     {
         try store.session.query("SELECT value FROM hokmd.revocations WHERE \(clauses)", values)

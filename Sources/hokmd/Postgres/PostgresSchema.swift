@@ -1,4 +1,4 @@
-internal import Ledger
+internal import Delivery
 
 /// Creates and migrates the schema `hokmd`, as a role without special rights.
 enum PostgresSchema {
@@ -18,14 +18,14 @@ enum PostgresSchema {
         """
 
     /// Brings the schema to the present version, in the caller's transaction.
-    static func migrate(on connection: PostgresConnection) throws(LedgerFailure) {
+    static func migrate(on connection: PostgresConnection) throws(StoreFailure) {
         guard try version(on: connection) != migrations.count else { return }
         guard connection.majorVersion >= serverVersionMin else {
-            throw LedgerFailure("hokmd needs PostgreSQL \(serverVersionMin) or later")
+            throw StoreFailure("hokmd needs PostgreSQL \(serverVersionMin) or later")
         }
         let encoding = try connection.query("SHOW server_encoding").first?.text(0) ?? ""
         guard encoding == "UTF8" else {
-            throw LedgerFailure("its encoding is \(encoding), but hokmd needs UTF8")
+            throw StoreFailure("its encoding is \(encoding), but hokmd needs UTF8")
         }
         try connection.query("SELECT pg_advisory_xact_lock($1)", [.integer(advisoryLock)])
         // `IF NOT EXISTS` would need the right to create schemas, even if an administrator has made this one.
@@ -38,15 +38,15 @@ enum PostgresSchema {
         try connection.query("UPDATE hokmd.store SET version = $1", [.integer(migrations.count)])
     }
 
-    static func requireKnown(_ version: Int64) throws(LedgerFailure) {
+    static func requireKnown(_ version: Int64) throws(StoreFailure) {
         guard (0...Int64(migrations.count)).contains(version) else {
-            throw LedgerFailure(
+            throw StoreFailure(
                 "its schema has version \(version) of a newer release, and this one has \(migrations.count)"
             )
         }
     }
 
-    private static func version(on connection: PostgresConnection) throws(LedgerFailure) -> Int {
+    private static func version(on connection: PostgresConnection) throws(StoreFailure) -> Int {
         let tables = try connection.query(
             "SELECT FROM pg_tables WHERE schemaname = 'hokmd' AND tablename = 'store'")
         guard !tables.isEmpty else { return 0 }
@@ -58,7 +58,7 @@ enum PostgresSchema {
     }
 }
 
-extension LedgerFailure {
+extension StoreFailure {
     static func damaged(_ table: String, _ key: String? = nil) -> Self {
         Self("the row \(key.map { "\($0) " } ?? "")of hokmd.\(table) was edited or is damaged")
     }

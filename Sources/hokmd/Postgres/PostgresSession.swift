@@ -1,4 +1,4 @@
-package import Ledger
+package import Delivery
 package import Link
 
 /// Runs statements on the schema `hokmd`. Every method blocks, and connects if necessary.
@@ -8,7 +8,7 @@ package final class PostgresSession {
     private var url: PostgresURL
     private let timeLimit: Duration
     private var connection: PostgresConnection?
-    private var refusal: (failure: LedgerFailure, until: ContinuousClock.Instant)?
+    private var refusal: (failure: StoreFailure, until: ContinuousClock.Instant)?
 
     /// A node gives a server up after this time, and tries the URL's other hosts.
     package static let nodeTimeLimit = Duration.seconds(5)
@@ -29,14 +29,14 @@ package final class PostgresSession {
     /// It rolls an open transaction back.
     package func close() { connection = nil }
 
-    package func execute(_ script: String) throws(LedgerFailure) {
+    package func execute(_ script: String) throws(StoreFailure) {
         let open = try takeConnection()
         try open.execute(script)
         connection = open
     }
 
     @discardableResult
-    func query(_ statement: String, _ values: [PostgresValue] = []) throws(LedgerFailure)
+    func query(_ statement: String, _ values: [PostgresValue] = []) throws(StoreFailure)
         -> [PostgresRow]
     {
         let open = try takeConnection()
@@ -45,7 +45,7 @@ package final class PostgresSession {
         return rows
     }
 
-    private func takeConnection() throws(LedgerFailure) -> PostgresConnection {
+    private func takeConnection() throws(StoreFailure) -> PostgresConnection {
         if let open = connection.take() { return open }
         if let refusal, .now < refusal.until { throw refusal.failure }
         do {

@@ -1,7 +1,7 @@
 package import ClusterStore
+package import Delivery
 package import Game
 package import Gossip
-package import Ledger
 internal import StoreFile
 
 /// The store in PostgreSQL, as its primary uses it. Every method blocks.
@@ -35,7 +35,7 @@ package final class PostgresStore: SharedStorage {
     /// Whether a `store.db` had the same rows, and no node has committed since.
     package var isCopy: Bool { record.summary.isCopy }
 
-    package func inspect() throws(LedgerFailure) -> DatabaseState {
+    package func inspect() throws(StoreFailure) -> DatabaseState {
         let rows = try session.query(
             """
             SELECT \(StoreRecord.columns), hokmd.size(), current_setting('transaction_read_only')
@@ -46,12 +46,12 @@ package final class PostgresStore: SharedStorage {
         bytes = Int(rows[0].integer(5))
         guard rows[0].text(6) == "off" else {
             session.close()
-            throw LedgerFailure("it is read-only")
+            throw StoreFailure("it is read-only")
         }
         return record.state
     }
 
-    package func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(LedgerFailure)
+    package func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(StoreFailure)
         -> DatabaseState
     {
         (isClaimed, cache, needsReseal) = (false, RowCache(), true)
@@ -66,11 +66,11 @@ package final class PostgresStore: SharedStorage {
         return record.state
     }
 
-    package func confirm() throws(LedgerFailure) { try fenced("SELECT hokmd.holds($1)") }
+    package func confirm() throws(StoreFailure) { try fenced("SELECT hokmd.holds($1)") }
 
     /// Runs a statement whose first parameter is the token. Its failure ends the claim.
     @discardableResult
-    private func fenced(_ statement: String, _ values: [PostgresValue] = []) throws(LedgerFailure)
+    private func fenced(_ statement: String, _ values: [PostgresValue] = []) throws(StoreFailure)
         -> [PostgresRow]
     {
         try requireClaim()
@@ -80,8 +80,8 @@ package final class PostgresStore: SharedStorage {
         return rows
     }
 
-    private func requireClaim() throws(LedgerFailure) {
-        guard isClaimed else { throw LedgerFailure("this node has not claimed it") }
+    private func requireClaim() throws(StoreFailure) {
+        guard isClaimed else { throw StoreFailure("this node has not claimed it") }
     }
 
     // MARK: Reading
@@ -94,7 +94,7 @@ package final class PostgresStore: SharedStorage {
         return usage
     }
 
-    package func prefetch(_ keys: [StoreRow.Key]) throws(LedgerFailure) {
+    package func prefetch(_ keys: [StoreRow.Key]) throws(StoreFailure) {
         try requireClaim()
         cache.trim()
         var (codes, texts, found) = ([Int64](), [String](), [StoreRow.Key: RowCache.Value]())
@@ -119,27 +119,27 @@ package final class PostgresStore: SharedStorage {
         for (key, value) in found { cache.put(value, for: key) }
     }
 
-    private func value(_ key: StoreRow.Key) throws(LedgerFailure) -> RowCache.Value? {
+    private func value(_ key: StoreRow.Key) throws(StoreFailure) -> RowCache.Value? {
         if isClaimed, let known = cache[key] { return known }
         try prefetch([key])
         return cache[key]
     }
 
-    package func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? {
+    package func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom? {
         guard case .room(let sealed)? = try value(.room(code.number)) else { return nil }
         return try seals.open(sealed, of: code)
     }
 
-    package func entry(_ key: String) throws(LedgerFailure) -> StoredEntry? {
+    package func entry(_ key: String) throws(StoreFailure) -> StoredEntry? {
         if case .entry(let stored)? = try value(.entry(key)) { stored } else { nil }
     }
 
-    package func roomCodes() throws(LedgerFailure) -> [RoomCode] {
+    package func roomCodes() throws(StoreFailure) -> [RoomCode] {
         try fenced("SELECT code FROM hokmd.rooms WHERE hokmd.holds($1) ORDER BY code")
             .map(RoomCode.init(_:))
     }
 
-    package func revocation(of user: UInt64) throws(LedgerFailure) -> Revocation? {
+    package func revocation(of user: UInt64) throws(StoreFailure) -> Revocation? {
         try fenced(
             "SELECT value FROM hokmd.revocations WHERE hokmd.holds($1) AND id = $2",
             [.integer(user)]
@@ -147,7 +147,7 @@ package final class PostgresStore: SharedStorage {
     }
 
     /// The caller reads their rooms next.
-    package func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
+    package func orders(after key: String, limit: Int) throws(StoreFailure) -> [SiteEntry] {
         let orders = try entries(
             "stage = 0 AND key > $2 ORDER BY key LIMIT $3", [.text(key), .integer(limit)]
         ).map(\.entry)
@@ -155,7 +155,7 @@ package final class PostgresStore: SharedStorage {
         return orders
     }
 
-    package func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)] {
+    package func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)] {
         if isClaimed, let known = cache.schedule, limit <= known.limit {
             return Array(known.items.prefix(limit))
         }
@@ -172,14 +172,14 @@ package final class PostgresStore: SharedStorage {
     }
 
     package func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int)
-        throws(LedgerFailure) -> [StoredEntry]
+        throws(StoreFailure) -> [StoredEntry]
     {
         try entries(
             "stage = $2 AND stored_at < $3 ORDER BY stored_at, key LIMIT $4",
             [.integer(stage.rawValue), .integer(before), .integer(limit)])
     }
 
-    private func entries(_ clauses: String, _ values: [PostgresValue]) throws(LedgerFailure)
+    private func entries(_ clauses: String, _ values: [PostgresValue]) throws(StoreFailure)
         -> [StoredEntry]
     {
         try fenced(
@@ -190,13 +190,13 @@ package final class PostgresStore: SharedStorage {
 
     // MARK: Writing
 
-    package func write(_ batch: StoreBatch) throws(LedgerFailure) {
+    package func write(_ batch: StoreBatch) throws(StoreFailure) {
         try DiskState(position: record.summary.position).requireBase(of: [batch])
         try write(batch.rows, at: batch.position, isCopy: false)
     }
 
     package func write(_ rows: [StoreRow], at position: StorePosition?, isCopy: Bool)
-        throws(LedgerFailure)
+        throws(StoreFailure)
     {
         var (summary, changes) = (record.summary, RowChanges())
         var (written, changesSchedule) = ([StoreRow.Key: RowCache.Value](), false)
@@ -208,7 +208,7 @@ package final class PostgresStore: SharedStorage {
             case .header(let header): summary.header = header
             case .revocation(let revocation): changes.put(revocation)
             case .room(let code, let room):
-                let sealed = try room.map { room throws(LedgerFailure) in
+                let sealed = try room.map { room throws(StoreFailure) in
                     try seals.seal(room, of: code)
                 }
                 if case .room? = try value(row.key) { summary.usage.rooms -= 1 }
@@ -259,17 +259,17 @@ package final class PostgresStore: SharedStorage {
         needsReseal = true
     }
 
-    package func unreadableRooms() throws(LedgerFailure) -> [RoomCode] {
+    package func unreadableRooms() throws(StoreFailure) -> [RoomCode] {
         try rooms(notSealedWith: seals.prefixes)
     }
 
     /// Seals all rooms with the primary key, if this node has the claim.
-    package func reseal() throws(LedgerFailure) {
+    package func reseal() throws(StoreFailure) {
         guard needsReseal, isClaimed else { return }
         var codes = try rooms(notSealedWith: Array(seals.prefixes.prefix(1)))[...]
         while case let page = codes.prefix(Self.roomsPerReseal), !page.isEmpty {
             try prefetch(page.map { .room($0.number) })
-            let rows = try page.map { code throws(LedgerFailure) in
+            let rows = try page.map { code throws(StoreFailure) in
                 StoreRow.room(code, try room(code))
             }
             try write(rows, at: record.summary.position, isCopy: isCopy)
@@ -278,7 +278,7 @@ package final class PostgresStore: SharedStorage {
         needsReseal = false
     }
 
-    private func rooms(notSealedWith prefixes: [[UInt8]]) throws(LedgerFailure) -> [RoomCode] {
+    private func rooms(notSealedWith prefixes: [[UInt8]]) throws(StoreFailure) -> [RoomCode] {
         try fenced(
             "SELECT code FROM hokmd.rooms WHERE hokmd.holds($1) AND substr(sealed, 1, 4) <> ALL ($2)",
             [.array(prefixes)]
@@ -287,7 +287,7 @@ package final class PostgresStore: SharedStorage {
 }
 
 extension Revocation {
-    init(_ row: PostgresRow) throws(LedgerFailure) {
+    init(_ row: PostgresRow) throws(StoreFailure) {
         try self.init(row.bytes(0), in: "revocations")
     }
 }

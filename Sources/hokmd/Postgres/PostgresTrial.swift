@@ -1,5 +1,5 @@
 package import ClusterStore
-package import Ledger
+package import Delivery
 
 /// Tries a database for `hokmd check`, and changes nothing in it.
 package struct PostgresTrial {
@@ -13,7 +13,7 @@ package struct PostgresTrial {
     package let hasSynchronousStandby: Bool
 
     /// It blocks.
-    package init(_ url: PostgresURL) throws(LedgerFailure) {
+    package init(_ url: PostgresURL) throws(StoreFailure) {
         let connection = try PostgresConnection(url, timeLimit: PostgresSession.nodeTimeLimit)
         (address, hasTLS, version) = (
             connection.address, connection.hasTLS, connection.majorVersion

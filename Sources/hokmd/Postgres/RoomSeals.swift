@@ -1,7 +1,7 @@
 internal import ClusterStore
+internal import Delivery
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Store
 internal import StoreFile
 
@@ -21,12 +21,12 @@ struct RoomSeals {
         }
     }
 
-    mutating func seal(_ room: SavedRoom, of code: RoomCode) throws(LedgerFailure) -> [UInt8] {
+    mutating func seal(_ room: SavedRoom, of code: RoomCode) throws(StoreFailure) -> [UInt8] {
         guard !seals.isEmpty else { throw DatabaseObjection.otherKey.failure }
         return seals[0].seal(room.plainBytes, row: Int64(code.number))
     }
 
-    func open(_ sealed: [UInt8], of code: RoomCode) throws(LedgerFailure) -> SavedRoom {
+    func open(_ sealed: [UInt8], of code: RoomCode) throws(StoreFailure) -> SavedRoom {
         guard let seal = seals.first(where: { sealed.starts(with: $0.prefix) }) else {
             throw DatabaseObjection.otherKey.failure
         }
@@ -40,7 +40,7 @@ struct RoomSeals {
 
 extension RoomCode {
     /// Decodes the first column.
-    init(_ row: PostgresRow) throws(LedgerFailure) {
+    init(_ row: PostgresRow) throws(StoreFailure) {
         guard let code = UInt32(exactly: row.bits(0)).flatMap(RoomCode.init(number:)) else {
             throw .damaged("rooms", "\(row.integer(0))")
         }

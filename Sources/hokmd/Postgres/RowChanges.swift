@@ -1,5 +1,5 @@
 internal import ClusterStore
-internal import Ledger
+internal import Delivery
 internal import StoreFile
 
 /// The changes of one commit, as the arguments of `hokmd.write` after the summary. Each key may occur once.
@@ -30,7 +30,7 @@ struct RowChanges {
         func bytes(_ column: (StoredEntry) -> [UInt8]?) -> PostgresValue {
             .array(entries.map(column))
         }
-        func texts(_ column: (LedgerEntry) -> String?) -> PostgresValue {
+        func texts(_ column: (SiteEntry) -> String?) -> PostgresValue {
             .array(entries.map { column($0.entry) })
         }
         let users: [Int64] = revocations.map { Int64(clamping: $0.user) }
@@ -62,7 +62,7 @@ extension StoredEntry {
     private var digest: [UInt8] { ShortHash.bytes(of: entry.ref + entry.data) }
 
     /// Decodes `columns`.
-    init(_ row: PostgresRow) throws(LedgerFailure) {
+    init(_ row: PostgresRow) throws(StoreFailure) {
         try self.init(row.bytes(3), in: "entries", key: row.text(0))
         let expected = entry.data
         (entry.key, entry.ref, entry.data) = (row.text(0), row.bytes(1), row.bytes(2))

@@ -1,6 +1,6 @@
 internal import ClusterStore
 internal import Core
-internal import Ledger
+internal import Delivery
 internal import StoreFile
 
 /// The only row of `hokmd.store`.
@@ -13,7 +13,7 @@ struct StoreRecord {
 
     init() {}
 
-    init(_ rows: [PostgresRow]) throws(LedgerFailure) {
+    init(_ rows: [PostgresRow]) throws(StoreFailure) {
         guard let row = rows.first else { throw .damaged("store") }
         try PostgresSchema.requireKnown(row.integer(0))
         (owner, token) = (DatabaseOwner(lineage: row.bits(1), view: row.bits(2)), row.integer(3))
@@ -45,7 +45,7 @@ extension PostgresSummary: WireValue {
 
 extension WireValue {
     /// Decodes `checkedBytes`.
-    init(_ bytes: [UInt8], in table: String, key: String? = nil) throws(LedgerFailure) {
+    init(_ bytes: [UInt8], in table: String, key: String? = nil) throws(StoreFailure) {
         guard let value = bytes.withUnsafeBytes({ try? Self(checked: $0) }) else {
             throw .damaged(table, key)
         }

@@ -1,8 +1,8 @@
 import Admin
+import Delivery
 import Dispatch
 import Glibc
 import Gossip
-import Ledger
 import Platform
 import PlayerProtocol
 

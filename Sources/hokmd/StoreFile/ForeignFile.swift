@@ -1,5 +1,5 @@
 package import ClusterStore
-internal import Ledger
+internal import Delivery
 internal import Platform
 package import Store
 

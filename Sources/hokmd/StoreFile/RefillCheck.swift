@@ -1,6 +1,6 @@
 internal import ClusterStore
+internal import Delivery
 internal import Game
-internal import Ledger
 internal import Store
 
 /// Checks whether a refill lacks orders or results that the former file has committed. Every method blocks.

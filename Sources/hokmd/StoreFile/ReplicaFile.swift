@@ -1,7 +1,7 @@
 package import ClusterStore
+package import Delivery
 package import Game
 package import Gossip
-package import Ledger
 internal import Platform
 package import Store
 
@@ -84,45 +84,45 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
 
     // MARK: Reading
 
-    package func state() throws(LedgerFailure) -> DiskState {
+    package func state() throws(StoreFailure) -> DiskState {
         try translating(open)
         return try reading { $0.summary.state }
     }
 
-    package func header() throws(LedgerFailure) -> StoreHeader { try reading { $0.summary.header } }
+    package func header() throws(StoreFailure) -> StoreHeader { try reading { $0.summary.header } }
 
-    package func usage() throws(LedgerFailure) -> StoreUsage {
+    package func usage() throws(StoreFailure) -> StoreUsage {
         var usage = try reading { $0.summary.usage }
         usage.excessBytes -= entryBytesMax
         return usage
     }
 
-    package func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? {
+    package func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom? {
         try reading { tables throws(StoreProblem) in try tables.rooms.room(code) }
     }
 
-    package func roomCodes() throws(LedgerFailure) -> [RoomCode] {
+    package func roomCodes() throws(StoreFailure) -> [RoomCode] {
         try reading { tables throws(StoreProblem) in try tables.roomCodes() }
     }
 
-    package func entry(_ key: String) throws(LedgerFailure) -> StoredEntry? {
+    package func entry(_ key: String) throws(StoreFailure) -> StoredEntry? {
         try reading { tables throws(StoreProblem) in try tables.entry(key) }
     }
 
-    package func revocation(of user: UInt64) throws(LedgerFailure) -> Revocation? {
+    package func revocation(of user: UInt64) throws(StoreFailure) -> Revocation? {
         try reading { tables throws(StoreProblem) in
             try tables.revocations("WHERE id = ?", [.number(user)]).first
         }
     }
 
-    package func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
+    package func orders(after key: String, limit: Int) throws(StoreFailure) -> [SiteEntry] {
         try entries(
             "INDEXED BY orders WHERE stage = 0 AND key > ? ORDER BY key LIMIT ?",
             [.text(key), .number(limit)]
         ).map(\.entry)
     }
 
-    package func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)] {
+    package func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)] {
         try read(
             "SELECT key, due FROM entries WHERE due IS NOT NULL ORDER BY due, key LIMIT ?",
             [.number(limit)]
@@ -130,21 +130,21 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
     }
 
     package func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int)
-        throws(LedgerFailure) -> [StoredEntry]
+        throws(StoreFailure) -> [StoredEntry]
     {
         try reading { tables throws(StoreProblem) in
             try tables.oldest(stage, before: before, limit: limit)
         }
     }
 
-    package func batches(after: StorePosition, bytesMax: Int) throws(LedgerFailure) -> [StoreBatch]?
+    package func batches(after: StorePosition, bytesMax: Int) throws(StoreFailure) -> [StoreBatch]?
     {
         try reading { tables throws(StoreProblem) in
             try tables.batches(after: after, bytesMax: bytesMax)
         }
     }
 
-    package func rows(after: StoreRow.Key?, bytesMax: Int) throws(LedgerFailure) -> [StoreRow] {
+    package func rows(after: StoreRow.Key?, bytesMax: Int) throws(StoreFailure) -> [StoreRow] {
         try reading { tables throws(StoreProblem) in
             try tables.rows(after: after, bytesMax: bytesMax)
         }
@@ -152,7 +152,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
 
     // MARK: Writing
 
-    package func write(_ batches: [StoreBatch], keepsLog: Bool) throws(LedgerFailure) {
+    package func write(_ batches: [StoreBatch], keepsLog: Bool) throws(StoreFailure) {
         try state().requireBase(of: batches)
         folder.draft = nil
         func apply(to tables: StoreTables) throws(StoreProblem) {
@@ -169,7 +169,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
         }
     }
 
-    package func writeDraft(_ rows: [StoreRow], begins: Bool) throws(LedgerFailure) {
+    package func writeDraft(_ rows: [StoreRow], begins: Bool) throws(StoreFailure) {
         try translating(open)
         if begins { try translating(folder.beginDraft) }
         guard let draft = folder.draft.take() else { throw .noDraft }
@@ -177,7 +177,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
         folder.draft = draft
     }
 
-    package func installDraft(at position: StorePosition) throws(LedgerFailure) {
+    package func installDraft(at position: StorePosition) throws(StoreFailure) {
         let former = try state().position
         guard folder.draft != nil else { throw .noDraft }
         try translating { () throws(StoreProblem) in
@@ -193,12 +193,12 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
 
     // MARK: Queries for the site and the operator, without pruned results
 
-    package func hasResult(_ id: String) throws(LedgerFailure) -> Bool {
+    package func hasResult(_ id: String) throws(StoreFailure) -> Bool {
         try entry(id).map { $0.entry.isResult && !$0.entry.isPruned } ?? false
     }
 
-    package func results(after start: StoredLedger.Position, limit: Int) throws(LedgerFailure)
-        -> [LedgerEntry]
+    package func results(after start: StoredLedger.Position, limit: Int) throws(StoreFailure)
+        -> [SiteEntry]
     {
         try entries(
             "WHERE event = 'match.ended' AND (time, key) > (?, ?) ORDER BY time, key LIMIT ?",
@@ -209,7 +209,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
     package func events(
         of user: String, after start: StoredLedger.Position, resultsOnly: Bool, limit: Int
     )
-        throws(LedgerFailure) -> [StoredEntry]
+        throws(StoreFailure) -> [StoredEntry]
     {
         try reading { tables throws(StoreProblem) in
             try UserIndex(tables: tables).events(
@@ -217,7 +217,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
         }
     }
 
-    package func revocations(after start: Revocation, limit: Int) throws(LedgerFailure)
+    package func revocations(after start: Revocation, limit: Int) throws(StoreFailure)
         -> [Revocation]
     {
         try reading { tables throws(StoreProblem) in
@@ -228,7 +228,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
     }
 
     package func events(after start: StoredLedger.Position, undeliveredOnly: Bool, limit: Int)
-        throws(LedgerFailure) -> [StoredLedger.Position]
+        throws(StoreFailure) -> [StoredLedger.Position]
     {
         try read(
             """
@@ -239,7 +239,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
         ) { StoredLedger.Position(time: UInt64(clamping: $0.integer(0)), key: $0.text(1)) }
     }
 
-    package func backlog() throws(LedgerFailure) -> LedgerTotals.Backlog? {
+    package func backlog() throws(StoreFailure) -> LedgerTotals.Backlog? {
         let (count, now) = try (usage().undelivered, header().time)
         return try entries(
             "INDEXED BY undelivered WHERE event IS NOT NULL AND delivered = 0 ORDER BY time LIMIT 1",
@@ -251,28 +251,28 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
     package func read<Value>(
         _ text: String, _ values: [Database.Value],
         _ decode: (Database.Row) throws(StoreProblem) -> Value
-    ) throws(LedgerFailure) -> [Value] {
+    ) throws(StoreFailure) -> [Value] {
         try reading { tables throws(StoreProblem) in try tables.read(text, values, decode) }
     }
 
-    private func entries(_ clauses: String, _ values: [Database.Value]) throws(LedgerFailure)
+    private func entries(_ clauses: String, _ values: [Database.Value]) throws(StoreFailure)
         -> [StoredEntry]
     {
         try reading { tables throws(StoreProblem) in try tables.entries(clauses, values) }
     }
 
     private func reading<Value>(_ body: (StoreTables) throws(StoreProblem) -> Value)
-        throws(LedgerFailure) -> Value
+        throws(StoreFailure) -> Value
     {
         try translating { () throws(StoreProblem) in
             try folder.attempt { open throws(StoreProblem) in try body(open.tables) }
         }
     }
 
-    private func translating<Value>(_ body: () throws(StoreProblem) -> Value) throws(LedgerFailure)
+    private func translating<Value>(_ body: () throws(StoreProblem) -> Value) throws(StoreFailure)
         -> Value
     {
-        do { return try body() } catch { throw LedgerFailure(error.description(for: Self.name)) }
+        do { return try body() } catch { throw StoreFailure(error.description(for: Self.name)) }
     }
 }
 

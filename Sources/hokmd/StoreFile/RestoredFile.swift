@@ -1,6 +1,6 @@
 package import ClusterStore
+internal import Delivery
 package import Gossip
-internal import Ledger
 package import Store
 
 /// Writes a `store.db` from the rows of a backup. Every method blocks.

@@ -1,7 +1,7 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import Game
-internal import Ledger
 internal import Link
 internal import Store
 

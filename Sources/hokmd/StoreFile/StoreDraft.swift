@@ -1,8 +1,8 @@
 internal import ClusterStore
+internal import Delivery
 internal import Game
 internal import Glibc
 internal import Gossip
-internal import Ledger
 internal import Platform
 internal import Store
 

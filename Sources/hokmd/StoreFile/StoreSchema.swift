@@ -1,6 +1,6 @@
 package import ClusterStore
 package import Core
-internal import Ledger
+internal import Delivery
 package import Store
 
 /// Format 3 of `store.db`. Format 2 lacks the table `bases`, and format 1 also `revocations` and `users`.

@@ -1,5 +1,5 @@
 internal import ClusterStore
-internal import Ledger
+internal import Delivery
 internal import Store
 
 /// Finds the entries that name a user.
@@ -13,7 +13,7 @@ struct UserIndex {
     private static let bucketBits = 12
 
     /// Adds the stored row of this entry, or removes it. Call it while the row exists.
-    func update(_ entry: LedgerEntry, isAdded: Bool) throws(StoreProblem) {
+    func update(_ entry: SiteEntry, isAdded: Bool) throws(StoreProblem) {
         let text =
             isAdded
             ? "REPLACE INTO users SELECT id >> \(Self.bucketBits), ?1, id FROM entries WHERE key = ?2"

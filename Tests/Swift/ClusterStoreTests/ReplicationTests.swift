@@ -1,7 +1,7 @@
 import Core
+import Delivery
 import FaultInjection
 import Gossip
-import Ledger
 import TestSupport
 import Testing
 
@@ -23,7 +23,7 @@ import Testing
             case 0: stage.restart(node)
             case 1...4: stage.choose(stage.replicas.shuffled(using: &stage.random))
             case 5: node.asleepUntil = stage.now + 2_000
-            case 6: node.disk.writeFailure = LedgerFailure("full")
+            case 6: node.disk.writeFailure = StoreFailure("full")
             case 7...20: node.disk.writeFailure = nil
             case 21...24: backups[index] = stage.chance(3) ? .init() : node.disk.contents
             // One disk at a time loses data.
@@ -54,7 +54,7 @@ import Testing
         stage.run(for: 1_000)
         for number in 0..<200 { stage.post("old\(number)") }
         stage.run(for: 5_000)
-        stage.nodes[2].disk.writeFailure = LedgerFailure("full")
+        stage.nodes[2].disk.writeFailure = StoreFailure("full")
         var count = 0
         while count < 200, !stage.replicas.contains(where: { $0.node == stage.nodes[3].id }) {
             count += 1

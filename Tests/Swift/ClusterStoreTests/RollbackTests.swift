@@ -1,6 +1,6 @@
 import Core
+import Delivery
 import Gossip
-import Ledger
 import Testing
 
 @testable import ClusterStore

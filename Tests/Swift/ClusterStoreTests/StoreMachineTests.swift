@@ -1,5 +1,5 @@
+import Delivery
 import Gossip
-import Ledger
 import Testing
 
 @testable import ClusterStore
@@ -11,7 +11,7 @@ import Testing
         func due(
             _ phase: StorePhase = .inUse, _ commands: [StoreCommand] = [],
             outcomes: [BatchProposal.Outcome] = [], now: Int64 = 0
-        ) throws -> [LedgerEntry] {
+        ) throws -> [SiteEntry] {
             var store = StoreView()
             store.phase = phase
             let base = try disk.state().position
@@ -25,7 +25,7 @@ import Testing
             if let batch = prepared.batch { try disk.write([batch], keepsLog: false) }
             return prepared.due
         }
-        let event = LedgerEntry(.alarm, origin: "a", time: 1, data: [])
+        let event = SiteEntry(.alarm, origin: "a", time: 1, data: [])
         let failure = BatchProposal.Outcome(
             key: event.key, outcome: .failed(reason: "500", retryAfter: nil))
         #expect(try due(.inUse, [.post(event)]).isEmpty)

@@ -1,7 +1,7 @@
 import Core
+import Delivery
 import Game
 import Gossip
-import Ledger
 import Link
 import Testing
 
@@ -121,7 +121,7 @@ final class StoreStage {
     /// Has each node that counts itself as the primary store a result of its own for the match.
     func post(_ key: String) {
         for node in nodes {
-            let entry = LedgerEntry.result(key, fingerprint: random.next(), bytes: 20_000)
+            let entry = SiteEntry.result(key, fingerprint: random.next(), bytes: 20_000)
             submit(.post(entry), on: node) { [unowned self] in if $0 == .done { see(entry) } }
         }
     }
@@ -145,7 +145,7 @@ final class StoreStage {
         node.machine.submit([(UInt64(checks.count - 1), command)], now: now)
     }
 
-    private func see(_ entry: LedgerEntry) {
+    private func see(_ entry: SiteEntry) {
         let former = seen.updateValue(entry.fingerprint, forKey: entry.key)
         #expect(former ?? entry.fingerprint == entry.fingerprint, "\(entry.key) has two results")
     }
@@ -213,11 +213,11 @@ final class StoreStage {
     }
 }
 
-extension LedgerEntry {
+extension SiteEntry {
     static func result(_ key: String, fingerprint: UInt64 = 1, digest: UInt64 = 1, bytes: Int = 100)
-        -> LedgerEntry
+        -> SiteEntry
     {
-        LedgerEntry(
+        SiteEntry(
             key: key, event: .matchEnded, webhookID: "msg_\(key)", room: nil, digest: digest,
             fingerprint: fingerprint, time: 1, ref: [], data: Array(repeating: 0x31, count: bytes))
     }

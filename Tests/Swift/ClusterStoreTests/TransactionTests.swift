@@ -1,6 +1,6 @@
+import Delivery
 import Game
 import Gossip
-import Ledger
 import Testing
 
 @testable import ClusterStore
@@ -36,7 +36,7 @@ import Testing
     }
 
     @Test func `the first result wins, and a room with another one is not stored`() throws {
-        var order = LedgerEntry.result("m1", fingerprint: 7)
+        var order = SiteEntry.result("m1", fingerprint: 7)
         order.event = nil
         let replies = try apply(
             .save(code, room(1), order), .save(code, room(1, revision: 2), .result("m1")),
@@ -50,7 +50,7 @@ import Testing
     }
 
     @Test func `an unknown result uses its ID up, and yields to any real entry`() throws {
-        var order = LedgerEntry.result("m1", fingerprint: 7)
+        var order = SiteEntry.result("m1", fingerprint: 7)
         order.event = nil
         #expect(
             try apply(.post(order), .adopt(order.withUnknownResult), .lookUp("m1")).last

@@ -53,22 +53,22 @@ enum Layers {
             "Store", "Sources/hokmd/Store",
             ["Gossip", "Platform", "CSodium", "CSQLite"], isShell: true),
         Row(
-            "Ledger", "Sources/hokmd/Ledger",
+            "Delivery", "Sources/hokmd/Delivery",
             [
                 "Core", "Game", "Gossip", "Link", "JSON", "Platform", "Store", "HTTPClient",
                 "CSodium", "CSQLite", "Sockets",
             ], isShell: true),
         Row(
             "ClusterStore", "Sources/hokmd/ClusterStore",
-            ["Core", "Game", "Gossip", "Link", "Ledger"]),
+            ["Core", "Game", "Gossip", "Link", "Delivery"]),
         Row(
             "StoreFile", "Sources/hokmd/StoreFile",
-            ["Core", "Game", "Gossip", "Link", "Ledger", "Platform", "Store", "ClusterStore"],
+            ["Core", "Game", "Gossip", "Link", "Delivery", "Platform", "Store", "ClusterStore"],
             isShell: true),
         Row(
             "Postgres", "Sources/hokmd/Postgres",
             [
-                "Core", "Game", "Gossip", "JSON", "Link", "Ledger", "Platform", "Store",
+                "Core", "Game", "Gossip", "JSON", "Link", "Delivery", "Platform", "Store",
                 "ClusterStore", "StoreFile",
             ], isShell: true),
         Row(
@@ -76,7 +76,7 @@ enum Layers {
             [
                 "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
                 "CSodium",
-                "Store", "Ledger", "ClusterStore", "Requests",
+                "Store", "Delivery", "ClusterStore", "Requests",
             ],
             isShell: true),
         Row(
@@ -105,14 +105,14 @@ enum Layers {
             [
                 "Core",
                 "Simulation", "Game", "PlayerProtocol", "Gossip", "Link", "Rooms", "Gateway",
-                "Scaler", "Policy", "Referee", "JSON", "Ledger", "ClusterStore", "CSodium",
+                "Scaler", "Policy", "Referee", "JSON", "Delivery", "ClusterStore", "CSodium",
             ]),
         Row(
             "Admin", "Sources/hokmd/Admin",
             [
                 "Game", "Policy", "Gossip", "PlayerProtocol", "Link", "Sockets", "Platform",
                 "Rooms", "Gateway", "Scaler",
-                "Core", "JSON", "Text", "EmbeddedFiles", "CSodium", "YAML", "Ledger",
+                "Core", "JSON", "Text", "EmbeddedFiles", "CSodium", "YAML", "Delivery",
             ], isShell: true),
         // Plays from outside: it uses the protocol as any client does, and imports nothing of the
         // nodes.
@@ -126,7 +126,7 @@ enum Layers {
                 "Core", "JSON", "YAML", "Game", "Policy", "Gossip", "PlayerProtocol", "Link",
                 "Sockets", "Platform",
                 "Rooms",
-                "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text", "Store", "Ledger",
+                "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text", "Store", "Delivery",
                 "ClusterStore", "StoreFile", "Postgres", "HTTPClient",
             ], isShell: true),
     ]

@@ -1,8 +1,8 @@
 import ClusterStore
+import Delivery
 import Game
 import Glibc
 import Gossip
-import Ledger
 import Platform
 import Store
 import StoreFile
@@ -83,7 +83,7 @@ extension StoreRow {
     static func entry(
         _ key: String, _ stage: StoredEntry.Stage, at time: Int64 = 0, bytes: Int = 100
     ) -> Self {
-        var entry = LedgerEntry(
+        var entry = SiteEntry(
             key: key, event: stage == .order ? nil : key.hasPrefix("/") ? .alarm : .matchEnded,
             webhookID: "msg_" + key, room: RoomCode(number: 9), digest: 5, fingerprint: .max,
             time: UInt64(time), ref: stage == .pruned ? [] : [49],
@@ -116,8 +116,8 @@ extension ReplicaStorage {
     }
 }
 
-func failure(_ problem: StoreProblem) -> LedgerFailure {
-    LedgerFailure(problem.description(for: "store.db"))
+func failure(_ problem: StoreProblem) -> StoreFailure {
+    StoreFailure(problem.description(for: "store.db"))
 }
 
 func testSeed() -> UInt64 {

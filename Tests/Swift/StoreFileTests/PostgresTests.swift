@@ -1,7 +1,7 @@
 import ClusterStore
+import Delivery
 import Game
 import Gossip
-import Ledger
 import Platform
 import Postgres
 import TestSupport
@@ -21,7 +21,7 @@ import Testing
         ]
         for attempt in attempts {
             let (former, present) = try (database.open(), database.open())
-            let failure = #expect(throws: LedgerFailure.self) { try attempt(former) }
+            let failure = #expect(throws: StoreFailure.self) { try attempt(former) }
             #expect(failure?.reason.hasPrefix("another primary") == true && former.claimed == nil)
             try present.confirm()
         }
@@ -49,10 +49,10 @@ import Testing
         try Subject(database.open(), in: database).append(StoreRow.sample)
         try database.sql(
             "UPDATE hokmd.entries SET data = '3'; UPDATE hokmd.rooms SET sealed = sealed || '3'")
-        #expect(throws: LedgerFailure("the row b of hokmd.entries was edited or is damaged")) {
+        #expect(throws: StoreFailure("the row b of hokmd.entries was edited or is damaged")) {
             try database.open().entry("b")
         }
-        #expect(throws: LedgerFailure("the row 9 of hokmd.rooms was edited or is damaged")) {
+        #expect(throws: StoreFailure("the row 9 of hokmd.rooms was edited or is damaged")) {
             try database.open().room(code)
         }
     }
@@ -61,10 +61,10 @@ import Testing
         let database = try TestDatabase()
         let store = try database.open()
         try Subject(store, in: database).append(StoreRow.sample)
-        #expect(throws: LedgerFailure.noDraft) {
+        #expect(throws: StoreFailure.noDraft) {
             try store.replaceAll {
                 try store.write([.room(1)], at: .at(7), isCopy: true)
-                throw LedgerFailure.noDraft
+                throw StoreFailure.noDraft
             }
         }
         #expect(try Subject(database.open(), in: database).all == StoreRow.sample)

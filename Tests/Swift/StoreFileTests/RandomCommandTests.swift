@@ -1,8 +1,8 @@
 import Core
+import Delivery
 import Game
 import Gossip
 import JSON
-import Ledger
 import Link
 import Postgres
 import StoreFile
@@ -31,12 +31,12 @@ import Testing
             .bytes
     }
 
-    private mutating func entry() -> LedgerEntry {
+    private mutating func entry() -> SiteEntry {
         let (key, time) = (key(), UInt64(draw(200)))
         guard draw(5) > 0 else {
-            return LedgerEntry(.playerReported, origin: key, time: time, data: data())
+            return SiteEntry(.playerReported, origin: key, time: time, data: data())
         }
-        return LedgerEntry(
+        return SiteEntry(
             key: key, event: draw(2) == 0 ? nil : .matchEnded, webhookID: "msg_" + key,
             room: RoomCode(number: UInt32(draw(20))), digest: UInt64(draw(2)),
             fingerprint: .max - UInt64(draw(2)), time: time, ref: Array(#""\u0000'""#.utf8),

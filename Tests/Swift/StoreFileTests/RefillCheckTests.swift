@@ -1,5 +1,5 @@
 import ClusterStore
-import Ledger
+import Delivery
 import StoreFile
 import Testing
 

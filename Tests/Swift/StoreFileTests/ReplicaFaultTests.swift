@@ -1,8 +1,8 @@
 import ClusterStore
 import Core
+import Delivery
 import Glibc
 import Gossip
-import Ledger
 import Platform
 import Store
 import StoreFile

@@ -1,7 +1,7 @@
 import ClusterStore
+import Delivery
 import Glibc
 import Gossip
-import Ledger
 import Platform
 import Store
 import StoreFile
@@ -48,7 +48,7 @@ import Testing
     private func result(_ key: String, at time: UInt64, of user: String) -> StoreRow {
         let data =
             #"{"ref":{"user":"ref"},"seats":[{"user":"\#(user)"},{"replaced_by":{"user":"late"}}]}"#
-        let entry = LedgerEntry(
+        let entry = SiteEntry(
             key: key, event: .matchEnded, webhookID: key, room: nil, digest: 1, fingerprint: 1,
             time: time,
             ref: [], data: Array(data.utf8))

@@ -1,7 +1,7 @@
 import ClusterStore
 import Core
+import Delivery
 import Game
-import Ledger
 import StoreFile
 import TestSupport
 import Testing
@@ -57,7 +57,7 @@ import Testing
         let subject = try subject(kind)
         try subject.append([.room(1), .entry("a", .order), .room(1, bytes: 5), .entry("a", nil)])
         for base in [nil, StorePosition.at(1, view: 2), .at(2)] {
-            #expect(throws: LedgerFailure.self) {
+            #expect(throws: StoreFailure.self) {
                 try subject.write(StoreBatch(base: base, position: .at(2), rows: [.room(2)]))
             }
         }
@@ -70,7 +70,7 @@ import Testing
         let batches = [nil, StorePosition.at(5)].map {
             StoreBatch(base: $0, position: .at(1), rows: [.room(1)])
         }
-        #expect(throws: LedgerFailure.self) { try storage.write(batches, keepsLog: true) }
+        #expect(throws: StoreFailure.self) { try storage.write(batches, keepsLog: true) }
         #expect(try storage.state() == DiskState())
     }
 
@@ -97,8 +97,8 @@ import Testing
         let storage = make(kind)
         try storage.writeDraft([.room(2)], begins: true)
         for _ in 1...2 { try storage.append([.room(1)]) }
-        #expect(throws: LedgerFailure.noDraft) { try storage.writeDraft([], begins: false) }
-        #expect(throws: LedgerFailure.noDraft) { try storage.installDraft(at: .at(8)) }
+        #expect(throws: StoreFailure.noDraft) { try storage.writeDraft([], begins: false) }
+        #expect(throws: StoreFailure.noDraft) { try storage.installDraft(at: .at(8)) }
         try storage.writeDraft([.room(3)], begins: true)
         try storage.writeDraft([], begins: true)
         try storage.writeDraft(StoreRow.sample, begins: false)

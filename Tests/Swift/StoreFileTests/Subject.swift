@@ -1,6 +1,6 @@
 import ClusterStore
+import Delivery
 import Gossip
-import Ledger
 import Postgres
 import StoreFile
 import TestSupport

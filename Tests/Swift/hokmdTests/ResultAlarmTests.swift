@@ -2,7 +2,7 @@ import Platform
 import Testing
 
 @testable import Admin
-@testable import Ledger
+@testable import Delivery
 @testable import hokmd
 
 @Suite struct ResultAlarmTests {

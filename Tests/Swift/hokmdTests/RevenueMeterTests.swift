@@ -1,6 +1,6 @@
 import Core
+import Delivery
 import Glibc
-import Ledger
 import Logging
 import Platform
 import Scaler
@@ -35,13 +35,13 @@ import Testing
     ) async throws {
         let data = #"{"ref":{"price":{"fee":\#(fee)}},"reason":"\#(reason)","winner":\#(winner)}"#
         let entries = keys.map {
-            LedgerEntry(
+            SiteEntry(
                 key: $0, event: .matchEnded, webhookID: $0, room: nil, digest: 1, fingerprint: 1,
                 time: UInt64(now - age), ref: [], data: Array(data.utf8))
         }
         // A turn opens the file.
         ledger.submit(.delivered(key: "", .accepted))
-        try await ledger.perform { storage throws(LedgerFailure) in
+        try await ledger.perform { storage throws(StoreFailure) in
             for entry in entries { try storage.put(entry, due: nil) }
         }
     }

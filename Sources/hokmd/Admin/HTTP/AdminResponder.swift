@@ -68,7 +68,7 @@ struct AdminResponder: Sendable {
         case .report(.status), .query(NodeQuery(.scaling), _), .query(NodeQuery(.rollout), _):
             isFirst ? nil : .seconds(1)
         // A site that reconciles must find a result that it has just received.
-        case .query(let query, _) where query.isForLedger || query.topic == .runningMatches: nil
+        case .query(let query, _) where query.isForStore || query.topic == .runningMatches: nil
         // The live figures get a new point every 5 seconds.
         case .query(let query, _): query.isLive ? .seconds(5) : .seconds(10)
         case .dashboard, .metrics, .health, .readiness, .scalingTrace, .report, .match, .perform:

@@ -1,7 +1,7 @@
+internal import Delivery
 internal import Game
 internal import Gateway
 internal import JSON
-internal import Ledger
 internal import PlayerProtocol
 internal import Rooms
 internal import Text

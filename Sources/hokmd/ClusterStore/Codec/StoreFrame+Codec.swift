@@ -1,5 +1,5 @@
 public import Core
-internal import Ledger
+internal import Delivery
 public import Link
 
 extension StoreFrame: BatchedFrame {
@@ -90,7 +90,7 @@ extension StoreCommand: WireValue {
         case 12: self = try .revoke(reader.next())
         case 13:
             self = try .amend(
-                reader.next(), former: reader.next(), reader.bytes(max: LedgerEntry.dataBytesMax))
+                reader.next(), former: reader.next(), reader.bytes(max: SiteEntry.dataBytesMax))
         default: throw .badValue
         }
     }

@@ -1,6 +1,6 @@
 package import Core
+package import Delivery
 package import Game
-package import Ledger
 package import Link
 
 /// A value with one encoding, the same on links and in the store's file.
@@ -29,7 +29,7 @@ extension WireReader {
     }
 }
 
-extension LedgerEntry: WireValue {}
+extension SiteEntry: WireValue {}
 extension ServerInstance: WireValue {}
 
 extension RoomCode: WireValue {
@@ -70,7 +70,7 @@ extension String: WireValue {
 
     @_lifetime(reader: copy reader)
     package init(from reader: inout WireReader) throws(WireError) {
-        self = try reader.text(maxBytes: LedgerEntry.keyBytesMax)
+        self = try reader.text(maxBytes: SiteEntry.keyBytesMax)
     }
 }
 

@@ -1,6 +1,6 @@
 package import Core
+public import Delivery
 public import Game
-public import Ledger
 
 /// A command that moves data between the store and the files of release 0.3.0. Each can be repeated.
 public enum MigrationCommand: Equatable, Sendable {
@@ -17,7 +17,7 @@ public struct ExportCursor: Equatable, Sendable {
 }
 
 public struct ExportedPage: Equatable, Sendable {
-    public var entries: [LedgerEntry] = []
+    public var entries: [SiteEntry] = []
     public var next = ExportCursor()
     /// Whether the reader now has all that was committed before its command.
     public var isLast = false

@@ -1,5 +1,5 @@
+package import Delivery
 package import Game
-package import Ledger
 
 /// A replica's disk in memory, for the simulator and for tests. It is deterministic.
 package final class MemoryStorage: ReplicaStorage {
@@ -69,43 +69,43 @@ package final class MemoryStorage: ReplicaStorage {
 
     package var contents: Contents
     /// While it is set, each write throws it and changes nothing.
-    package var writeFailure: LedgerFailure?
+    package var writeFailure: StoreFailure?
     /// While it is set, each read throws it.
-    package var readFailure: LedgerFailure?
+    package var readFailure: StoreFailure?
     package var logBytesMax = 16 << 20
     package var entryBytesMax = 1 << 30
     private var draft: Contents?
 
     package init(_ contents: Contents = .init()) { self.contents = contents }
 
-    package func state() throws(LedgerFailure) -> DiskState { try read().state }
-    package func header() throws(LedgerFailure) -> StoreHeader { try read().header }
-    package func roomCodes() throws(LedgerFailure) -> [RoomCode] { try read().codes }
-    package func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? {
+    package func state() throws(StoreFailure) -> DiskState { try read().state }
+    package func header() throws(StoreFailure) -> StoreHeader { try read().header }
+    package func roomCodes() throws(StoreFailure) -> [RoomCode] { try read().codes }
+    package func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom? {
         try read().rooms[code]
     }
 
-    package func entry(_ key: String) throws(LedgerFailure) -> StoredEntry? {
+    package func entry(_ key: String) throws(StoreFailure) -> StoredEntry? {
         try read().entries[key]
     }
 
-    package func revocation(of user: UInt64) throws(LedgerFailure) -> Revocation? {
+    package func revocation(of user: UInt64) throws(StoreFailure) -> Revocation? {
         try read().revocations[user]
     }
 
-    package func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
+    package func orders(after key: String, limit: Int) throws(StoreFailure) -> [SiteEntry] {
         let keys = try read().ages[.order]?.items.map(\.key) ?? []
         return keys.filter { $0 > key }.sorted().prefix(limit).compactMap {
             contents.entries[$0]?.entry
         }
     }
 
-    package func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)] {
+    package func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)] {
         try read().schedule.items.prefix(limit).map { ($0.key, $0.time) }
     }
 
     package func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int)
-        throws(LedgerFailure) -> [StoredEntry]
+        throws(StoreFailure) -> [StoredEntry]
     {
         let items = try read().ages[stage]?.items ?? []
         return items.prefix(limit).prefix { $0.time < before }.compactMap {
@@ -113,14 +113,14 @@ package final class MemoryStorage: ReplicaStorage {
         }
     }
 
-    package func usage() throws(LedgerFailure) -> StoreUsage {
+    package func usage() throws(StoreFailure) -> StoreUsage {
         var usage = try read().usage
         usage.rooms = contents.rooms.count
         usage.excessBytes -= entryBytesMax
         return usage
     }
 
-    package func batches(after position: StorePosition, bytesMax: Int) throws(LedgerFailure)
+    package func batches(after position: StorePosition, bytesMax: Int) throws(StoreFailure)
         -> [StoreBatch]?
     {
         let log = try read().log.batches
@@ -129,7 +129,7 @@ package final class MemoryStorage: ReplicaStorage {
         }
     }
 
-    package func rows(after key: StoreRow.Key?, bytesMax: Int) throws(LedgerFailure) -> [StoreRow] {
+    package func rows(after key: StoreRow.Key?, bytesMax: Int) throws(StoreFailure) -> [StoreRow] {
         var rows = [StoreRow.header(try header())]
         rows += contents.codes.map { .room($0, contents.rooms[$0]) }
         rows += contents.revocations.values.sorted { $0.user < $1.user }.map { .revocation($0) }
@@ -138,7 +138,7 @@ package final class MemoryStorage: ReplicaStorage {
         return Self.page(of: rest, bytesMax, \.byteCount)
     }
 
-    package func write(_ batches: [StoreBatch], keepsLog: Bool) throws(LedgerFailure) {
+    package func write(_ batches: [StoreBatch], keepsLog: Bool) throws(StoreFailure) {
         if let writeFailure { throw writeFailure }
         try contents.state.requireBase(of: batches)
         draft = nil
@@ -154,21 +154,21 @@ package final class MemoryStorage: ReplicaStorage {
         }
     }
 
-    package func writeDraft(_ rows: [StoreRow], begins: Bool) throws(LedgerFailure) {
+    package func writeDraft(_ rows: [StoreRow], begins: Bool) throws(StoreFailure) {
         if let writeFailure { throw writeFailure }
         if begins { draft = Contents() }
         guard draft != nil else { throw .noDraft }
         for row in rows { draft?.put(row) }
     }
 
-    package func installDraft(at position: StorePosition) throws(LedgerFailure) {
+    package func installDraft(at position: StorePosition) throws(StoreFailure) {
         if let writeFailure { throw writeFailure }
         guard let complete = draft.take() else { throw .noDraft }
         contents = complete
         contents.state = DiskState(position: position)
     }
 
-    private func read() throws(LedgerFailure) -> Contents {
+    private func read() throws(StoreFailure) -> Contents {
         if let readFailure { throw readFailure }
         return contents
     }
@@ -205,17 +205,17 @@ extension StoreUsage {
 
 extension DiskState {
     /// Throws unless the batches continue this disk without a gap.
-    package func requireBase(of batches: [StoreBatch]) throws(LedgerFailure) {
+    package func requireBase(of batches: [StoreBatch]) throws(StoreFailure) {
         var last = position
         for batch in batches {
             guard batch.base == last else {
-                throw LedgerFailure("a batch does not follow the stored ones")
+                throw StoreFailure("a batch does not follow the stored ones")
             }
             last = batch.position
         }
     }
 }
 
-extension LedgerFailure {
-    package static let noDraft = LedgerFailure("the copying of the store was interrupted")
+extension StoreFailure {
+    package static let noDraft = StoreFailure("the copying of the store was interrupted")
 }

@@ -1,48 +1,48 @@
+public import Delivery
 public import Game
-public import Ledger
 
 /// What the state machine reads: the rows after the latest batch. Every method may block.
 public protocol StoreContents: AnyObject {
     /// An empty store has the default header.
-    func header() throws(LedgerFailure) -> StoreHeader
-    func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom?
+    func header() throws(StoreFailure) -> StoreHeader
+    func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom?
     /// In ascending order.
-    func roomCodes() throws(LedgerFailure) -> [RoomCode]
-    func entry(_ key: String) throws(LedgerFailure) -> StoredEntry?
-    func revocation(of user: UInt64) throws(LedgerFailure) -> Revocation?
+    func roomCodes() throws(StoreFailure) -> [RoomCode]
+    func entry(_ key: String) throws(StoreFailure) -> StoredEntry?
+    func revocation(of user: UInt64) throws(StoreFailure) -> Revocation?
     /// The orders that follow this key, in the order of their keys.
-    func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry]
+    func orders(after key: String, limit: Int) throws(StoreFailure) -> [SiteEntry]
     /// The scheduled entries, by `due` and then by key.
-    func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)]
+    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)]
     /// The entries of a stage that were stored before that time, by `storedAt` and then by key.
-    func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int) throws(LedgerFailure)
+    func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int) throws(StoreFailure)
         -> [StoredEntry]
     /// It takes constant time.
-    func usage() throws(LedgerFailure) -> StoreUsage
+    func usage() throws(StoreFailure) -> StoreUsage
 }
 
 /// The disk of a replica. Every method may block, and a write returns when it is synced.
 ///
 /// After a failed write, `state` tells whether it has happened. No write happens in part.
 public protocol ReplicaStorage: StoreContents {
-    func state() throws(LedgerFailure) -> DiskState
+    func state() throws(StoreFailure) -> DiskState
     /// Applies consecutive batches, of which the first has the present position as its base. That
     /// clears `DiskState.isDamaged`.
     ///
     /// - Parameter keepsLog: whether they are added to the log. Otherwise the log is emptied.
-    func write(_ batches: [StoreBatch], keepsLog: Bool) throws(LedgerFailure)
+    func write(_ batches: [StoreBatch], keepsLog: Bool) throws(StoreFailure)
     /// The batches that follow an earlier position, up to the first with which they reach `bytesMax`.
     /// Nil if the log, which has only the latest batches, has none with that base.
-    func batches(after: StorePosition, bytesMax: Int) throws(LedgerFailure) -> [StoreBatch]?
+    func batches(after: StorePosition, bytesMax: Int) throws(StoreFailure) -> [StoreBatch]?
     /// The rows that follow a key, up to the first with which they reach `bytesMax`.
-    func rows(after: StoreRow.Key?, bytesMax: Int) throws(LedgerFailure) -> [StoreRow]
+    func rows(after: StoreRow.Key?, bytesMax: Int) throws(StoreFailure) -> [StoreRow]
 
     /// Writes to the *draft*: a second set of rows, which need not survive a crash.
     ///
     /// - Parameter begins: whether it is emptied first.
-    func writeDraft(_ rows: [StoreRow], begins: Bool) throws(LedgerFailure)
+    func writeDraft(_ rows: [StoreRow], begins: Bool) throws(StoreFailure)
     /// Replaces all rows by those of the draft, and empties the log.
-    func installDraft(at position: StorePosition) throws(LedgerFailure)
+    func installDraft(at position: StorePosition) throws(StoreFailure)
 }
 
 public struct DiskState: Equatable, Sendable {

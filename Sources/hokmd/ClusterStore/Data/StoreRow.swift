@@ -1,5 +1,5 @@
+public import Delivery
 public import Game
-public import Ledger
 public import Link
 
 /// One row of the store with its new contents. Nil deletes it.
@@ -100,7 +100,7 @@ public struct StoredEntry: Equatable, Sendable {
         case pruned
     }
 
-    public var entry: LedgerEntry
+    public var entry: SiteEntry
     /// By `StoreHeader.time`.
     public var storedAt: Milliseconds
     /// The next attempt, by the clock of the schedule.
@@ -111,7 +111,7 @@ public struct StoredEntry: Equatable, Sendable {
     package static let keptTime: Milliseconds = 30 * 86_400_000
 
     public init(
-        _ entry: LedgerEntry, storedAt: Milliseconds, due: Milliseconds?, waited: Milliseconds = 0
+        _ entry: SiteEntry, storedAt: Milliseconds, due: Milliseconds?, waited: Milliseconds = 0
     ) {
         (self.entry, self.storedAt, self.due, self.waited) = (entry, storedAt, due, waited)
     }
@@ -121,13 +121,13 @@ public struct StoredEntry: Equatable, Sendable {
     }
 }
 
-extension LedgerEntry {
+extension SiteEntry {
     /// Whether this stands for a result that was deleted for space.
     public var isPruned: Bool { isResult && data.isEmpty }
 
     /// What a restored store has in place of an order that was open in the backup. The match may have ended
     /// since, so its ID stays used, and the site gets no second result.
-    public var withUnknownResult: LedgerEntry {
+    public var withUnknownResult: SiteEntry {
         var entry = self
         (entry.event, entry.isDelivered) = (.matchEnded, true)
         (entry.data, entry.ref, entry.fingerprint) = ([], [], 0)

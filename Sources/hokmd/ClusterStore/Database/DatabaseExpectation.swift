@@ -1,5 +1,5 @@
+package import Delivery
 package import Gossip
-package import Ledger
 
 /// What a node requires of a database before it uses it.
 package struct DatabaseExpectation: Equatable, Sendable {
@@ -45,5 +45,5 @@ package enum DatabaseObjection: String, CaseIterable, Sendable {
     case superseded = "a primary of a later view has used it"
     case otherKey = "its rooms are sealed with a key that this node lacks"
 
-    package var failure: LedgerFailure { LedgerFailure(rawValue) }
+    package var failure: StoreFailure { StoreFailure(rawValue) }
 }

@@ -1,6 +1,6 @@
+public import Delivery
 public import Game
 internal import Gossip
-public import Ledger
 
 /// Work that a `StoreNode` has for its `DatabaseWorker`, besides preparing batches.
 enum DatabaseWork: Equatable {
@@ -24,7 +24,7 @@ public struct DatabaseWorker {
     /// Whether the storage's claim was accepted, and nothing has failed since.
     private var trustsClaim = false
     /// A probe passes on a database that is full, so it must not hide the failure of a commit.
-    private var failures: (ofPrimary: LedgerFailure?, ofProbe: LedgerFailure?)
+    private var failures: (ofPrimary: StoreFailure?, ofProbe: StoreFailure?)
     /// The caller keeps it through restarts, and passes it to the next `StoreNode`.
     public private(set) var mark: StorePosition?
 
@@ -34,7 +34,7 @@ public struct DatabaseWorker {
     }
 
     /// Why this node can't use the database at present.
-    public var failure: LedgerFailure? { failures.ofProbe ?? failures.ofPrimary }
+    public var failure: StoreFailure? { failures.ofProbe ?? failures.ofPrimary }
 
     /// Ends a pause that the site has asked for.
     public mutating func resumeDeliveries() { machine.resumeDeliveries() }
@@ -59,7 +59,7 @@ public struct DatabaseWorker {
         return result
     }
 
-    private mutating func run(_ work: DiskJob.Work, now: Milliseconds) throws(LedgerFailure)
+    private mutating func run(_ work: DiskJob.Work, now: Milliseconds) throws(StoreFailure)
         -> DiskResult.Value
     {
         switch work {
@@ -83,8 +83,8 @@ public struct DatabaseWorker {
     }
 
     /// Returns the position. It leaves a database alone to which the node objects.
-    private mutating func claim() throws(LedgerFailure) -> StorePosition? {
-        guard let owner = expectation?.owner else { throw LedgerFailure("the node has no view") }
+    private mutating func claim() throws(StoreFailure) -> StorePosition? {
+        guard let owner = expectation?.owner else { throw StoreFailure("the node has no view") }
         if trustsClaim, let state = storage.claimed, state.owner == owner { return state.position }
         let former = try accepted(storage.inspect()).owner
         let state = try accepted(storage.claim(for: owner, from: former))
@@ -95,7 +95,7 @@ public struct DatabaseWorker {
         return state.position
     }
 
-    private func accepted(_ state: DatabaseState) throws(LedgerFailure) -> DatabaseState {
+    private func accepted(_ state: DatabaseState) throws(StoreFailure) -> DatabaseState {
         if let objection = expectation?.objection(to: state) { throw objection.failure }
         return state
     }
@@ -106,7 +106,7 @@ public struct DatabaseWorker {
     /// next view settles there. Rooms that this cluster can't continue are deleted.
     ///
     /// - Returns: what was wrong, and the number of those rooms; nil if there is nothing to decide.
-    package mutating func recover() throws(LedgerFailure) -> (DatabaseObjection, rooms: Int)? {
+    package mutating func recover() throws(StoreFailure) -> (DatabaseObjection, rooms: Int)? {
         let objection: DatabaseObjection
         do {
             trustsClaim = false

@@ -1,5 +1,5 @@
+public import Delivery
 public import Game
-public import Ledger
 
 /// A database that all nodes of the store share. Every method may block.
 ///
@@ -10,19 +10,19 @@ public protocol SharedStorage: StoreContents {
     var claimed: DatabaseState? { get }
 
     /// It needs no claim, and ends one that is no longer valid.
-    func inspect() throws(LedgerFailure) -> DatabaseState
+    func inspect() throws(StoreFailure) -> DatabaseState
     /// Ends all earlier claims, if `former` is still the owner. A write that is under way either precedes the
     /// returned state or fails. That state is as durable as a write.
-    func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(LedgerFailure)
+    func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(StoreFailure)
         -> DatabaseState
     /// Returns when the batch is durable. After a failure, the next claim tells whether it has happened.
-    func write(_ batch: StoreBatch) throws(LedgerFailure)
-    func confirm() throws(LedgerFailure)
+    func write(_ batch: StoreBatch) throws(StoreFailure)
+    func confirm() throws(StoreFailure)
 
     /// Reads these rows in one round trip, so that the next reads of them need none.
-    func prefetch(_ keys: [StoreRow.Key]) throws(LedgerFailure)
+    func prefetch(_ keys: [StoreRow.Key]) throws(StoreFailure)
     /// The rooms that are sealed with a key that this node lacks.
-    func unreadableRooms() throws(LedgerFailure) -> [RoomCode]
+    func unreadableRooms() throws(StoreFailure) -> [RoomCode]
 }
 
 /// The view of the primary that has last claimed a database.

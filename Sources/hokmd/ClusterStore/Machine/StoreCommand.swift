@@ -1,5 +1,5 @@
+public import Delivery
 public import Game
-public import Ledger
 public import Link
 
 /// A request to the store. It is answered when its batch has committed, also if it only reads.
@@ -7,9 +7,9 @@ public enum StoreCommand: Equatable, Sendable {
     // From the server that owns the room.
 
     /// Stores a room together with its order, its result or another event.
-    case save(RoomCode, SavedRoom, LedgerEntry?)
+    case save(RoomCode, SavedRoom, SiteEntry?)
     /// Deletes a room that has ended, or that a server with `durability: off` runs.
-    case remove(RoomCode, instance: UInt64, LedgerEntry?)
+    case remove(RoomCode, instance: UInt64, SiteEntry?)
     case load(RoomCode)
     /// Returns the stored rooms that this server owns.
     case list(ServerInstance)
@@ -20,12 +20,12 @@ public enum StoreCommand: Equatable, Sendable {
 
     case lookUp(String)
     /// Stores an event that belongs to no room.
-    case post(LedgerEntry)
+    case post(SiteEntry)
     /// Has an event sent again: before the backlog, or after it.
     case resend(String, isFirst: Bool)
     case giveUp(String)
     /// Takes an entry over from another store, or from a ledger.
-    case adopt(LedgerEntry)
+    case adopt(SiteEntry)
     case revoke(Revocation)
     /// Replaces the data of an event that the site has accepted, if the `ShortHash` of its data is `former`.
     case amend(String, former: UInt64, [UInt8])
@@ -54,6 +54,6 @@ public enum StoreReply: Equatable, Sendable {
     case codeTaken
     case room(SavedRoom?)
     case rooms([RoomCode], stopped: [ServerInstance])
-    case entry(LedgerEntry?)
+    case entry(SiteEntry?)
     case exported(ExportedPage)
 }

@@ -1,6 +1,6 @@
+internal import Delivery
 internal import Game
 internal import Gossip
-internal import Ledger
 
 /// What a primary asks for when all its batches have committed.
 struct BatchProposal: Equatable, Sendable {
@@ -28,9 +28,9 @@ struct PreparedBatch: Equatable, Sendable {
     /// For the first commands: as many as have fit.
     var replies: [StoreReply] = []
     /// Committed events to send to the site now.
-    var due: [LedgerEntry] = []
+    var due: [SiteEntry] = []
     /// Orders that have neither a result nor a stored room.
-    var orphanedOrders: [LedgerEntry] = []
+    var orphanedOrders: [SiteEntry] = []
     /// The time until the next proposal is due without a command.
     var idleTime: Milliseconds = 0
     var site = SiteStatus()
@@ -72,7 +72,7 @@ struct StoreMachine {
     /// Ends a pause that the site has asked for.
     mutating func resumeDeliveries() { deliveries.resume() }
 
-    mutating func prepare(_ proposal: BatchProposal, now: Milliseconds) throws(LedgerFailure)
+    mutating func prepare(_ proposal: BatchProposal, now: Milliseconds) throws(StoreFailure)
         -> PreparedBatch
     {
         let stored = try contents.header()
@@ -129,7 +129,7 @@ struct StoreMachine {
     }
 
     private mutating func prune(_ transaction: inout Transaction, now: Milliseconds)
-        throws(LedgerFailure)
+        throws(StoreFailure)
     {
         let (count, usage) = (try transaction.prune(), try contents.usage())
         upkeepAt = count > 0 ? now : now + Self.upkeepInterval
@@ -140,10 +140,10 @@ struct StoreMachine {
     }
 
     /// Such orders come from servers with `durability: off`, and from rooms that are unreadable.
-    private mutating func checkOrders() throws(LedgerFailure) -> [LedgerEntry] {
+    private mutating func checkOrders() throws(StoreFailure) -> [SiteEntry] {
         let orders = try contents.orders(after: checkedOrder, limit: Self.ordersPerStep)
         checkedOrder = orders.count < Self.ordersPerStep ? "" : orders[orders.count - 1].key
-        var orphaned: [LedgerEntry] = []
+        var orphaned: [SiteEntry] = []
         for order in orders {
             if let code = order.room, try contents.room(code) == nil { orphaned.append(order) }
         }
@@ -151,7 +151,7 @@ struct StoreMachine {
     }
 
     private mutating func deliver(after outcomes: [BatchProposal.Outcome], now: Milliseconds)
-        throws(LedgerFailure) -> [LedgerEntry]
+        throws(StoreFailure) -> [SiteEntry]
     {
         let source = CommittedEvents(contents: contents, finished: Set(outcomes.map(\.key)))
         let due = try deliveries.start(in: source, now: now)
@@ -168,12 +168,12 @@ private struct CommittedEvents: DeliverySource {
     let contents: any StoreContents
     let finished: Set<String>
 
-    func entry(_ key: String) throws(LedgerFailure) -> LedgerEntry? {
+    func entry(_ key: String) throws(StoreFailure) -> SiteEntry? {
         guard !finished.contains(key), let stored = try contents.entry(key) else { return nil }
         return stored.stage == .scheduled ? stored.entry : nil
     }
 
-    func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)] {
+    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)] {
         try contents.schedule(limit: limit + finished.count).filter { !finished.contains($0.key) }
     }
 }

@@ -1,7 +1,7 @@
 internal import Core
+package import Delivery
 internal import Game
 internal import Gossip
-package import Ledger
 internal import Link
 
 /// The store's state machine: it turns the commands of one batch into changed rows. It writes
@@ -39,7 +39,7 @@ struct Transaction {
             + changes.sorted { $0.key < $1.key }.drop { $0.key == .header }.map(\.value)
     }
 
-    mutating func apply(_ command: StoreCommand) throws(LedgerFailure) -> StoreReply {
+    mutating func apply(_ command: StoreCommand) throws(StoreFailure) -> StoreReply {
         switch command {
         case .save(let code, let room, let event):
             return try replace(code, instance: room.instance, by: room, with: event)
@@ -82,7 +82,7 @@ struct Transaction {
     }
 
     /// Stores the end of a request to the site.
-    mutating func record(_ outcome: DeliveryOutcome, of key: String) throws(LedgerFailure) {
+    mutating func record(_ outcome: DeliveryOutcome, of key: String) throws(StoreFailure) {
         guard var stored = try event(key) else { return }
         if outcome == .accepted || stored.entry.isDelivered {
             (stored.entry.isDelivered, stored.due, stored.waited) = (true, nil, 0)
@@ -97,7 +97,7 @@ struct Transaction {
     /// order and no event that is owed to the site, and an ordered ID stays used until it expires.
     ///
     /// - Returns: how many it has deleted.
-    mutating func prune() throws(LedgerFailure) -> Int {
+    mutating func prune() throws(StoreFailure) -> Int {
         let expiry = header.time - StoredEntry.keptTime
         var (excess, count) = (try contents.usage().excessBytes, 0)
         let isOwed = header.time < header.owesUntil
@@ -119,8 +119,8 @@ struct Transaction {
     }
 
     private mutating func replace(
-        _ code: RoomCode, instance: UInt64, by newer: SavedRoom?, with event: LedgerEntry?
-    ) throws(LedgerFailure) -> StoreReply {
+        _ code: RoomCode, instance: UInt64, by newer: SavedRoom?, with event: SiteEntry?
+    ) throws(StoreFailure) -> StoreReply {
         let stored = try room(code)
         guard stored?.instance ?? instance == instance else { return .codeTaken }
         if let event, try !add(event) { return .refused }
@@ -131,7 +131,7 @@ struct Transaction {
     /// The first order and the first result of an ID win. A repeat changes nothing.
     ///
     /// - Returns: false if the ID has another order or result.
-    private mutating func add(_ new: LedgerEntry) throws(LedgerFailure) -> Bool {
+    private mutating func add(_ new: SiteEntry) throws(StoreFailure) -> Bool {
         if let type = new.event, !new.isResult, !events.contains(type) { return true }
         if let stored = try entry(new.key)?.entry {
             guard stored.webhookID == new.webhookID else { return false }
@@ -152,23 +152,23 @@ struct Transaction {
         byteCount += row.byteCount
     }
 
-    private func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? {
+    private func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom? {
         if case .room(_, let room)? = changes[.room(code.number)] { return room }
         return try contents.room(code)
     }
 
-    private func entry(_ key: String) throws(LedgerFailure) -> StoredEntry? {
+    private func entry(_ key: String) throws(StoreFailure) -> StoredEntry? {
         if case .entry(_, let entry)? = changes[.entry(key)] { return entry }
         return try contents.entry(key)
     }
 
     /// The entry, if it can be sent to the site.
-    private func event(_ key: String) throws(LedgerFailure) -> StoredEntry? {
+    private func event(_ key: String) throws(StoreFailure) -> StoredEntry? {
         try entry(key).flatMap { $0.stage == .scheduled || $0.stage == .settled ? $0 : nil }
     }
 
     /// A server lists before all its other commands, so this batch has changed none of its rooms.
-    private mutating func rooms(of server: NodeID) throws(LedgerFailure) -> [RoomCode] {
+    private mutating func rooms(of server: NodeID) throws(StoreFailure) -> [RoomCode] {
         if owned == nil {
             let placement = Rendezvous(view)
             owned = Dictionary(grouping: try contents.roomCodes()) {
@@ -179,7 +179,7 @@ struct Transaction {
     }
 }
 
-extension LedgerEntry {
+extension SiteEntry {
     /// Whether this order is so old that the store may have had its result, and forgotten the ID.
     ///
     /// - Parameter seconds: since 1970.
@@ -193,7 +193,7 @@ extension LedgerEntry {
 
     /// While the ledgers are in use, their rule decides between two entries. Afterwards an entry from
     /// elsewhere can only add to the store.
-    fileprivate func isImported(over stored: LedgerEntry?, in view: View) -> Bool {
+    fileprivate func isImported(over stored: SiteEntry?, in view: View) -> Bool {
         guard let stored else { return true }
         if hasUnknownResult { return false }
         if stored.hasUnknownResult { return isResult && webhookID == stored.webhookID }

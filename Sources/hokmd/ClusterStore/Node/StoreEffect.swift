@@ -1,7 +1,7 @@
 public import Core
+public import Delivery
 public import Game
 public import Gossip
-public import Ledger
 public import Link
 
 /// What the caller of `StoreNode` has to carry out.
@@ -10,7 +10,7 @@ public enum StoreEffect: Equatable, Sendable {
     /// Pass this to the `StoreDisk` after all earlier jobs, and its result to `finished`.
     case run(DiskJob)
     /// Post this to the site, and then call `delivered`.
-    case deliver(LedgerEntry)
+    case deliver(SiteEntry)
     /// Pass this to the voters.
     case request(ReplicaRequest)
     /// Keep a link to exactly these servers from now on. The node's own may be among them.

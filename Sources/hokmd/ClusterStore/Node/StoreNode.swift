@@ -1,8 +1,8 @@
 public import Core
+public import Delivery
 internal import DequeModule
 public import Game
 public import Gossip
-public import Ledger
 public import Link
 
 /// The store on a node with a disk, as a state machine without I/O (docs/decisions/store.md). It

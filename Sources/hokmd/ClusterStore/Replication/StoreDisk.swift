@@ -1,7 +1,7 @@
 internal import Core
+public import Delivery
 public import Game
 package import Gossip
-public import Ledger
 
 /// Work that a `StoreNode` has for its `StoreDisk` or `DatabaseWorker`.
 public struct DiskJob: Equatable, Sendable {
@@ -37,13 +37,13 @@ public struct DiskResult: Equatable, Sendable {
         case reached(StorePosition?)
         /// The disk is no longer where its primary has left it: it was damaged.
         case moved
-        case failed(LedgerFailure)
+        case failed(StoreFailure)
     }
 
     let ticket: UInt64
     let value: Value
 
-    public var failure: LedgerFailure? {
+    public var failure: StoreFailure? {
         if case .failed(let failure) = value { failure } else { nil }
     }
 }
@@ -70,7 +70,7 @@ public struct StoreDisk {
         }
     }
 
-    private mutating func run(_ work: DiskJob.Work, now: Milliseconds) throws(LedgerFailure)
+    private mutating func run(_ work: DiskJob.Work, now: Milliseconds) throws(StoreFailure)
         -> DiskResult.Value
     {
         let position = try storage.state().position
@@ -101,15 +101,15 @@ public struct StoreDisk {
                 prepared.replies[index] = .exported(ExportedPage(step, after: cursor))
             }
             return .prepared(prepared)
-        case .database: throw LedgerFailure("this node has no database")
+        case .database: throw StoreFailure("this node has no database")
         }
     }
 
-    private func progress() throws(LedgerFailure) -> ReplicaProgress {
+    private func progress() throws(StoreFailure) -> ReplicaProgress {
         ReplicaProgress(disk: try storage.state(), draft: draft)
     }
 
-    private mutating func apply(_ step: ReplicaUpdate.Step, keepsLog: Bool) throws(LedgerFailure) {
+    private mutating func apply(_ step: ReplicaUpdate.Step, keepsLog: Bool) throws(StoreFailure) {
         switch step {
         case .append(let batches):
             try storage.write(batches, keepsLog: keepsLog)
@@ -125,11 +125,11 @@ public struct StoreDisk {
     ///
     /// Commits go on during a refill. So each step first brings the draft to the present position,
     /// and only then adds rows. The sender needs no memory for that, and may change on the way.
-    private func step(for other: ReplicaProgress, to head: StorePosition) throws(LedgerFailure)
+    private func step(for other: ReplicaProgress, to head: StorePosition) throws(StoreFailure)
         -> ReplicaUpdate.Step
     {
         let limit = StoreBatch.bytesMax
-        func batches(after position: StorePosition?) throws(LedgerFailure) -> [StoreBatch]? {
+        func batches(after position: StorePosition?) throws(StoreFailure) -> [StoreBatch]? {
             guard let position else { return nil }
             return position == head ? [] : try storage.batches(after: position, bytesMax: limit)
         }

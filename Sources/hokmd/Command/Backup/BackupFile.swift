@@ -1,6 +1,6 @@
 internal import Core
+import Delivery
 import Glibc
-import Ledger
 import Platform
 
 /// Format 1 of a backup: the line `hokmd backup 1`, and then chunks.

@@ -1,7 +1,7 @@
 import ClusterStore
 internal import Core
+import Delivery
 import Glibc
-import Ledger
 import Platform
 import StoreFile
 
@@ -12,7 +12,7 @@ struct CheckedBackup {
     private(set) var configuration: (item: BackupFile.Item, bytes: [UInt8])?
     private(set) var rowCount = 0
     /// The orders that had no result.
-    private(set) var openOrders: [LedgerEntry] = []
+    private(set) var openOrders: [SiteEntry] = []
     /// Stands after the manifest.
     private let reader: BackupFile.Reader
 

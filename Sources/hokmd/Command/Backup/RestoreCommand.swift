@@ -1,7 +1,7 @@
 import Admin
 import ArgumentParser
+import Delivery
 import Glibc
-import Ledger
 import Platform
 import Text
 
@@ -132,9 +132,9 @@ struct RestoreCommand: ParsableCommand {
         }
     }
 
-    private func list(_ orders: [LedgerEntry], of manifest: BackupFile.Manifest) throws(Failure) {
+    private func list(_ orders: [SiteEntry], of manifest: BackupFile.Manifest) throws(Failure) {
         guard !orders.isEmpty, let folder = manifest.stateFolder else { return }
-        let lines = orders.map { "\($0.key)\t\(LedgerEntry.text(seconds: $0.time))\n" }.joined()
+        let lines = orders.map { "\($0.key)\t\(SiteEntry.text(seconds: $0.time))\n" }.joined()
         let path = "\(folder)/open-matches.tsv"
         try OwnedFile(private: path).write(Array(lines.utf8))
         print(

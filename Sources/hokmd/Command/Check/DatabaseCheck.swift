@@ -1,6 +1,6 @@
 import ClusterStore
+import Delivery
 import Gossip
-import Ledger
 import Postgres
 
 /// Connects to the database of `store-url-file`, times a commit, and tests whether the node would accept its data.

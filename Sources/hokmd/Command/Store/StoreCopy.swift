@@ -1,5 +1,5 @@
 import ClusterStore
-import Ledger
+import Delivery
 import StoreFile
 
 /// Reads all rows of a store page by page, to copy them or to compare them, and shows its progress.
@@ -9,7 +9,7 @@ struct StoreCopy {
 
     private static let pageBytes = 2 << 20
 
-    init(of source: any StoreReader) throws(LedgerFailure) {
+    init(of source: any StoreReader) throws(StoreFailure) {
         (self.source, usage) = (source, try source.usage())
     }
 
@@ -25,13 +25,13 @@ struct StoreCopy {
     func compare(with target: any StoreReader) throws {
         try forEachPage("compared") { start, page in
             guard try target.rows(after: start, bytesMax: Self.pageBytes) == page else {
-                throw LedgerFailure("the two sides differ after the row \(start ?? .header)")
+                throw StoreFailure("the two sides differ after the row \(start ?? .header)")
             }
         }
         // A row that was deleted by hand is missing on both sides, but the source still counts it.
         let copied = try target.usage()
         guard (copied.rooms, copied.entries) == (usage.rooms, usage.entries) else {
-            throw LedgerFailure(
+            throw StoreFailure(
                 "the source should have \(summary), but has \(copied.rooms) and \(copied.entries)")
         }
     }

@@ -1,8 +1,8 @@
 import ClusterStore
 internal import Core
+import Delivery
 import Glibc
 import Gossip
-import Ledger
 import Platform
 import Postgres
 import Store
@@ -73,7 +73,7 @@ struct StoreMove {
             guard let position = state.position, !state.isDamaged,
                 expectation.objection(to: .init(owner: .init(), position: position)) == nil
             else {
-                throw LedgerFailure(
+                throw StoreFailure(
                     "store.db is damaged or lacks commits; start the cluster without store-url-file first"
                 )
             }
@@ -95,14 +95,14 @@ struct StoreMove {
             defer { file.close() }
             try claim { state in
                 guard let objection = expectation.objection(to: state) else { return }
-                throw LedgerFailure(
+                throw StoreFailure(
                     objection.rawValue + (objection == .superseded ? "; \(Self.lastNode)" : ""))
             }
             guard let position = database.claimed?.position else {
-                throw LedgerFailure("it is empty")
+                throw StoreFailure("it is empty")
             }
             if stored.hasStoreFile, try file.state().position?.isNewer(than: position) == true {
-                throw LedgerFailure("store.db is newer")
+                throw StoreFailure("store.db is newer")
             }
             return try replace(file, at: position)
         }
@@ -145,7 +145,7 @@ struct StoreMove {
             throw DatabaseObjection.otherCluster.failure
         }
         guard database.isCopy, !present.isNewer(than: position) else {
-            throw LedgerFailure(
+            throw StoreFailure(
                 "it has commits that store.db may lack; start the nodes with it, or name an empty database"
             )
         }
@@ -155,7 +155,7 @@ struct StoreMove {
         -> String
     {
         do { return try body() } catch {
-            let reason = (error as? LedgerFailure)?.reason ?? "\(error)"
+            let reason = (error as? StoreFailure)?.reason ?? "\(error)"
             throw Failure(.failed, "cannot copy \(direction) PostgreSQL at \(url): \(reason)")
         }
     }

@@ -28,7 +28,7 @@ struct OperatorActions {
         case .recover(let lost):
             return try await RecoverAction(gossip: gossip, reports: node.reports).perform(
                 lost: lost)
-        case .recoverDatabase: return try await orderLedger(NodeQuery(.recoverDatabase))
+        case .recoverDatabase: return try await orderStore(NodeQuery(.recoverDatabase))
         case .downgrade:
             let folder = settings.stateDirectory?.text
             return try await DowngradeAction(folder: folder, node: node, gossip: gossip).perform()
@@ -48,13 +48,13 @@ struct OperatorActions {
                 "by": operatorName,
             ]
             return try await orderScaler(NodeQuery(.changeRollout, order.compactMapValues { $0 }))
-        case .testWebhook: return try await orderLedger(NodeQuery(.testWebhook))
+        case .testWebhook: return try await orderStore(NodeQuery(.testWebhook))
         case .resendWebhook(let id, let since):
             let order = ["id": id, "since": since].compactMapValues { $0 }
-            return try await orderLedger(NodeQuery(.resendWebhook, order))
+            return try await orderStore(NodeQuery(.resendWebhook, order))
         case .giveUpWebhook(let id, let before):
             let order = ["id": id, "before": before].compactMapValues { $0 }
-            return try await orderLedger(NodeQuery(.giveUpWebhook, order))
+            return try await orderStore(NodeQuery(.giveUpWebhook, order))
         case .removeUser(let user): return try await users.remove(user)
         case .eraseUser(let user): return try await users.erase(user)
         case .setLogLevel(let text):
@@ -158,7 +158,7 @@ struct OperatorActions {
         return (try? ActionReport(json: answer.json))?.done ?? "done"
     }
 
-    private func orderLedger(_ query: NodeQuery) async throws(AdminRefusal) -> String {
+    private func orderStore(_ query: NodeQuery) async throws(AdminRefusal) -> String {
         let answer = try await NodeQueries(node: node, gossip: gossip).answer(query, about: nil)
         return (try? ActionReport(json: answer.json))?.done ?? "done"
     }

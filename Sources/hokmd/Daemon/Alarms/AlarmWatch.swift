@@ -1,7 +1,7 @@
 import Admin
 internal import Core
+import Delivery
 import Gossip
-import Ledger
 import Link
 import Platform
 import Rooms

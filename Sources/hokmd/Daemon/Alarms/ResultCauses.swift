@@ -1,6 +1,6 @@
 import Admin
+import Delivery
 import Game
-import Ledger
 
 /// Finds the problems of this node with storing results and with posting events to the site.
 struct ResultCauses {

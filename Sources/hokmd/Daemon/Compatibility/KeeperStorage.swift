@@ -1,5 +1,5 @@
+package import Delivery
 import Gossip
-package import Ledger
 import Logging
 import StoreFile
 
@@ -20,7 +20,7 @@ extension Settings {
 }
 
 extension StoredLedger: ResultFile {
-    package func hasResult(_ id: String) throws(LedgerFailure) -> Bool {
+    package func hasResult(_ id: String) throws(StoreFailure) -> Bool {
         try entry(id)?.isResult == true
     }
 }
@@ -35,30 +35,30 @@ extension LedgerService: ResultStore {
     }
 
     func read<Value: Sendable>(
-        _ body: @escaping @Sendable (any ResultReader) throws(LedgerFailure) -> Value
+        _ body: @escaping @Sendable (any ResultReader) throws(StoreFailure) -> Value
     ) async throws -> Value {
-        try await perform { storage throws(LedgerFailure) in try body(storage) }
+        try await perform { storage throws(StoreFailure) in try body(storage) }
     }
 
     func committed<Value>(_ reads: () async throws -> Value) async throws -> Value {
         try await reads()
     }
 
-    func post(_ event: LedgerEntry) async throws {
+    func post(_ event: SiteEntry) async throws {
         submit(.post(event))
-        try await perform { storage throws(LedgerFailure) in
-            guard try storage.entry(event.key) != nil else { throw LedgerFailure("not stored") }
+        try await perform { storage throws(StoreFailure) in
+            guard try storage.entry(event.key) != nil else { throw StoreFailure("not stored") }
         }
     }
 
     func resend(_ keys: [String], isFirst: Bool) async throws {
-        try await perform { storage throws(LedgerFailure) in
+        try await perform { storage throws(StoreFailure) in
             for key in keys { try storage.reschedule(key, due: isFirst ? 0 : storage.now) }
         }
     }
 
     func giveUp(_ keys: [String]) async throws -> Int {
-        try await perform { storage throws(LedgerFailure) in
+        try await perform { storage throws(StoreFailure) in
             try keys.count(where: storage.giveUp)
         }
     }

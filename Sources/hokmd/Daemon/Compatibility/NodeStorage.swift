@@ -1,7 +1,7 @@
 import Admin
+import Delivery
 import Glibc
 import Gossip
-import Ledger
 import Link
 import Logging
 import NIOCore

@@ -1,7 +1,7 @@
 import ClusterStore
+import Delivery
 import Game
 import Gossip
-import Ledger
 import Link
 import Postgres
 import StoreFile
@@ -24,7 +24,7 @@ final class DatabaseBackend: StoreBackend {
 
     var reader: any StoreReader { PostgresReader(store) }
 
-    func open() throws(LedgerFailure) { _ = try store.inspect() }
+    func open() throws(StoreFailure) { _ = try store.inspect() }
     func use(_ keyring: Keyring) { store.use(keyring) }
     func resumeDeliveries() { worker.resumeDeliveries() }
     /// `DatabaseStart` has done that.
@@ -55,7 +55,7 @@ final class DatabaseBackend: StoreBackend {
     }
 
     /// Carries out `hokmd recover --database`. Returns nil if the node has no objection to the database.
-    func recover() throws(LedgerFailure) -> String? {
+    func recover() throws(StoreFailure) -> String? {
         try worker.recover().map { objection, rooms in
             "the store goes on with PostgreSQL at \(store.session.figures.address) as it is: "
                 + "\(objection.rawValue); \(Quantities.counted(rooms, "stored room")) given up"

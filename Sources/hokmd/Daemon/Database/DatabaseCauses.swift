@@ -1,6 +1,6 @@
 import Admin
 import ClusterStore
-import Ledger
+import Delivery
 import Link
 import Rooms
 

@@ -1,7 +1,7 @@
 import ClusterStore
 internal import Core
+import Delivery
 import Gossip
-import Ledger
 import Logging
 import Postgres
 import Store

@@ -1,7 +1,7 @@
 import Admin
+import Delivery
 import Gateway
 import Gossip
-import Ledger
 import Link
 import Postgres
 import Rooms

@@ -1,6 +1,6 @@
+import Delivery
 import Glibc
 import Gossip
-import Ledger
 import Platform
 import Store
 

@@ -1,7 +1,7 @@
+import Delivery
 import Game
 import Gateway
 import HTTPClient
-import Ledger
 import NIOCore
 import NIOPosix
 import Platform

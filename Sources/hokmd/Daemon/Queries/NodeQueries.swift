@@ -36,7 +36,7 @@ struct NodeQueries: Sendable {
         if query.topic == .runningMatches {
             return try await RunningMatchList(queries: self).page(query)
         }
-        if query.isForLedger { return try await LedgerQueries(queries: self).ask(query) }
+        if query.isForStore { return try await StoreQueries(queries: self).ask(query) }
         if query.topic == .rollout { return try await askActingScaler(query) }
         guard query == NodeQuery(.scaling) else { return try await askScalers(query) }
         // A standby reports its own state, such as an error in its copy of the policy file. It does
@@ -96,10 +96,10 @@ struct NodeQueries: Sendable {
             return await revenue(in: query.parameters["field"] ?? "")
         case .query(let query) where query.topic == .costs:
             return await addingRevenue(to: node.scaler?.answer(query) ?? starting)
-        case .query(let query) where query.isForLedger:
-            return await LedgerQueries(queries: self).answerHere(query)
+        case .query(let query) where query.isForStore:
+            return await StoreQueries(queries: self).answerHere(query)
         case .query(let query): return await node.scaler?.answer(query) ?? starting
-        case .post(let event): return await LedgerQueries(queries: self).storeHere(event)
+        case .post(let event): return await StoreQueries(queries: self).storeHere(event)
         case .adopt(let page): return await ForeignResults.storeHere(page, self)
         case .match(let bytes): return await answerHere(match: bytes)
         case .record(let events):

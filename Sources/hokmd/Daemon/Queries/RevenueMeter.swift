@@ -1,6 +1,6 @@
+import Delivery
 import Gossip
 import JSON
-import Ledger
 import Link
 import Platform
 import Scaler
@@ -36,7 +36,7 @@ struct RevenueMeter: Sendable {
         minutes = minutes.filter { $0.key >= first }
         var sum = ResultTotals()
         for start in stride(from: first * 60, through: now, by: Int(Self.secondsPerQuery)) {
-            let counts = try await ledger.read { storage throws(LedgerFailure) in
+            let counts = try await ledger.read { storage throws(StoreFailure) in
                 try storage.eventCounts(in: start..<start + Self.secondsPerQuery)
             }
             for (minute, count) in counts {
@@ -55,7 +55,7 @@ struct RevenueMeter: Sendable {
     {
         var (sum, position) = (ResultTotals(), StoredLedger.Position(time: UInt64(minute * 60)))
         while true {
-            let page = try await ledger.read { [position] storage throws(LedgerFailure) in
+            let page = try await ledger.read { [position] storage throws(StoreFailure) in
                 try storage.results(after: position, limit: Self.resultsPerQuery)
             }
             let results = page.prefix { $0.time / 60 == minute }

@@ -1,8 +1,8 @@
 import Admin
 internal import Core
+import Delivery
 import Gossip
 import JSON
-import Ledger
 import Link
 import NIOCore
 import Platform
@@ -29,7 +29,7 @@ final class SiteEvents: Sendable {
     }
 
     private let node: String
-    private let queue = AsyncStream<LedgerEntry>.makeStream(
+    private let queue = AsyncStream<SiteEntry>.makeStream(
         bufferingPolicy: .bufferingNewest(QueryLimits.eventsMax))
 
     private static let retryInterval = TimeAmount.seconds(1)
@@ -61,7 +61,7 @@ final class SiteEvents: Sendable {
 
     private func add(_ event: WebhookEvent, _ data: some Encodable) {
         queue.continuation.yield(
-            LedgerEntry(
+            SiteEntry(
                 event, origin: "\(node) \(UInt64.random(in: 0 ... .max))",
                 time: UInt64(clamping: SystemClock.seconds), data: data.encodedJSON))
     }

@@ -1,6 +1,6 @@
 import Admin
+import Delivery
 import JSON
-import Ledger
 import Link
 import NIOCore
 import Platform
@@ -19,10 +19,10 @@ struct WebhookActions {
     private static let testTimeMax: Int64 = 4
 
     func test() async throws -> NodeAnswer {
-        guard let webhook = ledger.site?.sender else { throw LedgerFailure("no webhook-url") }
+        guard let webhook = ledger.site?.sender else { throw StoreFailure("no webhook-url") }
         struct Test: Encodable {
             let type = "test"
-            let timestamp = LedgerEntry.text(seconds: UInt64(clamping: SystemClock.seconds))
+            let timestamp = SiteEntry.text(seconds: UInt64(clamping: SystemClock.seconds))
             let data: [String: String]
         }
         let outcome = loop.makePromise(of: DeliveryOutcome.self)
@@ -34,19 +34,19 @@ struct WebhookActions {
             outcome.succeed(
                 .failed(reason: "no response within \(Self.testTimeMax) s", retryAfter: nil))
         }
-        if let reason = try await outcome.futureResult.get().failure { throw LedgerFailure(reason) }
+        if let reason = try await outcome.futureResult.get().failure { throw StoreFailure(reason) }
         ledger.resumeDeliveries()
         return done("accepted")
     }
 
     /// Without parameters it sends the undelivered events, also those that are no longer retried.
     func resend(_ parameters: [String: String]) async throws -> NodeAnswer {
-        let start = try LedgerAnswers.position(parameters, "since")
+        let start = try StoreAnswers.position(parameters, "since")
         guard parameters.count < 2 else { throw Self.ambiguous }
-        guard ledger.resultTotals.isSender else { throw LedgerFailure("not the sender") }
+        guard ledger.resultTotals.isSender else { throw StoreFailure("not the sender") }
         if let id = parameters["id"] {
             let isFound = try await ledger.committed {
-                try await ledger.read { file throws(LedgerFailure) in try file.hasResult(id) }
+                try await ledger.read { file throws(StoreFailure) in try file.hasResult(id) }
             }
             guard isFound else { return .refused(.notFound, "there is no result of \(quoted(id))") }
             try await ledger.resend([id], isFirst: true)
@@ -57,12 +57,12 @@ struct WebhookActions {
             try await ledger.resend($0, isFirst: false)
         }
         ledger.resumeDeliveries()
-        let advice = rest.map { "; for the rest use --since \(LedgerEntry.text(seconds: $0))" }
+        let advice = rest.map { "; for the rest use --since \(SiteEntry.text(seconds: $0))" }
         return done("\(node) sends \(Quantities.counted(count, "event")) again\(advice ?? "")")
     }
 
     func giveUp(_ parameters: [String: String]) async throws -> NodeAnswer {
-        let end = try LedgerAnswers.position(parameters, "before").time
+        let end = try StoreAnswers.position(parameters, "before").time
         guard parameters.count == 1 else { throw Self.ambiguous }
         if let id = parameters["id"] {
             return try await ledger.giveUp([id]) > 0
@@ -93,7 +93,7 @@ struct WebhookActions {
         let deadline = ContinuousClock.now + Self.changeTimeMax
         repeat {
             let events = try await ledger.committed {
-                try await ledger.read { [start] file throws(LedgerFailure) in
+                try await ledger.read { [start] file throws(StoreFailure) in
                     try file.events(
                         after: start, undeliveredOnly: undeliveredOnly, limit: Self.eventsPerCommit)
                 }

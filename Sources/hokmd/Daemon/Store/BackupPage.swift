@@ -1,7 +1,7 @@
 import Admin
 import ClusterStore
 internal import Core
-import Ledger
+import Delivery
 import PlayerProtocol
 import StoreFile
 
@@ -25,7 +25,7 @@ struct BackupPage: Codable {
         // Rooms are left out: in a restored cluster, one that has ended since would end again.
         let start = try cursor.map(Self.key) ?? .room(.max)
         let (page, total) = try await store.committed {
-            try await store.readStore { reader throws(LedgerFailure) in
+            try await store.readStore { reader throws(StoreFailure) in
                 (try reader.rows(after: start, bytesMax: Self.bytesMax), try reader.usage().entries)
             }
         }

@@ -1,9 +1,9 @@
 import ClusterStore
 internal import Core
+import Delivery
 import Dispatch
 import Glibc
 import Gossip
-import Ledger
 import Link
 import Logging
 import NIOCore

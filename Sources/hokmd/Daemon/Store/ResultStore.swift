@@ -1,4 +1,4 @@
-import Ledger
+import Delivery
 import StoreFile
 
 /// A node's results and events, as the admin port uses them.
@@ -8,12 +8,12 @@ protocol ResultStore: Sendable {
 
     /// Runs `body` on the disk's thread. Outside `committed`, it may see an uncommitted batch.
     func read<Value: Sendable>(
-        _ body: @escaping @Sendable (any ResultReader) throws(LedgerFailure) -> Value
+        _ body: @escaping @Sendable (any ResultReader) throws(StoreFailure) -> Value
     ) async throws -> Value
     /// Returns only if all that `reads` has seen is committed, and it has missed no earlier commit.
     func committed<Value>(_ reads: () async throws -> Value) async throws -> Value
 
-    func post(_ event: LedgerEntry) async throws
+    func post(_ event: SiteEntry) async throws
     /// - Parameter isFirst: whether the events go before the backlog.
     func resend(_ keys: [String], isFirst: Bool) async throws
     /// - Returns: how many of the events were undelivered.

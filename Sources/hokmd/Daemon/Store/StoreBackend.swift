@@ -1,8 +1,8 @@
 import ClusterStore
 internal import Core
+import Delivery
 import Game
 import Gossip
-import Ledger
 import Postgres
 import StoreFile
 
@@ -11,7 +11,7 @@ import StoreFile
 protocol StoreBackend: AnyObject {
     var reader: any StoreReader { get }
 
-    func open() throws(LedgerFailure)
+    func open() throws(StoreFailure)
     func run(_ job: DiskJob, now: Milliseconds) -> DiskResult
     /// Call it after jobs, and each second.
     func maintain()
@@ -37,7 +37,7 @@ final class FileBackend: StoreBackend {
 
     var reader: any StoreReader { file }
 
-    func open() throws(LedgerFailure) { _ = try file.usage() }
+    func open() throws(StoreFailure) { _ = try file.usage() }
     func use(_ keyring: Keyring) { file.use(keyring) }
     func resumeDeliveries() { disk.resumeDeliveries() }
     func close() { file.close() }

@@ -1,8 +1,8 @@
 import ClusterStore
 internal import Core
+import Delivery
 import Game
 import Gossip
-import Ledger
 import Link
 import Logging
 import NIOCore
@@ -245,7 +245,7 @@ final class StoreLoop: LocalStore {
         }
     }
 
-    private func deliver(_ entry: LedgerEntry) {
+    private func deliver(_ entry: SiteEntry) {
         let (bound, meter, key) = (bound, disk.meter, entry.key)
         disk.site?.sender.send(id: entry.webhookID, body: entry.body) { outcome in
             meter.record(outcome)

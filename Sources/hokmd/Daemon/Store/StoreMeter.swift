@@ -1,6 +1,6 @@
 import ClusterStore
 internal import Core
-import Ledger
+import Delivery
 import Link
 import Logging
 import Rooms

@@ -1,6 +1,6 @@
 import ClusterStore
+import Delivery
 import Gossip
-import Ledger
 import Link
 import Logging
 import NIOCore
@@ -20,7 +20,7 @@ final class StoreService: ResultStore {
     private static let answerTimeMax = TimeAmount.seconds(3)
     /// A disk that takes longer to close its file hangs.
     static let closingTimeMax = Duration.seconds(2)
-    private static let notServing = LedgerFailure("the store is changing its primary or replicas")
+    private static let notServing = StoreFailure("the store is changing its primary or replicas")
 
     init(
         _ disk: StoreThread, identity: LinkIdentity, keyring: Keyring, gossip: GossipService,
@@ -74,27 +74,27 @@ final class StoreService: ResultStore {
     // MARK: Results
 
     func read<Value: Sendable>(
-        _ body: @escaping @Sendable (any ResultReader) throws(LedgerFailure) -> Value
+        _ body: @escaping @Sendable (any ResultReader) throws(StoreFailure) -> Value
     ) async throws -> Value {
-        try await readStore { reader throws(LedgerFailure) in try body(reader) }
+        try await readStore { reader throws(StoreFailure) in try body(reader) }
     }
 
     func readStore<Value: Sendable>(
-        _ body: @escaping @Sendable (any StoreReader) throws(LedgerFailure) -> Value
+        _ body: @escaping @Sendable (any StoreReader) throws(StoreFailure) -> Value
     ) async throws -> Value {
-        try await perform { backend throws(LedgerFailure) in try body(backend.reader) }
+        try await perform { backend throws(StoreFailure) in try body(backend.reader) }
     }
 
     /// Returns nil if there is no database to which this node objects.
     func recoverDatabase() async throws -> String? {
         guard status.isPrimary else { throw Self.notServing }
-        return try await perform { backend throws(LedgerFailure) in
+        return try await perform { backend throws(StoreFailure) in
             try (backend as? DatabaseBackend)?.recover()
         }
     }
 
     private func perform<Value: Sendable>(
-        _ body: @escaping @Sendable (any StoreBackend) throws(LedgerFailure) -> Value
+        _ body: @escaping @Sendable (any StoreBackend) throws(StoreFailure) -> Value
     ) async throws -> Value {
         try await wait(orFail: disk.hanging) { [disk] in disk.perform(body, into: $1) }
     }
@@ -108,7 +108,7 @@ final class StoreService: ResultStore {
         return value
     }
 
-    func post(_ event: LedgerEntry) async throws { try await submit([.post(event)]) }
+    func post(_ event: SiteEntry) async throws { try await submit([.post(event)]) }
 
     func resend(_ keys: [String], isFirst: Bool) async throws {
         try await submit(keys.map { .resend($0, isFirst: isFirst) })
@@ -141,7 +141,7 @@ final class StoreService: ResultStore {
     /// Runs `body` on the event loop, and waits for its promise.
     private func wait<Value: Sendable>(
         _ time: TimeAmount = answerTimeMax,
-        orFail failure: LedgerFailure = LedgerFailure("the store can't commit"),
+        orFail failure: StoreFailure = StoreFailure("the store can't commit"),
         _ body: @escaping @Sendable (StoreLoop, EventLoopPromise<Value>) -> Void
     ) async throws -> Value {
         let promise = state.eventLoop.makePromise(of: Value.self)

@@ -1,9 +1,9 @@
 import ClusterStore
 internal import Core
+import Delivery
 @preconcurrency import Dispatch
 import Game
 import Gossip
-import Ledger
 import Link
 import Logging
 import NIOCore
@@ -26,8 +26,8 @@ final class StoreThread: Sendable {
     private let state = Mutex<(any StoreBackend)?>(nil)
     private let makeBackend: @Sendable () -> any StoreBackend
 
-    var hanging: LedgerFailure {
-        LedgerFailure("the \(meter.database == nil ? "disk" : "database") does not answer")
+    var hanging: StoreFailure {
+        StoreFailure("the \(meter.database == nil ? "disk" : "database") does not answer")
     }
 
     /// Reads the webhook's secret file, which blocks.
@@ -69,7 +69,7 @@ final class StoreThread: Sendable {
             state.withLock { $0 = makeBackend() }
             work { backend in
                 let start = ContinuousClock.now
-                do throws(LedgerFailure) {
+                do throws(StoreFailure) {
                     try backend.open()
                     let rooms = try backend.reader.usage().rooms
                     let time = Int((.now - start) / .milliseconds(1))
@@ -101,7 +101,7 @@ final class StoreThread: Sendable {
     }
 
     func perform<Value: Sendable>(
-        _ body: @escaping @Sendable (any StoreBackend) throws(LedgerFailure) -> Value,
+        _ body: @escaping @Sendable (any StoreBackend) throws(StoreFailure) -> Value,
         into promise: EventLoopPromise<Value>
     ) {
         // Queries would pile up behind a disk that hangs.

@@ -15,7 +15,7 @@ struct RunningMatchList {
     private static let retryInterval = TimeAmount.milliseconds(100)
 
     func page(_ query: NodeQuery) async throws(AdminRefusal) -> NodeQueries.Answer {
-        let limit = try LedgerAnswers.limit(query.parameters)
+        let limit = try StoreAnswers.limit(query.parameters)
         let (all, hasMore) = try await matches(query)
         let page = all.prefix(limit)
         var writer = JSONWriter(reserving: 4_096)

@@ -1,7 +1,7 @@
 import Admin
 import ClusterStore
+import Delivery
 import JSON
-import Ledger
 import Link
 import Rooms
 import StoreFile
@@ -33,9 +33,9 @@ struct UserActions {
         }
         // A revocation that is not committed yet does no harm, so this needs no barrier.
         guard store.status.servingView != nil else {
-            throw LedgerFailure("the store does not serve")
+            throw StoreFailure("the store does not serve")
         }
-        let page = try await store.readStore { reader throws(LedgerFailure) in
+        let page = try await store.readStore { reader throws(StoreFailure) in
             try reader.revocations(after: revocation, limit: Self.revocationsPerPage)
         }
         return .json(page.encodedJSON)
@@ -46,7 +46,7 @@ struct UserActions {
         let start = StoredLedger.Position(
             time: parameters["time"].flatMap { UInt64($0) } ?? 0, key: parameters["key"] ?? "")
         let events = try await store.committed {
-            try await store.readStore { reader throws(LedgerFailure) in
+            try await store.readStore { reader throws(StoreFailure) in
                 try reader.events(
                     of: user, after: start, resultsOnly: false, limit: Self.eventsPerStep)
             }

@@ -62,7 +62,7 @@ package struct NodeQuery: Hashable, Sendable {
     /// Whether the query is for the cluster's last hour, which every node stores.
     package var isLive: Bool { topic == .history && parameters["range"] == "live" }
 
-    package var isForLedger: Bool {
+    package var isForStore: Bool {
         [.matches, .webhooks, .testWebhook, .resendWebhook, .giveUpWebhook, .revenue].contains(
             topic) || needsStore
     }

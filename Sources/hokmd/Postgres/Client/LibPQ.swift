@@ -1,5 +1,5 @@
+internal import Delivery
 internal import Glibc
-internal import Ledger
 
 /// The functions of libpq, under their names without `PQ`.
 ///
@@ -21,7 +21,7 @@ final class LibPQ: Sendable {
     static let resultOK: ClosedRange<CInt> = 1...2
     static let binaryFormat: CInt = 1
 
-    static let shared = Result { () throws(LedgerFailure) in try LibPQ() }
+    static let shared = Result { () throws(StoreFailure) in try LibPQ() }
 
     let conninfoParse: @convention(c) (Text, UnsafeMutableRawPointer?) -> Handle?
     let connectdbParams:
@@ -45,13 +45,13 @@ final class LibPQ: Sendable {
     let getlength: @convention(c) (Handle, CInt, CInt) -> CInt
     let getvalue: @convention(c) (Handle, CInt, CInt) -> UnsafeRawPointer?
 
-    private init() throws(LedgerFailure) {
+    private init() throws(StoreFailure) {
         guard let library = dlopen("libpq.so.5", RTLD_NOW) else {
-            throw LedgerFailure("\(String(cString: dlerror())); install the package libpq5")
+            throw StoreFailure("\(String(cString: dlerror())); install the package libpq5")
         }
-        func load<Function>(_ name: String) throws(LedgerFailure) -> Function {
+        func load<Function>(_ name: String) throws(StoreFailure) -> Function {
             guard let symbol = dlsym(library, "PQ" + name) else {
-                throw LedgerFailure("libpq.so.5 is too old: it lacks PQ\(name)")
+                throw StoreFailure("libpq.so.5 is too old: it lacks PQ\(name)")
             }
             return unsafeBitCast(symbol, to: Function.self)
         }

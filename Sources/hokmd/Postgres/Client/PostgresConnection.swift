@@ -1,5 +1,5 @@
+internal import Delivery
 internal import Glibc
-internal import Ledger
 
 /// A connection to PostgreSQL. Every method blocks, for a limited time. After a failure it must be released.
 ///
@@ -25,7 +25,7 @@ final class PostgresConnection {
     }
 
     /// - Parameter timeLimit: for each statement.
-    init(_ url: PostgresURL, timeLimit: Duration) throws(LedgerFailure) {
+    init(_ url: PostgresURL, timeLimit: Duration) throws(StoreFailure) {
         let library = try LibPQ.shared.get()
         let fixed = [("dbname", url.secret), ("client_encoding", "UTF8")]
         let options = Self.defaults + Self.certificateDefault + fixed
@@ -34,7 +34,7 @@ final class PostgresConnection {
         guard
             let handle = library.connectdbParams(
                 names.map { LibPQ.Text($0) } + [nil], values.map { LibPQ.Text($0) } + [nil], 1)
-        else { throw LedgerFailure("libpq is out of memory") }
+        else { throw StoreFailure("libpq is out of memory") }
         (self.library, self.handle, self.timeLimit) = (library, handle, timeLimit)
         guard library.status(handle) == LibPQ.connectionOK, library.setnonblocking(handle, 1) == 0
         else { throw failure }
@@ -58,13 +58,13 @@ final class PostgresConnection {
     /// Runs statements that have no parameters.
     ///
     /// - Parameter time: a longer limit than that of the connection.
-    func execute(_ script: String, within time: Duration = .zero) throws(LedgerFailure) {
+    func execute(_ script: String, within time: Duration = .zero) throws(StoreFailure) {
         guard library.sendQuery(handle, script) == 1 else { throw failure }
         _ = try receive(within: max(time, timeLimit))
     }
 
     @discardableResult
-    func query(_ statement: String, _ values: [PostgresValue] = []) throws(LedgerFailure)
+    func query(_ statement: String, _ values: [PostgresValue] = []) throws(StoreFailure)
         -> [PostgresRow]
     {
         // The first byte gives an empty value an address too.
@@ -85,7 +85,7 @@ final class PostgresConnection {
     }
 
     /// The server commits after it has sent a statement's rows. So this reads on until the server is idle.
-    private func receive(within time: Duration) throws(LedgerFailure) -> [PostgresRow] {
+    private func receive(within time: Duration) throws(StoreFailure) -> [PostgresRow] {
         let start = ContinuousClock.now
         while case let unsent = library.flush(handle), unsent != 0 {
             guard unsent == 1 else { throw failure }
@@ -97,12 +97,12 @@ final class PostgresConnection {
             guard let result = library.getResult(handle) else { break }
             defer { library.clear(result) }
             guard LibPQ.resultOK.contains(library.resultStatus(result)) else {
-                throw library.field(.message, of: result).map(LedgerFailure.init) ?? failure
+                throw library.field(.message, of: result).map(StoreFailure.init) ?? failure
             }
             rows = (0..<library.ntuples(result)).map { row($0, of: result) }
         }
         guard !hasSkippedStandby else {
-            throw LedgerFailure("its wait for the synchronous standby was cancelled")
+            throw StoreFailure("its wait for the synchronous standby was cancelled")
         }
         return rows
     }
@@ -118,12 +118,12 @@ final class PostgresConnection {
     }
 
     private func wait(for events: CInt, within time: Duration, of start: ContinuousClock.Instant)
-        throws(LedgerFailure)
+        throws(StoreFailure)
     {
         var socket = pollfd(fd: library.socket(handle), events: Int16(events), revents: 0)
         let left = CInt(max(0, ((start + time) - .now) / .milliseconds(1)))
         guard socket.fd < 0 || poll(&socket, 1, left) != 0 else {
-            throw LedgerFailure("no answer within \(time.components.seconds) s")
+            throw StoreFailure("no answer within \(time.components.seconds) s")
         }
         guard library.consumeInput(handle) == 1 else { throw failure }
     }
@@ -134,7 +134,7 @@ final class PostgresConnection {
 
     /// libpq writes a line for each attempt, which repeats the host, and indents its hints. An alarm has room
     /// only for the distinct causes.
-    private var failure: LedgerFailure {
+    private var failure: StoreFailure {
         var causes: [String] = []
         for line in text(library.errorMessage).split(separator: "\n") where line.first != "\t" {
             let start = line.firstRange(of: " failed: ")?.upperBound ?? line.startIndex
@@ -142,6 +142,6 @@ final class PostgresConnection {
                 .joined(separator: " ")
             if !causes.contains(cause) { causes.append(cause) }
         }
-        return LedgerFailure(causes.joined(separator: "; "))
+        return StoreFailure(causes.joined(separator: "; "))
     }
 }

@@ -1,5 +1,5 @@
+package import Delivery
 internal import Glibc
-package import Ledger
 internal import Platform
 
 /// A libpq URL from a file. Only `PostgresConnection` gets its text.
@@ -13,18 +13,18 @@ package struct PostgresURL: Sendable, CustomStringConvertible {
     package let description: String
 
     private static let bytesMax = 8 << 10
-    private static let invalid = LedgerFailure(
+    private static let invalid = StoreFailure(
         "expected one line such as postgresql://USER:PASSWORD@HOST:5432/DATABASE, with parameters that "
             + "libpq supports; write @ / ? % and spaces in a password as %40 %2F %3F %25 and %20")
 
     /// It blocks, and loads libpq.
-    package init(file: String) throws(LedgerFailure) {
+    package init(file: String) throws(StoreFailure) {
         let bytes: [UInt8]?
         do { bytes = try PrivateFile.readText(file, bytesMax: Self.bytesMax) } catch {
-            throw LedgerFailure(error.description)
+            throw StoreFailure(error.description)
         }
         guard let bytes else {
-            throw LedgerFailure(
+            throw StoreFailure(
                 "others may read it; restrict it with \(PrivateFile.remedy(for: file))")
         }
         let words = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)

@@ -1,8 +1,8 @@
 public import ClusterStore
 public import Core
+public import Delivery
 public import Game
 public import Gossip
-public import Ledger
 public import Link
 
 /// What the caller of `RoomServer` has to carry out. Large and rare cases are `indirect`, so that

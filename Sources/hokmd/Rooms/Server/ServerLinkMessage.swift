@@ -1,6 +1,6 @@
 public import ClusterStore
 public import Core
-public import Ledger
+public import Delivery
 public import Link
 
 /// A decoded frame that a server received on a link.

@@ -1,7 +1,7 @@
 internal import Core
+public import Delivery
 internal import Game
 internal import JSON
-public import Ledger
 
 /// What the site gets to read about a match. These objects are written by hand, because `ref` must
 /// return byte for byte.
@@ -48,7 +48,7 @@ public enum MatchJSON {
     private static let chatMax = 20
 
     /// The match of a result.
-    public static func ended(_ result: LedgerEntry) -> [UInt8] {
+    public static func ended(_ result: SiteEntry) -> [UInt8] {
         object(id: result.key, room: result.room, state: "ended", ref: result.ref) {
             $0.key("result")
             $0.raw(result.data)
@@ -90,23 +90,23 @@ public enum MatchJSON {
         match == 1 ? room.site?.pool : nil
     }
 
-    static func isCancelled(_ result: LedgerEntry) -> Bool {
+    static func isCancelled(_ result: SiteEntry) -> Bool {
         let data = try? JSONValue.parse(result.data)
         return data?["reason"]?.string == MatchEnding.Reason.cancelled.rawValue
     }
 
     /// The ledgers' entry for an event of a room.
-    static func entry(for event: SiteEvent, in room: borrowing RoomState) -> LedgerEntry {
+    static func entry(for event: SiteEvent, in room: borrowing RoomState) -> SiteEntry {
         let (placed, code) = (room.site?.placed, room.code)
         let ref = placed?.order.ref ?? []
         func origin(_ match: Int) -> String { Self.origin(match, in: room) }
         func id(_ match: Int) -> String { Self.id(of: room, match: match) }
         func entry(_ type: WebhookEvent?, match: Int, fingerprint: UInt64, data: [UInt8])
-            -> LedgerEntry
+            -> SiteEntry
         {
-            LedgerEntry(
+            SiteEntry(
                 key: id(match), event: type,
-                webhookID: LedgerEntry.webhookID(.matchEnded, origin: origin(match)), room: code,
+                webhookID: SiteEntry.webhookID(.matchEnded, origin: origin(match)), room: code,
                 digest: placed?.order.digest ?? 0, fingerprint: fingerprint, time: room.wallClock,
                 ref: ref, data: data)
         }
@@ -120,7 +120,7 @@ public enum MatchJSON {
                 writer.member("pool", encoding: pool(of: sheet.match, in: room))
                 writer.member("seats", encoding: seats(sheet.places))
             }
-            return LedgerEntry(.matchStarted, origin: origin(sheet.match), time: time, data: data)
+            return SiteEntry(.matchStarted, origin: origin(sheet.match), time: time, data: data)
         case .ended(let sheet, let ending):
             let identity =
                 room.position.company?.playing(match: sheet.match).identity ?? room.table.identity
@@ -129,7 +129,7 @@ public enum MatchJSON {
                 writer.member("reason", encoding: ending.reason.rawValue)
                 writer.member("winner", encoding: ending.winner?.index)
                 writer.member("score", encoding: ending.score)
-                let time = ending.reason == .lost ? nil : LedgerEntry.text(seconds: ending.time)
+                let time = ending.reason == .lost ? nil : SiteEntry.text(seconds: ending.time)
                 writer.member("ended_at", encoding: time)
                 writer.member("seats", encoding: seats(sheet.places))
                 writer.member("hands", encoding: hands(of: sheet, identity))
@@ -149,7 +149,7 @@ public enum MatchJSON {
             let data = ReportJSON(
                 room: code.description, user: person.user, name: person.name,
                 reporter: details.reporter, match: details.match.map(id), chat: chat(in: room))
-            return LedgerEntry(
+            return SiteEntry(
                 .playerReported, origin: "\(origin(0))-\(revision)", time: time,
                 data: data.encodedJSON)
         }

@@ -1,6 +1,6 @@
 public import Core
+internal import Delivery
 public import Game
-internal import Ledger
 internal import Link
 internal import PlayerProtocol
 

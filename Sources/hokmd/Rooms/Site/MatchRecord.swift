@@ -1,7 +1,7 @@
 internal import Core
+internal import Delivery
 internal import Game
 package import JSON
-internal import Ledger
 internal import PlayerProtocol
 
 /// The field `record` of a result: the match's journal, with which its hands are played again.
@@ -153,7 +153,7 @@ package struct MatchRecord {
                 hands[hands.count - 1].steps.append((events, makers[seat.index]))
             case .maker(let seat, let maker): makers[seat.index] = maker
             case .note(let seat, let note, let time):
-                let time = LedgerEntry.text(seconds: time)
+                let time = SiteEntry.text(seconds: time)
                 notes.append(
                     Note(type: note.rawValue, seat: seat.index, at: time, hand: hand, moves: moves))
             case .overflow:

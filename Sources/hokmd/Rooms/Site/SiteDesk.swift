@@ -1,9 +1,9 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import DequeModule
 internal import Game
 internal import Gossip
-internal import Ledger
 
 /// Answers the site's requests for the room codes of this server (docs/decisions/results.md).
 struct SiteDesk {
@@ -141,8 +141,7 @@ struct SiteDesk {
     }
 
     /// Continues with what the ledgers have for the match.
-    private mutating func decide(_ query: Query, stored: LedgerEntry?, _ manager: inout RoomManager)
-    {
+    private mutating func decide(_ query: Query, stored: SiteEntry?, _ manager: inout RoomManager) {
         let (request, code) = (query.request, query.request.room)
         if case .order(let order) = request.action, let stored, stored.digest != order.digest {
             return answer(query, .conflict(Self.otherOrder))
@@ -200,7 +199,7 @@ struct SiteDesk {
     /// Gives an order without a result the result `lost`, if its room can't return. The result goes
     /// through a new room, whose commit proves that this server still owns the code.
     private mutating func endIfLost(
-        _ stored: LedgerEntry, for query: Query, _ manager: inout RoomManager
+        _ stored: SiteEntry, for query: Query, _ manager: inout RoomManager
     ) {
         let (code, bytes) = (query.request.room, stored.data)
         var reader = WireReader(bytes.span.bytes)

@@ -1,7 +1,7 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import Game
-internal import Ledger
 
 /// Decides when the rooms of a server go to the store, and when their players wait for it.
 struct RoomSaver {

@@ -1,5 +1,5 @@
+internal import Delivery
 internal import Game
-internal import Ledger
 internal import Link
 
 /// All that rooms, copies, takeovers and the site's requests need from disks.
@@ -63,7 +63,7 @@ enum RestoreOutcome {
 
 enum StoreAnswer {
     /// - Parameter view: the newest view that the store knows.
-    case found(LedgerEntry?, query: UInt64, view: UInt64)
+    case found(SiteEntry?, query: UInt64, view: UInt64)
     /// - Parameter isContradicted: whether the match has another order or result already.
     case posted(ReplicatedRoom, isContradicted: Bool)
     /// This order has no result, so its room may be lost.

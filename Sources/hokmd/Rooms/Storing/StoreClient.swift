@@ -1,9 +1,9 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import DequeModule
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Link
 
 /// A server's side of the store (docs/decisions/store.md). Its rooms, orders and results go there,

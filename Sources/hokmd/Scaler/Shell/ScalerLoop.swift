@@ -35,7 +35,7 @@ final class ScalerLoop {
     /// The recorded minutes of this run and of earlier ones.
     private(set) var minutes: MinuteTable
 
-    let keeper: RecordKeeper
+    let recorder: ScalerRecorder
     let policies: PolicyFollower
     /// Whether the provisioner lists servers on this machine; nil until it has answered.
     private var hasLocalServers: Bool?
@@ -63,7 +63,7 @@ final class ScalerLoop {
         self.store = store
         self.log = log
         self.publish = publish
-        keeper = RecordKeeper(
+        recorder = ScalerRecorder(
             records, store: options.stateFolder.map(RecordStore.init), reports: reports, loop: loop,
             disk: disk, log: log)
         policies = PolicyFollower(
@@ -109,7 +109,7 @@ final class ScalerLoop {
         subscription?.cancel()
         watcher?.stop()
         timer?.cancel()
-        return .andAllComplete([keeper.stop(), hub.stop()], on: loop)
+        return .andAllComplete([recorder.stop(), hub.stop()], on: loop)
     }
 
     /// Reads the policy file again, as the operator requested.
@@ -127,8 +127,8 @@ final class ScalerLoop {
     var snapshot: RecordsSnapshot? {
         guard !isStopped else { return nil }
         return RecordsSnapshot(
-            source: gossip.snapshot.own.name, records: keeper.records,
-            comparisons: keeper.comparisons, machine: node.machine)
+            source: gossip.snapshot.own.name, records: recorder.records,
+            comparisons: recorder.comparisons, machine: node.machine)
     }
 
     func switchPolicy(_ parameters: [String: String]) -> NodeAnswer {
@@ -157,7 +157,7 @@ final class ScalerLoop {
         let former = node.machine.selection.file
         handle(event)
         guard node.machine.selection.file != former else { return }
-        keeper.policyChanged(in: node.machine, by: policies.origin.node)
+        recorder.policyChanged(in: node.machine, by: policies.origin.node)
     }
 
     private func noteServers(_ listed: [ListedInstance]) {
@@ -185,7 +185,7 @@ final class ScalerLoop {
         }
         hub.keepLinks(to: update.snapshot, except: options.hasRooms ? update.snapshot.own.id : nil)
         if let view = update.snapshot.view, view.number > hub.view { hub.view = view.number }
-        keeper.record(update, at: .now)
+        recorder.record(update, at: .now)
         handle(.tick)
     }
 
@@ -215,7 +215,7 @@ final class ScalerLoop {
         let jump = now - lastEventAt
         if max(jump, .zero - jump) > ScalerLimits.clockJumpMin { handleJump(jump, to: now) }
         lastEventAt = now
-        keeper.willHandle(event, at: now)
+        recorder.willHandle(event, at: now)
         let effects = node.handle(event, now: now) {
             ClusterState(gossip.snapshot, reports: reports)
         }
@@ -226,7 +226,7 @@ final class ScalerLoop {
 
     private func handleJump(_ jump: Duration, to now: Moment) {
         log.warning("clock jumped", metadata: ["from": "\(lastEventAt.text)", "to": "\(now.text)"])
-        keeper.endMinute(at: lastEventAt)
+        recorder.endMinute(at: lastEventAt)
         if jump < .zero { node.shiftWaits(by: jump) }
         if let store = options.stateFolder.map(RecordStore.init) {
             let policy = node.machine.policy
@@ -235,7 +235,7 @@ final class ScalerLoop {
             }
             .assumeIsolated().whenSuccess { history in
                 self.minutes = history.minutes
-                self.keeper.restore(history.figures)
+                self.recorder.restore(history.figures)
                 self.restore(history.forecasts, on: now.day)
             }
         } else if jump > .zero {
@@ -246,7 +246,7 @@ final class ScalerLoop {
     }
 
     private func restore(_ forecasts: PolicyEngine, on day: Int64) {
-        let spent = keeper.records.history.days.steps[day]?[.cost] ?? 0
+        let spent = recorder.records.history.days.steps[day]?[.cost] ?? 0
         node.restore(forecasts: forecasts, spent: spent, on: day)
     }
 
@@ -270,7 +270,7 @@ final class ScalerLoop {
                 post(.checked(server, failure: await check(server.name)))
             }
         case .log(let entry):
-            if case .rollout(let status) = entry { keeper.record(status, at: .now) }
+            if case .rollout(let status) = entry { recorder.record(status, at: .now) }
             ScalerLog(log: log, ports: options.ports).write(entry)
         case .send(let type, let payload, let server):
             hub.send(type, payload.span.bytes, to: server)
@@ -322,10 +322,10 @@ final class ScalerLoop {
     }
 
     private func recordAndPublish() {
-        keeper.observe(node.machine)
-        node.sharedEvents = keeper.records.timeline.shared
+        recorder.observe(node.machine)
+        node.sharedEvents = recorder.records.timeline.shared
         var status = node.status
-        if status.report.isActing { status.figures = keeper.records.summary(of: node.machine) }
+        if status.report.isActing { status.figures = recorder.records.summary(of: node.machine) }
         (status.policy.origin, status.edition) = (policies.origin, policies.sharing.held?.stamp)
         status.policy.refusal = status.policy.refusal ?? policies.refusal?.reason
         publish(status)

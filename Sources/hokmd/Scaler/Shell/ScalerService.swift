@@ -79,7 +79,7 @@ package final class ScalerService: Sendable {
     private init(_ scaler: ScalerLoop, loop: any EventLoop, latest: StatusBox) {
         self.loop = loop
         state = NIOLoopBound(scaler, eventLoop: loop)
-        comparisons = scaler.keeper.thread
+        comparisons = scaler.recorder.thread
         self.latest = latest
     }
 
@@ -127,12 +127,12 @@ package final class ScalerService: Sendable {
 
     /// Adds a time in which no player could play to the figures.
     package func record(_ outage: Outage) {
-        loop.execute { self.state.value.keeper.record(outage, at: .now) }
+        loop.execute { self.state.value.recorder.record(outage, at: .now) }
     }
 
     /// Adds events of nodes to the timeline. Repeated events are ignored.
     package func record(_ events: [NodeEvent]) {
-        loop.execute { self.state.value.keeper.record(events, at: .now) }
+        loop.execute { self.state.value.recorder.record(events, at: .now) }
     }
 
     /// Reads the policy file again, even if it did not change.

@@ -1,6 +1,6 @@
+import Delivery
 import Game
 import JSON
-import Ledger
 import Link
 import PlayerProtocol
 import Testing

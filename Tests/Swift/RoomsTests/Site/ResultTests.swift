@@ -1,8 +1,8 @@
 import Core
+import Delivery
 import Game
 import Glibc
 import JSON
-import Ledger
 import Link
 import Platform
 import PlayerProtocol
@@ -58,7 +58,7 @@ import Testing
         stage.startOrdered()
         stage.playToLastCard()
         let disk = stage.ledgers?.disks[stage.nodes[0].id]
-        disk?.failure = LedgerFailure("full")
+        disk?.failure = StoreFailure("full")
         stage.play()
         stage.wait(20_000)
         #expect(!stage.isShown)

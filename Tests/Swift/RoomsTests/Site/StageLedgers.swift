@@ -1,8 +1,8 @@
 import Core
+import Delivery
 import Game
 import Gossip
 import JSON
-import Ledger
 import Link
 import PlayerProtocol
 import Synchronization

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 @testable import ClusterStore
-@testable import Ledger
+@testable import Delivery
 @testable import Rooms
 
 /// Three voters with disks and some servers, before a migration in one direction.

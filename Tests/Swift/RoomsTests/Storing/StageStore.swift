@@ -1,9 +1,9 @@
 import ClusterStore
 import Core
+import Delivery
 import Game
 import Gossip
 import JSON
-import Ledger
 import Link
 import Testing
 
@@ -130,7 +130,7 @@ final class StageStore {
             if machines[node.id]?.nextDeadline ?? .max <= stage.now {
                 machines[node.id]?.advance(to: stage.now)
             }
-            disks[node.id]?.writeFailure = node.isFailing ? LedgerFailure("full") : nil
+            disks[node.id]?.writeFailure = node.isFailing ? StoreFailure("full") : nil
             while !node.isHanging, jobs[node.id]?.isEmpty == false {
                 let job = jobs[node.id]!.removeFirst()
                 if job.isWrite { node.writes += 1 }

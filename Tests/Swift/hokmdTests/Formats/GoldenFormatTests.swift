@@ -1,8 +1,8 @@
 import ClusterStore
 import Core
+import Delivery
 import Game
 import JSON
-import Ledger
 import PlayerProtocol
 import Testing
 

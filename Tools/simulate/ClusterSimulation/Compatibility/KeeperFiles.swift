@@ -1,6 +1,6 @@
 internal import Core
+internal import Delivery
 internal import Gossip
-internal import Ledger
 internal import Rooms
 internal import Simulation
 

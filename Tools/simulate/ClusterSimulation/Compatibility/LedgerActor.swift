@@ -1,7 +1,7 @@
 internal import Core
+internal import Delivery
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Link
 internal import Simulation
 
@@ -9,7 +9,7 @@ internal import Simulation
 /// requests to the site. As on the product's thread, inputs wait while a commit runs.
 final class LedgerActor {
     private struct Post {
-        let entry: LedgerEntry
+        let entry: SiteEntry
         var at: Instant
         /// Nil while the request is on its way to the site.
         var outcome: DeliveryOutcome?

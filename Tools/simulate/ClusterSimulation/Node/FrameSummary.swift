@@ -1,5 +1,5 @@
+internal import Delivery
 internal import Gossip
-internal import Ledger
 internal import Link
 internal import Rooms
 
@@ -38,7 +38,7 @@ extension StoredRoom {
     }
 }
 
-extension LedgerEntry {
+extension SiteEntry {
     var summary: String {
         "\(key) \(event?.rawValue ?? "order") \(fingerprint % 1_000)\(isDelivered ? " delivered" : "")"
     }

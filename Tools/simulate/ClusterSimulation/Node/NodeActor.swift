@@ -1,9 +1,9 @@
 internal import ClusterStore
 package import Core
+internal import Delivery
 internal import Game
 internal import Gateway
 internal import Gossip
-internal import Ledger
 internal import Link
 internal import PlayerProtocol
 internal import Rooms

@@ -1,9 +1,9 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import Game
 internal import Gossip
 internal import JSON
-internal import Ledger
 internal import Simulation
 
 /// The two limits of the store's promise. The oracle excuses nothing else.
@@ -19,7 +19,7 @@ enum Limit: String {
 final class DiskEvidence {
     /// An order or a result that a disk has had.
     struct Fact {
-        let entry: LedgerEntry
+        let entry: SiteEntry
         let result: JSONValue?
         let writtenAt: Instant
         /// Whether a ledger had it first.
@@ -46,8 +46,7 @@ final class DiskEvidence {
 
     init(in run: StoreRun) { self.run = run }
 
-    func written(_ entries: some Sequence<LedgerEntry>, on machine: String, byLedger: Bool = false)
-    {
+    func written(_ entries: some Sequence<SiteEntry>, on machine: String, byLedger: Bool = false) {
         for entry in entries {
             let key = entry.key
             guard entry.isOrder || entry.isResult, !entry.isPruned else { continue }
@@ -163,13 +162,13 @@ final class DiskEvidence {
     }
 }
 
-extension LedgerEntry {
-    fileprivate func isSame(as other: LedgerEntry) -> Bool {
+extension SiteEntry {
+    fileprivate func isSame(as other: SiteEntry) -> Bool {
         event == other.event && fingerprint == other.fingerprint && webhookID == other.webhookID
     }
 
     /// A result stands for its order too.
-    fileprivate func covers(_ other: LedgerEntry) -> Bool {
+    fileprivate func covers(_ other: SiteEntry) -> Bool {
         isSame(as: other) || isResult && other.isOrder && webhookID == other.webhookID
     }
 }

@@ -1,7 +1,7 @@
 internal import Core
+internal import Delivery
 internal import Game
 internal import JSON
-internal import Ledger
 internal import Simulation
 
 /// Checks the store's promise for matches: an answered order and a result that a player saw are on

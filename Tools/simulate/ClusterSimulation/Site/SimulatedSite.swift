@@ -1,8 +1,8 @@
 internal import Core
+internal import Delivery
 internal import Game
 internal import Gossip
 internal import JSON
-internal import Ledger
 internal import Rooms
 internal import Simulation
 

@@ -1,8 +1,8 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import Game
 internal import Gossip
-internal import Ledger
 
 /// Describes a value of the store for the trace, without records and empty fields. It uses
 /// reflection, because the contents of disk jobs are internal.
@@ -17,7 +17,7 @@ func brief(_ value: Any) -> String {
     case let position as StorePosition:
         return "\(position.view).\(position.number)#\(position.stamp % 1_000)"
     case let room as SavedRoom: return "r\(room.revision) \(room.isExact ? "exact" : "checkpoint")"
-    case let entry as LedgerEntry: return entry.summary + (entry.isPruned ? " pruned" : "")
+    case let entry as SiteEntry: return entry.summary + (entry.isPruned ? " pruned" : "")
     case is RoomCode, is NodeID: return "\(value)"
     default: break
     }

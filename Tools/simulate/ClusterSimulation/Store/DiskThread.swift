@@ -1,8 +1,8 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Simulation
 
 /// Stands in for the thread of a `StoreDisk`. Its jobs take time, and have their effect at their end.
@@ -78,10 +78,10 @@ final class DiskThread {
         }
         let isFull = file.condition == .full || file.node.disk.isBroken
         let isDropped = isFull && run.clients.bug == .fullDiskAgrees
-        storage.writeFailure = isFull && !isDropped ? LedgerFailure("the disk is full") : nil
+        storage.writeFailure = isFull && !isDropped ? StoreFailure("the disk is full") : nil
         if file.condition == .flaky, random.chance(0.3) {
             if job.isWrite, random.chance(0.5) { _ = disk.run(job, now: now.milliseconds) }
-            storage.readFailure = LedgerFailure("input/output error")
+            storage.readFailure = StoreFailure("input/output error")
         }
         let result = disk.run(job, now: now.milliseconds)
         storage.readFailure = nil

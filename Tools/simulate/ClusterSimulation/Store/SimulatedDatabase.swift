@@ -1,8 +1,8 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Simulation
 
 /// Stands in for PostgreSQL with a synchronous standby. It loses nothing, so the oracle excuses no loss.
@@ -23,7 +23,7 @@ final class SimulatedDatabase {
         DatabaseState(owner: owner, position: storage.contents.state.position)
     }
 
-    fileprivate func write(_ batch: StoreBatch, token: Int) throws(LedgerFailure) {
+    fileprivate func write(_ batch: StoreBatch, token: Int) throws(StoreFailure) {
         guard token == self.token else { throw .fenced }
         try storage.write([batch], keepsLog: false)
         self.token += 1
@@ -46,13 +46,13 @@ final class SimulatedConnection: SharedStorage {
 
     var claimed: DatabaseState? { claim?.state }
 
-    func inspect() throws(LedgerFailure) -> DatabaseState {
+    func inspect() throws(StoreFailure) -> DatabaseState {
         try transmit(lossChance: 0.2)
         if claim?.token != database.token { claim = nil }
         return database.state
     }
 
-    func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(LedgerFailure)
+    func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(StoreFailure)
         -> DatabaseState
     {
         claim = nil
@@ -64,9 +64,9 @@ final class SimulatedConnection: SharedStorage {
         return database.state
     }
 
-    func write(_ batch: StoreBatch) throws(LedgerFailure) {
+    func write(_ batch: StoreBatch) throws(StoreFailure) {
         guard let token = claim.take()?.token else { throw .fenced }
-        guard file.condition != .full else { throw LedgerFailure("the database is full") }
+        guard file.condition != .full else { throw StoreFailure("the database is full") }
         do { try transmit(lossChance: 0.2) } catch {
             database.lateWrites.append((batch, token))
             database.run.count("late_write")
@@ -80,36 +80,36 @@ final class SimulatedConnection: SharedStorage {
         claim = (database.token, database.state)
     }
 
-    func confirm() throws(LedgerFailure) { _ = try rows }
-    func prefetch(_ keys: [StoreRow.Key]) throws(LedgerFailure) { try confirm() }
+    func confirm() throws(StoreFailure) { _ = try rows }
+    func prefetch(_ keys: [StoreRow.Key]) throws(StoreFailure) { try confirm() }
     func unreadableRooms() -> [RoomCode] { [] }
 
-    func header() throws(LedgerFailure) -> StoreHeader { try rows.header() }
-    func usage() throws(LedgerFailure) -> StoreUsage { try rows.usage() }
-    func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? { try rows.room(code) }
-    func roomCodes() throws(LedgerFailure) -> [RoomCode] { try rows.roomCodes() }
-    func entry(_ key: String) throws(LedgerFailure) -> StoredEntry? { try rows.entry(key) }
+    func header() throws(StoreFailure) -> StoreHeader { try rows.header() }
+    func usage() throws(StoreFailure) -> StoreUsage { try rows.usage() }
+    func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom? { try rows.room(code) }
+    func roomCodes() throws(StoreFailure) -> [RoomCode] { try rows.roomCodes() }
+    func entry(_ key: String) throws(StoreFailure) -> StoredEntry? { try rows.entry(key) }
 
-    func revocation(of user: UInt64) throws(LedgerFailure) -> Revocation? {
+    func revocation(of user: UInt64) throws(StoreFailure) -> Revocation? {
         try rows.revocation(of: user)
     }
 
-    func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
+    func orders(after key: String, limit: Int) throws(StoreFailure) -> [SiteEntry] {
         try rows.orders(after: key, limit: limit)
     }
 
-    func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)] {
+    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)] {
         try rows.schedule(limit: limit)
     }
 
-    func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int) throws(LedgerFailure)
+    func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int) throws(StoreFailure)
         -> [StoredEntry]
     {
         try rows.oldest(stage, before: before, limit: limit)
     }
 
     private var rows: MemoryStorage {
-        get throws(LedgerFailure) {
+        get throws(StoreFailure) {
             try transmit(lossChance: 0.02)
             guard claim?.token == database.token else {
                 database.run.count("fenced")
@@ -120,16 +120,16 @@ final class SimulatedConnection: SharedStorage {
     }
 
     /// A late write may arrive before any message.
-    private func transmit(lossChance: Double) throws(LedgerFailure) {
+    private func transmit(lossChance: Double) throws(StoreFailure) {
         if !database.lateWrites.isEmpty, random.chance(0.3) {
             let late = database.lateWrites.removeFirst()
             try? database.write(late.batch, token: late.token)
         }
         guard file.condition == .flaky, random.chance(lossChance) else { return }
-        throw LedgerFailure("the connection is lost")
+        throw StoreFailure("the connection is lost")
     }
 }
 
-extension LedgerFailure {
-    fileprivate static let fenced = LedgerFailure("another primary has claimed the database")
+extension StoreFailure {
+    fileprivate static let fenced = StoreFailure("another primary has claimed the database")
 }

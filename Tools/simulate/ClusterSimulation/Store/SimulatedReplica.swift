@@ -1,8 +1,8 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Simulation
 
 /// The file `store.db` of one node, with the faults of its disk. It outlives the node's processes.

@@ -1,8 +1,8 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Link
 internal import Rooms
 internal import Simulation
@@ -11,7 +11,7 @@ internal import Simulation
 /// links to the servers, and for the requests to the site.
 final class StoreActor: DiskActor {
     private struct Post {
-        let entry: LedgerEntry
+        let entry: SiteEntry
         var at: Instant
         /// Nil while the request is on its way to the site.
         var outcome: DeliveryOutcome?

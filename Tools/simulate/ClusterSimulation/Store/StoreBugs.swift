@@ -1,8 +1,8 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Link
 
 // Injects bugs into the store, by changing the views and frames that its parts receive.

@@ -1,8 +1,8 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Link
 internal import Simulation
 
@@ -50,11 +50,11 @@ final class StoreRun {
     }
 
     /// An order without a room is neither delivered nor pruned.
-    private static func ballast(_ number: Int) -> LedgerEntry {
-        LedgerEntry(
+    private static func ballast(_ number: Int) -> SiteEntry {
+        SiteEntry(
             key: "m\(number)-ballast", event: nil, webhookID: "", room: nil, digest: 1,
             fingerprint: 1, time: 0, ref: [],
-            data: [UInt8](repeating: 0, count: LedgerEntry.dataBytesMax))
+            data: [UInt8](repeating: 0, count: SiteEntry.dataBytesMax))
     }
 
     /// Call this before any node is added. Odd seeds put several nodes on a machine.

@@ -1,8 +1,8 @@
 internal import Core
+internal import Delivery
 internal import DequeModule
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Link
 
 /// A server's side of the keepers (docs/decisions/durability.md). Its rooms go to them, and come back

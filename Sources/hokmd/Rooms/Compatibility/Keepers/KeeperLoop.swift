@@ -1,7 +1,7 @@
 internal import Core
+internal import Delivery
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Link
 internal import Logging
 internal import NIOCore

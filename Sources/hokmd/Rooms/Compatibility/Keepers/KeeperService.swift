@@ -1,5 +1,5 @@
+package import Delivery
 package import Gossip
-package import Ledger
 package import Link
 package import Logging
 public import NIOCore

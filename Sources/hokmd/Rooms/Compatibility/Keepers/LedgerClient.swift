@@ -1,8 +1,8 @@
 internal import Core
+internal import Delivery
 internal import DequeModule
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Link
 
 /// A server's side of its links to the ledgers. It repeats each lookup and each store until a quorum
@@ -10,13 +10,13 @@ internal import Link
 struct LedgerClient {
     enum Purpose {
         case query(UInt64)
-        case post(ReplicatedRoom, LedgerEntry)
+        case post(ReplicatedRoom, SiteEntry)
         case export
     }
 
     enum Request {
         case lookUp(String)
-        case store(LedgerEntry)
+        case store(SiteEntry)
     }
 
     private struct Operation {
@@ -25,7 +25,7 @@ struct LedgerClient {
         let since: Milliseconds
         var answered: [NodeID] = []
         /// The furthest entry of all answers. For a store it contradicts the stored one.
-        var found: LedgerEntry?
+        var found: SiteEntry?
         /// The newest view of the ledgers that answered.
         var view: UInt64 = 0
     }
@@ -52,7 +52,7 @@ struct LedgerClient {
     var posting: [ReplicatedRoom] = []
     /// Results whose rooms' records are not on a quorum of disks yet, with the batches of these.
     private(set) var awaitingDisks:
-        Deque<(batch: UInt64, room: ReplicatedRoom, result: LedgerEntry)> = []
+        Deque<(batch: UInt64, room: ReplicatedRoom, result: SiteEntry)> = []
 
     var isIdle: Bool { operations.isEmpty }
     var hasEvents: Bool { !posting.isEmpty || !awaitingDisks.isEmpty }

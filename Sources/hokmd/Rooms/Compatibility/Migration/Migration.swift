@@ -1,9 +1,9 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import DequeModule
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Link
 
 /// A server's part in moving the cluster's data between the keepers and the store, in either direction

@@ -1,9 +1,9 @@
 internal import ClusterStore
 internal import Core
+internal import Delivery
 internal import DequeModule
 internal import Game
 internal import Gossip
-internal import Ledger
 internal import Link
 
 /// Copies orders, results and other events between the ledgers and the store, one page at a time.

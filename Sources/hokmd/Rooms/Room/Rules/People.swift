@@ -1,6 +1,6 @@
 internal import Core
+internal import Delivery
 internal import Game
-internal import Ledger
 
 /// Lets clients recognise a person at one table, whatever the person's name, seat or connection.
 enum People {

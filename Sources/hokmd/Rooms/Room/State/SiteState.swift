@@ -1,6 +1,6 @@
 internal import Core
+internal import Delivery
 internal import Game
-internal import Ledger
 internal import Link
 internal import PlayerProtocol
 

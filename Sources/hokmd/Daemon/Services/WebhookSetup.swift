@@ -1,6 +1,6 @@
 import Admin
 import Core
-import Ledger
+import Delivery
 import Logging
 
 extension Settings {

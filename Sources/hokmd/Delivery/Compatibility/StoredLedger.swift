@@ -24,7 +24,7 @@ package final class StoredLedger: LedgerStorage {
     /// Whether a node of the cluster posts events to a site.
     var hasWebhook = false
     /// Makes the next commit fail.
-    var nextFailure: LedgerFailure?
+    var nextFailure: StoreFailure?
     var readClocks = { NodeClock.now }
     private let began = (instant: ContinuousClock.now, milliseconds: SystemClock.milliseconds)
     private var skipped: Milliseconds = 0
@@ -54,11 +54,11 @@ package final class StoredLedger: LedgerStorage {
         return true
     }
 
-    package func entry(_ key: String) throws(LedgerFailure) -> LedgerEntry? {
+    package func entry(_ key: String) throws(StoreFailure) -> SiteEntry? {
         try rows("key = ?", [.text(key)]).first?.entry
     }
 
-    package func put(_ entry: LedgerEntry, due: Milliseconds?) throws(LedgerFailure) {
+    package func put(_ entry: SiteEntry, due: Milliseconds?) throws(StoreFailure) {
         try attempt(file.open)
         // With the clock, the numbers also rise after a backup was restored.
         let change = max(head + 1, UInt64(clamping: SystemClock.nanoseconds / 1_000))
@@ -74,17 +74,16 @@ package final class StoredLedger: LedgerStorage {
         file.state.head = change
     }
 
-    package func changes(after: UInt64, limit: Int) throws(LedgerFailure) -> [(UInt64, LedgerEntry)]
-    {
+    package func changes(after: UInt64, limit: Int) throws(StoreFailure) -> [(UInt64, SiteEntry)] {
         try rows(after: after, limit: limit).map { ($0.change, $0.entry) }
     }
 
-    package func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
+    package func orders(after key: String, limit: Int) throws(StoreFailure) -> [SiteEntry] {
         try rows("event IS NULL AND key > ? ORDER BY key LIMIT ?", [.text(key), .count(limit)])
             .map(\.entry)
     }
 
-    package func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)] {
+    package func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)] {
         try read(
             "SELECT key, due FROM entries WHERE due IS NOT NULL ORDER BY due, key LIMIT ?",
             [.count(limit)]
@@ -92,19 +91,19 @@ package final class StoredLedger: LedgerStorage {
     }
 
     package func reschedule(_ key: String, due: Milliseconds?, waited: Milliseconds = 0)
-        throws(LedgerFailure)
+        throws(StoreFailure)
     {
         try write(
             "UPDATE entries SET due = ?1, waited = ?2, owed = iif(?1 IS NULL, NULL, owed) WHERE key = ?3",
             [.optional(due), .integer(waited), .text(key)])
     }
 
-    package func waited(_ key: String) throws(LedgerFailure) -> Milliseconds {
+    package func waited(_ key: String) throws(StoreFailure) -> Milliseconds {
         try read("SELECT waited FROM entries WHERE key = ?", [.text(key)]) { $0.integer(0) }.first
             ?? 0
     }
 
-    package func cursor(of node: NodeID, identity: UInt64) throws(LedgerFailure) -> UInt64 {
+    package func cursor(of node: NodeID, identity: UInt64) throws(StoreFailure) -> UInt64 {
         try read(
             "SELECT change FROM cursors WHERE node = ? AND identity = ?",
             [.bits(node.rawValue), .bits(identity)]
@@ -112,14 +111,14 @@ package final class StoredLedger: LedgerStorage {
     }
 
     package func setCursor(_ change: UInt64, of node: NodeID, identity: UInt64)
-        throws(LedgerFailure)
+        throws(StoreFailure)
     {
         try write(
             "REPLACE INTO cursors VALUES (?, ?, ?)",
             [.bits(node.rawValue), .bits(identity), .bits(change)])
     }
 
-    package func commit() throws(LedgerFailure) {
+    package func commit() throws(StoreFailure) {
         if let failure = nextFailure.take() {
             file.rollBack()
             throw failure
@@ -127,12 +126,12 @@ package final class StoredLedger: LedgerStorage {
         try attempt(file.commit)
     }
 
-    package func putAside() throws(LedgerFailure) { try attempt(file.putAside) }
+    package func putAside() throws(StoreFailure) { try attempt(file.putAside) }
 
     // MARK: Queries between turns
 
     /// The results that follow a position.
-    package func results(after start: Position, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
+    package func results(after start: Position, limit: Int) throws(StoreFailure) -> [SiteEntry] {
         try rows(
             "event = 'match.ended' AND (time, key) > (?, ?) ORDER BY time, key LIMIT ?",
             start.values + [.count(limit)]
@@ -141,7 +140,7 @@ package final class StoredLedger: LedgerStorage {
 
     /// The events that follow a position, results included.
     package func events(after start: Position, undeliveredOnly: Bool, limit: Int)
-        throws(LedgerFailure) -> [Position]
+        throws(StoreFailure) -> [Position]
     {
         try read(
             """
@@ -153,7 +152,7 @@ package final class StoredLedger: LedgerStorage {
     }
 
     /// Nil if the site has accepted all events.
-    func backlog() throws(LedgerFailure) -> LedgerTotals.Backlog? {
+    func backlog() throws(StoreFailure) -> LedgerTotals.Backlog? {
         try read(
             """
             SELECT (SELECT undelivered FROM state), min(time, coalesce(stored, time)), due FROM entries \
@@ -170,7 +169,7 @@ package final class StoredLedger: LedgerStorage {
     /// other ledgers.
     ///
     /// - Returns: false if there is no such undelivered event.
-    package func giveUp(_ key: String) throws(LedgerFailure) -> Bool {
+    package func giveUp(_ key: String) throws(StoreFailure) -> Bool {
         guard var entry = try entry(key), !entry.isOrder, !entry.isDelivered else { return false }
         entry.isDelivered = true
         try put(entry, due: nil)
@@ -182,30 +181,29 @@ package final class StoredLedger: LedgerStorage {
     package func read<Value>(
         _ text: String, _ values: [Database.Value],
         _ decode: (Database.Row) throws(StoreProblem) -> Value
-    ) throws(LedgerFailure) -> [Value] {
-        do { return try file.read(text, values, decode) } catch { throw LedgerFailure(error) }
+    ) throws(StoreFailure) -> [Value] {
+        do { return try file.read(text, values, decode) } catch { throw StoreFailure(error) }
     }
 
-    func write(_ text: String, _ values: [Database.Value]) throws(LedgerFailure) {
-        do { try file.write(text, values) } catch { throw LedgerFailure(error) }
+    func write(_ text: String, _ values: [Database.Value]) throws(StoreFailure) {
+        do { try file.write(text, values) } catch { throw StoreFailure(error) }
     }
 
-    func attempt(_ body: () throws(StoreProblem) -> Void) throws(LedgerFailure) {
-        do { try body() } catch { throw LedgerFailure(error) }
+    func attempt(_ body: () throws(StoreProblem) -> Void) throws(StoreFailure) {
+        do { try body() } catch { throw StoreFailure(error) }
     }
 
-    func rows(after change: UInt64, limit: Int) throws(LedgerFailure) -> [LedgerRow] {
+    func rows(after change: UInt64, limit: Int) throws(StoreFailure) -> [LedgerRow] {
         try rows(
             "change > ? ORDER BY change LIMIT ?",
             [.integer(Int64(clamping: change)), .count(limit)])
     }
 
-    func rows(_ condition: String, _ values: [Database.Value]) throws(LedgerFailure) -> [LedgerRow]
-    {
-        do { return try file.rows(condition, values) } catch { throw LedgerFailure(error) }
+    func rows(_ condition: String, _ values: [Database.Value]) throws(StoreFailure) -> [LedgerRow] {
+        do { return try file.rows(condition, values) } catch { throw StoreFailure(error) }
     }
 }
 
-extension LedgerFailure {
+extension StoreFailure {
     init(_ problem: StoreProblem) { self.init(problem.description(for: LedgerFile.name)) }
 }

@@ -7,11 +7,11 @@ import Store
 import TestSupport
 import Testing
 
-@testable import Ledger
+@testable import Delivery
 
 @Suite struct StoredLedgerTests {
     private let folder: ResultsFolder
-    private let now = Int64(LedgerEntry.sampleTime)
+    private let now = Int64(SiteEntry.sampleTime)
 
     init() throws { folder = try ResultsFolder() }
 
@@ -39,7 +39,7 @@ import Testing
         for _ in 0..<400 {
             let key = "k\(Int.random(in: 0..<12, using: &random))"
             let due = Bool.random(using: &random) ? Int64.random(in: 0..<4, using: &random) : nil
-            var entry = LedgerEntry.sample(
+            var entry = SiteEntry.sample(
                 key, [nil, .matchEnded, .alarm].randomElement(using: &random)!,
                 isDelivered: .random(using: &random), bytes: .random(in: 0..<9_000, using: &random))
             (entry.ref, entry.timestamp) = (Array(key.utf8), 5)
@@ -102,7 +102,7 @@ import Testing
     @Test func `no query gets slower with the number of entries`() throws {
         let storage = folder.open(sizeMax: 1 << 20)
         // What each query must find comes last, behind many entries that it must skip.
-        let time = LedgerEntry.sampleTime - 60
+        let time = SiteEntry.sampleTime - 60
         try storage.store(
             (0..<2_000).map { .sample("a\($0)", time: time - 1, bytes: 500) }
                 + [.sample("y", time: time, isDelivered: true), .sample("z", nil)])
@@ -124,7 +124,7 @@ import Testing
     }
 
     @Test func `events go after thirty days by both clocks, unless a webhook owes them`() throws {
-        let (storage, old) = (folder.open(), LedgerEntry.sampleTime - 30 * 86_400 - 1)
+        let (storage, old) = (folder.open(), SiteEntry.sampleTime - 30 * 86_400 - 1)
         storage.setClocks(Int64(old))
         try storage.store([
             .sample("young", time: old + 2, isDelivered: true), .sample("order", nil, time: old),

@@ -1,8 +1,8 @@
 import Admin
 import ClusterStore
 internal import Core
+import Delivery
 import JSON
-import Ledger
 import Link
 import NIOCore
 import Policy
@@ -36,7 +36,7 @@ struct WebhooksReport: Codable {
 }
 
 /// Answers the queries of admin ports with the ledger of this node.
-struct LedgerAnswers {
+struct StoreAnswers {
     let ledger: any ResultStore
     let node: String
     let loop: any EventLoop
@@ -75,7 +75,7 @@ struct LedgerAnswers {
             return .refused(refusal.code == .invalid ? .invalid : .unavailable, refusal.reason)
         } catch {
             return .refused(
-                .unavailable, "\(node): \((error as? LedgerFailure)?.reason ?? "\(error)")")
+                .unavailable, "\(node): \((error as? StoreFailure)?.reason ?? "\(error)")")
         }
     }
 
@@ -101,11 +101,11 @@ struct LedgerAnswers {
         let count = min(try Self.limit(parameters), Self.pageEntriesMax)
         let results = try await current().committed {
             guard let user = parameters["user"] else {
-                return try await ledger.read { file throws(LedgerFailure) in
+                return try await ledger.read { file throws(StoreFailure) in
                     try file.results(after: start, limit: count + 1)
                 }
             }
-            return try await store().readStore { reader throws(LedgerFailure) in
+            return try await store().readStore { reader throws(StoreFailure) in
                 try reader.events(of: user, after: start, resultsOnly: true, limit: count + 1).map(
                     \.entry)
             }
@@ -136,7 +136,7 @@ struct LedgerAnswers {
     }
 
     private func store() throws(AdminRefusal) -> StoreService {
-        guard let store = ledger as? StoreService else { throw LedgerQueries.noStore }
+        guard let store = ledger as? StoreService else { throw StoreQueries.noStore }
         return store
     }
 

@@ -7,7 +7,7 @@ import Platform
 import TestSupport
 import Testing
 
-@testable import Ledger
+@testable import Delivery
 
 @Suite struct WebhookSenderTests {
     private let site: MockSite

@@ -181,7 +181,7 @@ final class LedgerFile {
         try write("DELETE FROM cursors")
         state.identity = LedgerConnection.State().identity
         try write("UPDATE state SET identity = ?", [.bits(state.identity)])
-        let name = String(key.prefix(LedgerEntry.keyBytesMax)).debugDescription
+        let name = String(key.prefix(SiteEntry.keyBytesMax)).debugDescription
         let detail = "only the entry \(name) was removed"
         if loss?.detail != detail { loss = Loss(problem: .damaged, detail: detail) }
     }

@@ -20,9 +20,9 @@ public enum DeliveryOutcome: Equatable, Sendable {
 
 /// The stored entries, as far as `Deliveries` reads them.
 public protocol DeliverySource {
-    func entry(_ key: String) throws(LedgerFailure) -> LedgerEntry?
+    func entry(_ key: String) throws(StoreFailure) -> SiteEntry?
     /// The keys of the entries that are to be sent, the earliest first.
-    func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)]
+    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)]
 }
 
 /// Decides which entries a sender posts to the site now.
@@ -63,12 +63,12 @@ package struct Deliveries {
 
     /// Returns the entries to send now.
     package mutating func start(in storage: any DeliverySource, now: Milliseconds)
-        throws(LedgerFailure)
-        -> [LedgerEntry]
+        throws(StoreFailure)
+        -> [SiteEntry]
     {
         deadline = pausedUntil > now ? pausedUntil : nil
         guard deadline == nil else { return [] }
-        var (taken, entries) = (inFlight, [LedgerEntry]())
+        var (taken, entries) = (inFlight, [SiteEntry]())
         while taken.count < Self.inFlightMax, let key = fresh.popLast() {
             if let entry = try storage.entry(key), !entry.isDelivered, taken.insert(key).inserted {
                 entries.insert(entry, at: 0)

@@ -15,25 +15,25 @@ public protocol LedgerStorage: AnyObject, DeliverySource {
     /// Adds or replaces an entry, as a new change.
     ///
     /// - Parameter due: when to send it to the site; nil for never.
-    func put(_ entry: LedgerEntry, due: Milliseconds?) throws(LedgerFailure)
+    func put(_ entry: SiteEntry, due: Milliseconds?) throws(StoreFailure)
     /// The entries that have changed after this number, in the order of their latest changes.
-    func changes(after: UInt64, limit: Int) throws(LedgerFailure) -> [(UInt64, LedgerEntry)]
+    func changes(after: UInt64, limit: Int) throws(StoreFailure) -> [(UInt64, SiteEntry)]
     /// The orders without a result that follow this key, in the order of their keys.
-    func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry]
+    func orders(after key: String, limit: Int) throws(StoreFailure) -> [SiteEntry]
 
     /// This is no change: each ledger has its own schedule.
     ///
     /// - Parameter waited: the sum of the delays between its attempts, up to `due`.
-    func reschedule(_ key: String, due: Milliseconds?, waited: Milliseconds) throws(LedgerFailure)
+    func reschedule(_ key: String, due: Milliseconds?, waited: Milliseconds) throws(StoreFailure)
     /// What `reschedule` has stored; 0 after `put`.
-    func waited(_ key: String) throws(LedgerFailure) -> Milliseconds
+    func waited(_ key: String) throws(StoreFailure) -> Milliseconds
 
     /// The latest change of another ledger that this one has; 0 if none is known for that identity.
-    func cursor(of node: NodeID, identity: UInt64) throws(LedgerFailure) -> UInt64
-    func setCursor(_ change: UInt64, of node: NodeID, identity: UInt64) throws(LedgerFailure)
+    func cursor(of node: NodeID, identity: UInt64) throws(StoreFailure) -> UInt64
+    func setCursor(_ change: UInt64, of node: NodeID, identity: UInt64) throws(StoreFailure)
 
-    func commit() throws(LedgerFailure)
+    func commit() throws(StoreFailure)
 
     /// Starts again without entries and with a new identity, because the store has imported them.
-    func putAside() throws(LedgerFailure)
+    func putAside() throws(StoreFailure)
 }

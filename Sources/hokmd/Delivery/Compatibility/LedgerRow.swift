@@ -12,7 +12,7 @@ struct LedgerRow {
     }
 
     let change: UInt64
-    let entry: LedgerEntry
+    let entry: SiteEntry
     var due: Milliseconds?
     var stored: Int64?
     var owed: Debt?
@@ -55,7 +55,7 @@ struct LedgerRow {
 extension LedgerRow {
     /// Nil if the row is damaged.
     init?(_ row: Database.Row) {
-        var entry = LedgerEntry(
+        var entry = SiteEntry(
             key: row.text(1), event: WebhookEvent(rawValue: row.text(2)), webhookID: row.text(3),
             room: RoomCode(row.text(4)), digest: row.bits(5), fingerprint: row.bits(6),
             time: row.bits(7), ref: row.blob(12), data: row.blob(13))

@@ -5,7 +5,7 @@ package import Game
 package final class MemoryLedger: LedgerStorage {
     /// All that a disk would have.
     package struct Contents {
-        package fileprivate(set) var entries: [String: LedgerEntry] = [:]
+        package fileprivate(set) var entries: [String: SiteEntry] = [:]
         fileprivate var changes: [String: UInt64] = [:]
         fileprivate var due: [String: Milliseconds] = [:]
         fileprivate var waited: [String: Milliseconds] = [:]
@@ -19,7 +19,7 @@ package final class MemoryLedger: LedgerStorage {
     /// As of the latest commit.
     package private(set) var committed: Contents
     /// While this is set, commits with changes fail.
-    package var failure: LedgerFailure?
+    package var failure: StoreFailure?
     private var present: Contents
     private var hasChanges = false
 
@@ -29,20 +29,20 @@ package final class MemoryLedger: LedgerStorage {
 
     package var head: UInt64 { present.head }
 
-    package func entry(_ key: String) -> LedgerEntry? { present.entries[key] }
+    package func entry(_ key: String) -> SiteEntry? { present.entries[key] }
 
-    package func put(_ entry: LedgerEntry, due: Milliseconds?) {
+    package func put(_ entry: SiteEntry, due: Milliseconds?) {
         present.head += 1
         (present.entries[entry.key], present.changes[entry.key]) = (entry, present.head)
         reschedule(entry.key, due: due, waited: 0)
     }
 
-    package func changes(after: UInt64, limit: Int) -> [(UInt64, LedgerEntry)] {
+    package func changes(after: UInt64, limit: Int) -> [(UInt64, SiteEntry)] {
         present.changes.filter { $0.value > after }.sorted { $0.value < $1.value }.prefix(limit)
             .compactMap { key, change in entry(key).map { (change, $0) } }
     }
 
-    package func orders(after key: String, limit: Int) -> [LedgerEntry] {
+    package func orders(after key: String, limit: Int) -> [SiteEntry] {
         let orders = present.entries.values.filter { $0.isOrder && $0.key > key }
         return Array(orders.sorted { $0.key < $1.key }.prefix(limit))
     }
@@ -71,7 +71,7 @@ package final class MemoryLedger: LedgerStorage {
         (identity, committed, present) = (identity &+ 1 << 32, Contents(), Contents())
     }
 
-    package func commit() throws(LedgerFailure) {
+    package func commit() throws(StoreFailure) {
         defer { (present, hasChanges) = (committed, false) }
         if hasChanges, let failure { throw failure }
         committed = present

@@ -1,15 +1,15 @@
 import Admin
 import ClusterStore
 internal import Core
+import Delivery
 import Gossip
 import JSON
-import Ledger
 import Link
 import NIOCore
 import Rooms
 
 /// Finds the ledger that can answer a query, and answers for the ledger of this node.
-struct LedgerQueries: Sendable {
+struct StoreQueries: Sendable {
     let queries: NodeQueries
 
     /// How long a ledger may take if another one can be asked after it.
@@ -48,7 +48,7 @@ struct LedgerQueries: Sendable {
             return .refused(.unavailable, "\(queries.node.name) has no quorum")
         }
         guard let ledger = queries.node.ledger else { return noLedger }
-        return await LedgerAnswers(
+        return await StoreAnswers(
             ledger: ledger, node: queries.node.name, loop: queries.gossip.eventLoop
         )
         .answer(query)
@@ -58,7 +58,7 @@ struct LedgerQueries: Sendable {
     func storeHere(_ event: [UInt8]) async -> NodeAnswer {
         guard let ledger = queries.node.ledger else { return noLedger }
         var reader = WireReader(event.span.bytes)
-        guard let entry = try? LedgerEntry(from: &reader), let type = entry.event, !entry.isResult
+        guard let entry = try? SiteEntry(from: &reader), let type = entry.event, !entry.isResult
         else { return .refused(.invalid, "\(queries.node.name) can't read the event") }
         if ledger.site?.events.contains(type) == true {
             do { try await ledger.post(entry) } catch { return noLedger }

@@ -39,7 +39,7 @@ public struct LedgerCursor: Equatable, Sendable {
 public enum LedgerFrame: Equatable, Sendable {
     // From a server.
     case lookUp(ticket: UInt64, key: String)
-    case store(ticket: UInt64, LedgerEntry)
+    case store(ticket: UInt64, SiteEntry)
     /// All ledgers that are linked to the server.
     case peers([LedgerStatus])
 
@@ -47,19 +47,19 @@ public enum LedgerFrame: Equatable, Sendable {
     /// The first frame on a link, and repeated when it changes.
     case status(LedgerStatus)
     /// The entry that was looked up, or the one that contradicts the entry that was to be stored.
-    case answer(ticket: UInt64, LedgerEntry?)
+    case answer(ticket: UInt64, SiteEntry?)
     /// Asks the owner of an order's room to store a result if the room is lost.
     case check(id: String, RoomCode)
 
     // Between two ledgers. The server in the middle replaces the receiver by the sender.
     case pull(peer: NodeID, identity: UInt64, after: UInt64)
     /// The entries up to a change. There are none if the receiver has all.
-    case changes(peer: NodeID, identity: UInt64, through: UInt64, [LedgerEntry])
+    case changes(peer: NodeID, identity: UInt64, through: UInt64, [SiteEntry])
 
     // For the import into the store. Release 0.3.0 lacks these.
 
     case read(ticket: UInt64, after: LedgerCursor)
-    case page(ticket: UInt64, [LedgerEntry], through: LedgerCursor, isLast: Bool)
+    case page(ticket: UInt64, [SiteEntry], through: LedgerCursor, isLast: Bool)
     /// The store is in use, and has all entries up to here.
     case imported(LedgerCursor)
 
@@ -141,9 +141,9 @@ extension LedgerFrame: BatchedFrame {
         switch kind {
         case .lookUp:
             self = .lookUp(
-                ticket: try reader.varint(), key: try reader.text(maxBytes: LedgerEntry.keyBytesMax)
+                ticket: try reader.varint(), key: try reader.text(maxBytes: SiteEntry.keyBytesMax)
             )
-        case .store: self = .store(ticket: try reader.varint(), try LedgerEntry(from: &reader))
+        case .store: self = .store(ticket: try reader.varint(), try SiteEntry(from: &reader))
         case .peers:
             var all: [LedgerStatus] = []
             for _ in 0..<(try reader.count(max: reader.remaining)) {
@@ -154,10 +154,10 @@ extension LedgerFrame: BatchedFrame {
         case .answer:
             let ticket = try reader.varint()
             let hasEntry = try reader.flags(count: 1)[0]
-            self = .answer(ticket: ticket, hasEntry ? try LedgerEntry(from: &reader) : nil)
+            self = .answer(ticket: ticket, hasEntry ? try SiteEntry(from: &reader) : nil)
         case .check:
             self = .check(
-                id: try reader.text(maxBytes: LedgerEntry.keyBytesMax), try RoomCode(from: &reader))
+                id: try reader.text(maxBytes: SiteEntry.keyBytesMax), try RoomCode(from: &reader))
         case .pull:
             self = .pull(
                 peer: NodeID(rawValue: try reader.fixed()), identity: try reader.fixed(),
@@ -196,9 +196,9 @@ extension LedgerStatus {
 
 extension WireReader {
     @_lifetime(self: copy self)
-    fileprivate mutating func entries() throws(WireError) -> [LedgerEntry] {
-        var entries: [LedgerEntry] = []
-        for _ in 0..<(try count(max: remaining)) { entries.append(try LedgerEntry(from: &self)) }
+    fileprivate mutating func entries() throws(WireError) -> [SiteEntry] {
+        var entries: [SiteEntry] = []
+        for _ in 0..<(try count(max: remaining)) { entries.append(try SiteEntry(from: &self)) }
         return entries
     }
 

@@ -92,7 +92,7 @@ struct LedgerWorker {
 
     mutating func turn(_ inbox: LedgerInbox) -> [LedgerEffect] {
         // Servers repeat their requests when a ledger has recovered from a failure.
-        if inbox.hasDropped { storage.nextFailure = LedgerFailure("the disk is too slow") }
+        if inbox.hasDropped { storage.nextFailure = StoreFailure("the disk is too slow") }
         let inputs = inbox.all
         for case .cluster(let view, _) in inputs { hasKeepers = view.hasKeepers }
         for case .delivered(_, let outcome) in inputs {
@@ -131,7 +131,7 @@ struct LedgerWorker {
         (totals.failure, totals.secretProblem) = (machine.failure?.reason, webhook?.secretProblem)
         totals.lastDeliveryFailure = machine.lastDeliveryFailure
         totals.discarded = storage.file.loss.map {
-            "\(LedgerFailure($0.problem).reason); \($0.detail)"
+            "\(StoreFailure($0.problem).reason); \($0.detail)"
         }
         totals.discardedAt = storage.file.loss?.at
         if webhook != nil { totals.backlog = try? storage.backlog() }

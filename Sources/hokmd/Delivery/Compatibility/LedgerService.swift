@@ -81,18 +81,18 @@ package final class LedgerService: Sendable {
 
     /// Runs `body` after the turn of all earlier inputs, and commits its changes.
     package func perform<Value: Sendable>(
-        _ body: @escaping @Sendable (StoredLedger) throws(LedgerFailure) -> Value
-    ) async throws(LedgerFailure) -> Value {
+        _ body: @escaping @Sendable (StoredLedger) throws(StoreFailure) -> Value
+    ) async throws(StoreFailure) -> Value {
         // Queries would pile up behind a disk that hangs.
         if let since = totals.busySince, since.duration(to: .now) > QueryLimits.answerTimeMax {
-            throw LedgerFailure(totals.failure ?? "the disk does not answer")
+            throw StoreFailure(totals.failure ?? "the disk does not answer")
         }
-        let result: Result<Value, LedgerFailure> = await withCheckedContinuation { waiter in
+        let result: Result<Value, StoreFailure> = await withCheckedContinuation { waiter in
             queue.async { [self] in
                 worker.withLock { worker in
                     waiter.resume(
-                        returning: Result { [storage = worker?.storage] () throws(LedgerFailure) in
-                            guard let storage else { throw LedgerFailure("the ledger is not open") }
+                        returning: Result { [storage = worker?.storage] () throws(StoreFailure) in
+                            guard let storage else { throw StoreFailure("the ledger is not open") }
                             let value = try body(storage)
                             try storage.attempt(storage.file.commit)
                             return value
@@ -144,7 +144,7 @@ package final class LedgerService: Sendable {
     }
 
     private func reportLock() {
-        let (totals, reason) = (totals, LedgerFailure(.locked).reason)
+        let (totals, reason) = (totals, StoreFailure(.locked).reason)
         guard totals.failure == nil, let since = totals.busySince,
             .now - since > Self.lockReportedAfter
         else { return }
@@ -152,7 +152,7 @@ package final class LedgerService: Sendable {
         logger.error("results not written", metadata: ["reason": "\(reason)"])
     }
 
-    private func deliver(_ entry: LedgerEntry) {
+    private func deliver(_ entry: SiteEntry) {
         options.webhook?.send(id: entry.webhookID, body: entry.body) { [self, key = entry.key] in
             submit(.delivered(key: key, $0))
             guard let reason = $0.failure else { return }

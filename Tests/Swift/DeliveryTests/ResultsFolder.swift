@@ -5,7 +5,7 @@ import Logging
 import Platform
 import Store
 
-@testable import Ledger
+@testable import Delivery
 
 /// A state directory for one test.
 final class ResultsFolder: Sendable {
@@ -30,7 +30,7 @@ final class ResultsFolder: Sendable {
     }
 
     /// Stores the entries, and closes the file.
-    func fill(_ entries: [LedgerEntry]) throws {
+    func fill(_ entries: [SiteEntry]) throws {
         let storage = open()
         try storage.store(entries)
         storage.file.close()
@@ -45,15 +45,15 @@ final class ResultsFolder: Sendable {
     }
 }
 
-extension LedgerEntry {
+extension SiteEntry {
     static let sampleTime: UInt64 = 1_800_000_000
 
     /// An order, if `event` is nil.
     static func sample(
         _ key: String, _ event: WebhookEvent? = .matchEnded, time: UInt64 = sampleTime,
         isDelivered: Bool = false, bytes: Int = 2_000
-    ) -> LedgerEntry {
-        var entry = LedgerEntry(
+    ) -> SiteEntry {
+        var entry = SiteEntry(
             key: key, event: event, webhookID: "msg_\(key)", room: RoomCode(number: 7),
             digest: .max,
             fingerprint: 1 << 63, time: time, ref: [], data: Array(repeating: 0x31, count: bytes))
@@ -64,7 +64,7 @@ extension LedgerEntry {
 
 extension StoredLedger {
     /// Commits the entries. Undelivered events are due.
-    func store(_ entries: [LedgerEntry]) throws(LedgerFailure) {
+    func store(_ entries: [SiteEntry]) throws(StoreFailure) {
         for entry in entries { try put(entry, due: entry.isOrder || entry.isDelivered ? nil : 1) }
         try commit()
     }
@@ -73,9 +73,9 @@ extension StoredLedger {
         readClocks = { ClockReading(system: system, steady: steady ?? system) }
     }
 
-    func prune() throws(LedgerFailure) -> Int { try LedgerUpkeep(self).prune() ?? 0 }
+    func prune() throws(StoreFailure) -> Int { try LedgerUpkeep(self).prune() ?? 0 }
 
     var keys: [String] {
-        get throws(LedgerFailure) { try changes(after: 0, limit: .max).map(\.1.key).sorted() }
+        get throws(StoreFailure) { try changes(after: 0, limit: .max).map(\.1.key).sorted() }
     }
 }

@@ -23,9 +23,9 @@ struct LedgerUpkeep {
     /// Deletes some of the oldest events if they have expired or the file is too large.
     ///
     /// - Returns: how many it has deleted; nil if it had nothing to do.
-    func prune() throws(LedgerFailure) -> Int? {
+    func prune() throws(StoreFailure) -> Int? {
         let (excess, time) = (try excessPages(), storage.readClocks())
-        func oldest(from first: Int64, before end: Int64) throws(LedgerFailure) -> [LedgerRow] {
+        func oldest(from first: Int64, before end: Int64) throws(StoreFailure) -> [LedgerRow] {
             try storage.rows(
                 """
                 event IS NOT NULL AND owed IS NULL AND coalesce(stored, time) >= ? \
@@ -53,7 +53,7 @@ struct LedgerUpkeep {
 
     /// Whether the file is too large, and most of it is undelivered results of orders and pools.
     /// Guests' results do not count, or guests could keep a site from ordering.
-    func isFull() throws(LedgerFailure) -> Bool {
+    func isFull() throws(StoreFailure) -> Bool {
         guard try excessPages() > 0 else { return false }
         let stakes = "SELECT count(*) FROM entries WHERE owed = \(LedgerRow.Debt.stake.rawValue)"
         return try 2 * number(stakes) > number("SELECT count(*) FROM entries")
@@ -61,7 +61,7 @@ struct LedgerUpkeep {
 
     /// Verifies the next rows and their keys' index: all of them after each start, and once a day.
     /// So damage is found while other ledgers still have the entry.
-    mutating func scrub() throws(LedgerFailure) {
+    mutating func scrub() throws(StoreFailure) {
         if scrubbed == nil, nextScrub <= .now {
             try storage.attempt(storage.file.open)
             (scrubbed, nextScrub) = ((0, storage.head), .now + Self.scrubInterval)
@@ -83,7 +83,7 @@ struct LedgerUpkeep {
     /// gave any result up after three days.
     ///
     /// - Returns: whether a webhook owes it.
-    private func recordDebt(of row: LedgerRow) throws(LedgerFailure) -> Bool {
+    private func recordDebt(of row: LedgerRow) throws(StoreFailure) -> Bool {
         guard storage.hasWebhook, let debt = row.debt else { return false }
         guard row.owed != debt || row.due == nil else { return true }
         try storage.write(
@@ -92,11 +92,11 @@ struct LedgerUpkeep {
         return true
     }
 
-    private func excessPages() throws(LedgerFailure) -> Int {
+    private func excessPages() throws(StoreFailure) -> Int {
         try number("PRAGMA page_count") - storage.fileBytesMax / LedgerSchema.pageBytes
     }
 
-    private func number(_ query: String) throws(LedgerFailure) -> Int {
+    private func number(_ query: String) throws(StoreFailure) -> Int {
         try storage.read(query, []) { Int($0.integer(0)) }.first ?? 0
     }
 }

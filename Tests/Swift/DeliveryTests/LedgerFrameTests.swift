@@ -3,10 +3,10 @@ import Game
 import Link
 import Testing
 
-@testable import Ledger
+@testable import Delivery
 
 struct LedgerFrameTests {
-    private static let entry = LedgerEntry(
+    private static let entry = SiteEntry(
         key: "cup:1", event: .matchEnded, webhookID: "msg_1", room: RoomCode("ABCDEF"), digest: 7,
         fingerprint: 9, time: 1_800_000_000, ref: Array("[50]".utf8), data: Array("{}".utf8))
 

@@ -8,7 +8,7 @@ internal import Policy
 
 /// Feeds a scaler's `ClusterRecords`, saves them, and starts the policy comparisons. Must be used on
 /// the scaler's event loop only.
-final class RecordKeeper {
+final class ScalerRecorder {
     private(set) var records: ClusterRecords
     private(set) var comparisons = ComparisonSchedule()
     let thread = ComparisonThread()

@@ -14,7 +14,7 @@ public enum WebhookEvent: String, CaseIterable, Sendable {
 }
 
 /// What a ledger stores under one key: an order, the result that replaces it, or another event.
-public struct LedgerEntry: Equatable, Sendable {
+public struct SiteEntry: Equatable, Sendable {
     /// The ID of a match, or that of an event after a `/`, which no match has.
     public var key: String
     /// Nil for an order.
@@ -111,18 +111,18 @@ public struct LedgerEntry: Equatable, Sendable {
     }
 
     /// Whether both can't be true of one match. A result only continues an order.
-    public func contradicts(_ stored: LedgerEntry) -> Bool {
+    public func contradicts(_ stored: SiteEntry) -> Bool {
         !(isResult && stored.isOrder) && (event, fingerprint) != (stored.event, stored.fingerprint)
     }
 
     /// Whether the entry is further on its way than this one. Of two results, the site has one.
-    package func replaces(_ stored: LedgerEntry) -> Bool {
+    package func replaces(_ stored: SiteEntry) -> Bool {
         (isResult && stored.isOrder) || (isDelivered && !stored.isDelivered)
     }
 }
 
 /// Why a disk could not be read or written.
-public struct LedgerFailure: Error, Equatable, Sendable {
+public struct StoreFailure: Error, Equatable, Sendable {
     public let reason: String
 
     public init(_ reason: String) { self.reason = reason }
@@ -143,7 +143,7 @@ public enum ShortHash {
 
 // MARK: Encoding, the same on links and in the store
 
-extension LedgerEntry {
+extension SiteEntry {
     public func write(to writer: inout WireWriter) {
         writer.text(key)
         writer.count(event.flatMap(WebhookEvent.allCases.firstIndex).map { $0 + 1 } ?? 0)

@@ -15,7 +15,7 @@ package struct RetrySchedule {
     private static let overduePerTurn = 16
 
     /// Stores the end of a request.
-    func record(_ outcome: DeliveryOutcome, of key: String) throws(LedgerFailure) {
+    func record(_ outcome: DeliveryOutcome, of key: String) throws(StoreFailure) {
         guard var entry = try storage.entry(key) else { return }
         // An operator has asked for it again, or has given it up meanwhile.
         guard !entry.isDelivered else { return try storage.reschedule(key, due: nil, waited: 0) }
@@ -29,7 +29,7 @@ package struct RetrySchedule {
 
     /// The time of the next attempt after a failed one, if there is one, and the entry's age then.
     package static func retry(
-        of entry: LedgerEntry, after outcome: DeliveryOutcome, waited: Milliseconds,
+        of entry: SiteEntry, after outcome: DeliveryOutcome, waited: Milliseconds,
         now: Milliseconds
     ) -> (due: Milliseconds?, waited: Milliseconds) {
         let (key, age) = (entry.key, min(waited, ageMax))
@@ -47,7 +47,7 @@ package struct RetrySchedule {
     ///
     /// A result with a stake becomes a new change, which the sender copies. The sender may have
     /// delivered and pruned it while this ledger was away, and it would then be owed here for ever.
-    func standBy() throws(LedgerFailure) {
+    func standBy() throws(StoreFailure) {
         let hour = Self.delays.upperBound
         for (key, due) in try storage.schedule(limit: Self.overduePerTurn) where due <= now - hour {
             let age = try age(of: key) + hour
@@ -58,7 +58,7 @@ package struct RetrySchedule {
         }
     }
 
-    private func age(of key: String) throws(LedgerFailure) -> Milliseconds {
+    private func age(of key: String) throws(StoreFailure) -> Milliseconds {
         min(try storage.waited(key), Self.ageMax)
     }
 }

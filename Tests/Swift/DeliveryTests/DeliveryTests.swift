@@ -4,7 +4,7 @@ import Gossip
 import Link
 import Testing
 
-@testable import Ledger
+@testable import Delivery
 
 /// A lone ledger, whose site the test plays.
 struct DeliveryTests {
@@ -25,7 +25,7 @@ struct DeliveryTests {
             let view = View(number: 1, lineage: 1 << 40, servers: [], voters: Voters([]))
             let posts = (0..<entries).map { number in
                 LedgerInput.post(
-                    LedgerEntry(
+                    SiteEntry(
                         result == nil ? .alarm : .matchEnded, origin: "\(number)", time: 0,
                         data: Array((result ?? "").utf8)))
             }
@@ -101,7 +101,7 @@ struct DeliveryTests {
 
     @Test func aStandbyOffersItsStakesAgainAndGivesOtherEventsUp() throws {
         let storage = MemoryLedger(identity: 1)
-        for entry in [LedgerEntry.sample("stake"), .sample("other", .alarm)] {
+        for entry in [SiteEntry.sample("stake"), .sample("other", .alarm)] {
             storage.put(entry, due: 0)
         }
         for hour: Int64 in 1...80 {

@@ -6,11 +6,11 @@ import Platform
 import TestSupport
 import Testing
 
-@testable import Ledger
+@testable import Delivery
 
 @Suite struct BadResultsFileTests {
     private static func reason(_ body: () throws -> Void) -> String? {
-        #expect(throws: LedgerFailure.self, performing: body)?.reason
+        #expect(throws: StoreFailure.self, performing: body)?.reason
     }
 
     /// The limit belongs to a whole process, so the test runs in a child.
@@ -81,7 +81,7 @@ import Testing
     @Test func `a flipped bit changes no entry, and costs at most a page under an alarm`() throws {
         var random = SplitMix64(seed: TestSeed.value)
         let (original, entries) = (
-            try ResultsFolder(), (10..<50).map { LedgerEntry.sample("k\($0)") }
+            try ResultsFolder(), (10..<50).map { SiteEntry.sample("k\($0)") }
         )
         try original.fill(entries)
         for _ in 0..<120 {
@@ -155,7 +155,7 @@ import Testing
         #expect(inbox.all.count == 2 + LedgerInbox.framesMax / frames.count)
         guard case .send(let batch, _)? = worker.turn(inbox).first,
             case .status(let status)? = batch.frames.first
-        else { throw LedgerFailure("no status was sent") }
+        else { throw StoreFailure("no status was sent") }
         #expect(batch.frames.count == 1 && !status.isWorking)
     }
 }

@@ -11,7 +11,7 @@ public enum LedgerInput: Sendable {
     case linkDown(LinkID)
     case received(FrameBatch<LedgerFrame>, on: LinkID)
     /// Stores an event of this node or of another one.
-    case post(LedgerEntry)
+    case post(SiteEntry)
     /// The end of the request that an effect asked for.
     case delivered(key: String, DeliveryOutcome)
     /// An operator has asked for events again, or a test has passed. This ends a pause.
@@ -22,7 +22,7 @@ public enum LedgerInput: Sendable {
 public enum LedgerEffect: Equatable, Sendable {
     case send(FrameBatch<LedgerFrame>, on: LinkID)
     /// Post this to the site, and then pass `delivered`.
-    case deliver(LedgerEntry)
+    case deliver(SiteEntry)
     /// Whether the keeper must stay linked to the servers, because no other ledger may have all
     /// entries of this one. It is false at the start.
     case needsLinks(Bool)
@@ -39,7 +39,7 @@ public struct LedgerMachine {
     private let events: Set<WebhookEvent>
     public private(set) var status: LedgerStatus
     /// Why the storage has failed, until it works again.
-    public private(set) var failure: LedgerFailure?
+    public private(set) var failure: StoreFailure?
     public private(set) var isSender = false
     private var servers = LinkedServers()
     private var peers = LedgerPeers()
@@ -89,11 +89,11 @@ public struct LedgerMachine {
     }
 
     public mutating func turn(_ inputs: [LedgerInput], now: Milliseconds) -> [LedgerEffect] {
-        var due: [LedgerEntry] = []
+        var due: [SiteEntry] = []
         for input in inputs { observe(input, now: now) }
         // Lookups are answered even while writes fail: this ledger may be the only one with the entry.
         var isWriting = failure == nil || timers.retryAt ?? .max <= now
-        do throws(LedgerFailure) {
+        do throws(StoreFailure) {
             if isWriting, failure != nil {
                 try storage.setCursor(UInt64(now), of: status.node, identity: 0)
             }
@@ -155,7 +155,7 @@ public struct LedgerMachine {
     }
 
     private mutating func store(_ input: LedgerInput, isWriting: Bool, now: Milliseconds)
-        throws(LedgerFailure)
+        throws(StoreFailure)
     {
         switch input {
         case .received(let batch, let link):
@@ -169,7 +169,7 @@ public struct LedgerMachine {
 
     private mutating func handle(
         _ frame: LedgerFrame, on link: LinkID, _ isWriting: Bool, now: Milliseconds
-    ) throws(LedgerFailure) {
+    ) throws(StoreFailure) {
         switch frame {
         case .lookUp(let ticket, let key):
             servers.send(.answer(ticket: ticket, try storage.entry(key)), on: link)
@@ -210,8 +210,8 @@ public struct LedgerMachine {
     ///
     /// - Returns: the stored entry, if the new one contradicts it.
     @discardableResult
-    private mutating func merge(_ entry: LedgerEntry, now: Milliseconds) throws(LedgerFailure)
-        -> LedgerEntry?
+    private mutating func merge(_ entry: SiteEntry, now: Milliseconds) throws(StoreFailure)
+        -> SiteEntry?
     {
         if let event = entry.event, !entry.isResult, !events.contains(event) { return nil }
         let stored = try storage.entry(entry.key)
@@ -225,11 +225,11 @@ public struct LedgerMachine {
         return stored.flatMap { entry.contradicts($0) ? $0 : nil }
     }
 
-    private func page(after cursor: LedgerCursor) throws(LedgerFailure) -> (
-        [LedgerEntry], through: UInt64
+    private func page(after cursor: LedgerCursor) throws(StoreFailure) -> (
+        [SiteEntry], through: UInt64
     ) {
         let after = cursor.identity == storage.identity ? cursor.change : 0
-        var (entries, through, bytes) = ([LedgerEntry](), after, 0)
+        var (entries, through, bytes) = ([SiteEntry](), after, 0)
         for (change, entry) in try storage.changes(after: after, limit: Self.pageEntriesMax)
         where bytes < Self.pageBytesMax {
             invariant(change > through, "changes are copied in their order")
@@ -240,7 +240,7 @@ public struct LedgerMachine {
     }
 
     /// Does what is due, and returns the entries to send to the site.
-    private mutating func work(now: Milliseconds) throws(LedgerFailure) -> [LedgerEntry] {
+    private mutating func work(now: Milliseconds) throws(StoreFailure) -> [SiteEntry] {
         noticeLoss(now: now)
         if status.isKeeper {
             for (peer, link) in peers.startPulls(now: now) {
@@ -313,7 +313,7 @@ private struct OrderPatrol {
 
     /// - Parameter storage: nil while another ledger does this.
     mutating func advance(in storage: (any LedgerStorage)?, now: Milliseconds)
-        throws(LedgerFailure) -> [(String, RoomCode)]
+        throws(StoreFailure) -> [(String, RoomCode)]
     {
         guard let storage, storage.head != idleAtChange ?? 0 else {
             deadline = nil

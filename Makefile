@@ -170,6 +170,11 @@ bench-site: bench release
 bench-backup: check-dependencies release
 	Tools/bench/cluster/backup $(PROGRAM) $(FLAGS)
 
+# The import of 300,000 results from the files of release 0.3.0.
+.PHONY: bench-import
+bench-import: check-dependencies release released-packages
+	Tools/bench/cluster/import $(PROGRAM) $$(grep _0.3.0_ .build/released/list) $(FLAGS)
+
 # The store in PostgreSQL beside the built-in one, and with three million results.
 .PHONY: bench-postgres
 bench-postgres: check-dependencies release

@@ -83,7 +83,8 @@ extension Target {
 
 /// The folders in `Sources/hokmd` that are not part of the target `hokmd`.
 let otherFolders = [
-    "Admin", "ClusterStore", "Dashboard", "EmbeddedFiles", "Gateway", "HTTPClient", "Delivery",
+    "Admin", "ClusterStore", "Dashboard", "Delivery", "EmbeddedFiles", "Gateway", "HTTPClient",
+    "Import",
     "Link", "Load", "Postgres", "Referee", "Rooms", "Scaler", "Sockets", "Store", "StoreFile",
     "WebClient",
 ]
@@ -127,9 +128,10 @@ let sources: [Target] = [
     .module("HTTPClient", "Sources/hokmd/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
     .module("Link", "Sources/hokmd/Link", ["CLZ4", "PlayerProtocol", "Sockets"] + io),
     .module("Store", "Sources/hokmd/Store", ["CSQLite", "Gossip"]),
-    .module("Delivery", "Sources/hokmd/Delivery", ["HTTPClient", "Link", "Store"] + io),
+    .module("Delivery", "Sources/hokmd/Delivery", ["HTTPClient", "Link"] + io),
     .module("ClusterStore", "Sources/hokmd/ClusterStore", ["Delivery", "DequeModule"]),
-    .module("StoreFile", "Sources/hokmd/StoreFile", ["ClusterStore"]),
+    .module("StoreFile", "Sources/hokmd/StoreFile", ["ClusterStore", "Store"]),
+    .module("Import", "Sources/hokmd/Import", ["ClusterStore", "Store"]),
     .module("Postgres", "Sources/hokmd/Postgres", ["StoreFile"]),
     .module(
         "Rooms", "Sources/hokmd/Rooms", ["ClusterStore", "DequeModule", "HeapModule"] + io),
@@ -149,7 +151,8 @@ let sources: [Target] = [
     .program(
         "hokmd", "Sources/hokmd",
         [
-            "Admin", "CKernel", "Load", "Postgres", "Scaler", "ArgumentParser", "ServiceLifecycle",
+            "Admin", "CKernel", "Import", "Load", "Postgres", "Scaler", "ArgumentParser",
+            "ServiceLifecycle",
             "UnixSignals",
         ],
         exclude: otherFolders),
@@ -176,7 +179,8 @@ var tools: [Target] = [
         ["CMalloc", "Gateway", "Load", "Mocks", "Policy", "ArgumentParser", "NIOWebSocket"],
         exclude: ["cluster", "crowd", "peers", "strong"]),
 
-    .module("FuzzTargets", "Tools/fuzz/Targets", ["Gateway", "Rooms", "Scaler", "Simulation"]),
+    .module(
+        "FuzzTargets", "Tools/fuzz/Targets", ["Gateway", "Import", "Rooms", "Scaler", "Simulation"]),
 ]
 
 // Flags of the Makefile's release builds, each measured in docs/decisions/build-flags.md. Other
@@ -224,11 +228,11 @@ var tests: [Target] = [
     .tests("PolicyTests", ["Policy"]),
     .tests("GossipTests", ["Gossip"]),
     .tests("LinkTests", ["Link", "NIOEmbedded"]),
-    .tests("StoreTests", ["Store"]),
+    .tests("ImportTests", ["Import"]),
     .tests("DeliveryTests", ["Delivery", "Mocks"]),
     .tests("ClusterStoreTests", ["ClusterStore"]),
     .tests("StoreFileTests", ["Postgres"]),
-    .tests("RoomsTests", ["Rooms"]),
+    .tests("RoomsTests", ["Import", "Rooms"]),
     .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
     .tests("ScalerTests", ["Scaler", "NIOHTTP1"]),
     .tests("AdminTests", ["Admin", "hokmd", "NIOEmbedded"]),

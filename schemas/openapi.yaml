@@ -572,8 +572,8 @@ paths:
     post:
       operationId: downgrade
       tags: [actions]
-      summary: Has the cluster store its data as release 0.3.0 does, until this node restarts.
-      description: If that takes over 5 s, the answer is 503 and the migration goes on. Repeat the request then.
+      summary: Prepares the return to the previous minor release.
+      description: Release 0.4.0 reads all files of this release, so the request changes nothing.
       requestBody:
         content:
           application/json:

@@ -110,12 +110,12 @@ Status:
             connected: {$ref: "#/Names"}
             failing: {$ref: "#/Names"}
     migration:
-      description: It is null unless the cluster stores its data as release 0.3.0 does, or migrates.
+      description: It is null unless the files of release 0.3.0 are being imported, or nodes of 0.4.0 try to go back.
       type: [object, "null"]
       properties:
         state: {type: string, enum: [keepers, entering, leaving]}
         held_by:
-          description: The nodes that run 0.3.0, or have got `hokmd downgrade`.
+          description: The nodes that run a release before 0.4.0, or have got its `hokmd downgrade`.
           type: array
           items: {type: string}
         waits_for: {type: [string, "null"]}

@@ -1,7 +1,8 @@
 internal import Core
 
-// Release 0.3.0 forwards a member's record without its capabilities, its machine and its scaler's rank. The table's
-// hash does not show that, and SWIM ignores a second record with the same incarnation.
+// An incompatible node of release 0.3.0 or earlier still gossips. It forwards a member's record without its
+// capabilities, its machine and its scaler's rank. The table's hash does not show that, and SWIM ignores a second
+// record with the same incarnation.
 
 extension Member {
     /// This record, with the fields that only `other` has. All but the rank are constant while a process runs.
@@ -17,7 +18,7 @@ extension Member {
         var whole = self
         whole.metadata.machine = other.metadata.machine
         whole.metadata.capabilities = other.metadata.capabilities
-        whole.metadata.holdsKeepers = other.metadata.holdsKeepers
+        whole.metadata.wantsDowngrade = other.metadata.wantsDowngrade
         whole.metadata.scalerRank = rank
         return whole
     }

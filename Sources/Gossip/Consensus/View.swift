@@ -62,7 +62,7 @@ public struct View: Equatable, Sendable {
     /// In ascending order of id, each id once.
     public let servers: [Server]
     public let voters: Voters
-    /// Nil while the cluster stores its data as release 0.3.0 does.
+    /// Nil only in a view that an earlier release has chosen. See `awaitsImport`.
     public let store: StoreView?
 
     /// Sorts the servers by id. The caller must pass each id only once.

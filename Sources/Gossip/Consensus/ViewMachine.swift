@@ -287,6 +287,9 @@ public struct ViewMachine: Sendable {
             return
         }
         let record = Promises(disk: disk, view: view, voter: voter)
+        if let stored = writes.lastStored, stored.view?.lineage == view?.lineage {
+            precondition(voter.keepsPromises(of: stored.voter), "a voter's ballot never falls")
+        }
         guard !writes.attach(action, to: record) else { return }
         let token = writes.add(record, then: action)
         effects.append(.persist(record, token: token))

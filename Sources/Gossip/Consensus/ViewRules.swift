@@ -34,11 +34,11 @@ enum ViewRules {
 
     // MARK: A view and the next one
 
-    /// The next view has the next number and belongs to the same cluster. A store that it
-    /// gains is not in use yet.
+    /// The next view has the next number and belongs to the same cluster. It keeps a store, and one
+    /// that it gains is not in use yet.
     static func mayFollow(_ next: View, after view: View) -> Bool {
         next.number == view.number + 1 && next.lineage == view.lineage
-            && (view.store != nil || !next.usesStore)
+            && (view.store == nil ? next.awaitsImport : next.store != nil)
             && mayFollow(next.voters, after: view.voters)
             && !view.servers.contains { returnsToWarming($0, in: next) }
     }
@@ -58,12 +58,17 @@ enum ViewRules {
     /// Whether a voter agrees that `proposal` follows `view`. This stops a wrong suspicion: by the
     /// voter's own evidence, each removed server must be gone or excluded for its broken links, no
     /// added one may be excluded, and each removed voter must be gone or no longer needed.
-    /// `ReplicaPlan` checks the replicas.
+    /// `ReplicaPlan` checks the replicas, and `ImportPlan` a first store.
     static func voterAgrees(
         to proposal: View, after view: View, with change: StoreChange? = nil, evidence: Evidence,
         now: Instant
     ) -> Bool {
         guard mayFollow(proposal, after: view) else { return false }
+        if view.store == nil, proposal.store != nil,
+            !ImportPlan(view: view, evidence: evidence).mayBegin
+        {
+            return false
+        }
         if let store = proposal.store,
             !ReplicaPlan(view: view, evidence: evidence, now: now).agrees(to: store, with: change)
         {

@@ -19,6 +19,8 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
     case nameTaken(String, at: String)
     /// This server is new, and can't link to a server that has rooms.
     case incompatible(VersionConflict)
+    /// The cluster's data is not in the store, and a node of this earlier release still runs.
+    case notMigrated(node: String, release: String)
 
     public var description: String {
         switch self {
@@ -42,6 +44,10 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
             "a node named \(name) is in the cluster already, at \(address); choose another name with --name"
         case .incompatible(let conflict):
             "incompatible versions: \(conflict); run at most two consecutive minor releases in a cluster"
+        case .notMigrated(let node, let release):
+            "incompatible versions: \(node) runs hokmd \(release), and its cluster has not finished "
+                + "the migration to the store; run 0.4.0 on all nodes until hokmd status has no line "
+                + "'format', or stop all nodes and upgrade them together"
         }
     }
 

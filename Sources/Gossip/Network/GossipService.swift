@@ -229,10 +229,13 @@ public final class GossipService: Sendable {
     ///   a store ignores such a report, since it would restore their rooms at once.
     public func reportEnded(_ ids: Set<NodeID>, areCertain: Bool = false) {
         run { driver in
-            guard areCertain || driver.views.view?.usesStore != true else { return }
+            guard areCertain || driver.views.view?.awaitsImport != false else { return }
             driver.input { _ in driver.viewInputs.append(.ended(ids)) }
         }
     }
+
+    /// Ends the node, as an error of gossip itself does.
+    public func fail(_ error: GossipError) { failing.yield(error) }
 
     /// Passes a request of this node's store to the voters, and repeats it until a later view exists.
     public func request(_ request: ReplicaRequest) {

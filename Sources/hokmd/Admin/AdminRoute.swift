@@ -95,7 +95,7 @@ package enum AdminAction: Hashable, Sendable {
     case recover(lost: [String])
     /// Goes on with a database that the store has refused.
     case recoverDatabase
-    /// Has the cluster store its data as release 0.3.0 does, until this node restarts.
+    /// Prepares the return to the previous release, which needs nothing.
     case downgrade
     /// Issues an invitation for one new node. The answer is secret and never logged.
     case invite(expires: String?)

@@ -60,8 +60,10 @@ extension Failure {
         }
         if let error = error as? GossipError {
             // systemd does not restart after 78. Each restart would hold up the cluster again.
-            if case .incompatible = error { end(Failure(.badConfiguration, error.description)) }
-            end(Failure(.unavailable, error.description))
+            switch error {
+            case .incompatible, .notMigrated: end(Failure(.badConfiguration, error.description))
+            default: end(Failure(.unavailable, error.description))
+            }
         }
         if error is AdminStartError || error is AuditKey.FileError || error is AuditFault {
             end(Failure(.badConfiguration, "\(error)"))

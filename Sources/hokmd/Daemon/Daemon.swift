@@ -91,9 +91,9 @@ struct Daemon: Sendable {
         try settings.requireAddresses()
         let folder = settings.stateDirectory?.text
         let storeURL = try settings.storeURL()
-        var storeLoss: String?
+        var storeStart = StoreStart()
         if let folder {
-            storeLoss = try await StoredFormat(folder: folder).check(
+            storeStart = try await StoredState(folder: folder).check(
                 settings, keyring: keyring, log: log)
             try DatabaseStart(settings: settings, keyring: keyring, folder: folder)
                 .run(with: storeURL, log: log)
@@ -103,13 +103,12 @@ struct Daemon: Sendable {
         let signals = await Signals(log: log)
         let inheritance = try await predecessor?.inherit(settings, connections: connectionsMax)
         let gossip = try await startGossip(keyring, inheriting: inheritance?.gossip, log: log)
-        MigrationReport.logChanges(of: gossip, to: log)
         if let folder {
             MachineFile(folder: folder).save()
             ClockFile(folder: folder).keepSaving()
         }
         let node = LocalNode(
-            name: gossip.snapshot.own.name, storeLoss: storeLoss, storeURL: storeURL)
+            name: gossip.snapshot.own.name, storeURL: storeURL)
         let recent = folder.map {
             RecentFile(folder: $0, node: node, isHandover: predecessor != nil)
         }
@@ -133,7 +132,8 @@ struct Daemon: Sendable {
         let (services, admin) =
             services(
                 node, connectionsMax: connectionsMax, log: log, gossip: gossip, keyring: keyring,
-                output: output, supervisor: supervisor, inheritance: inheritance)
+                output: output, supervisor: supervisor, storeStart: storeStart,
+                inheritance: inheritance)
         var configuration = ServiceGroupConfiguration(
             services: (services + (scaler.map { [$0] } ?? [])).map {
                 .init(service: $0, successTerminationBehavior: .gracefullyShutdownGroup)
@@ -178,6 +178,12 @@ struct Daemon: Sendable {
         if case .success = outcome { recent?.close() }
         await gossip.close()
         try outcome.get()
+        if node.game?.importer?.hasFailedToDrain == true {
+            throw Failure(
+                .unavailable,
+                "the store has not imported this node's files in time; keep its state-dir, and start it again"
+            )
+        }
         if node.store?.hasFailedToDrain == true {
             throw Failure(
                 .unavailable,
@@ -198,7 +204,7 @@ struct Daemon: Sendable {
             predecessor?.report(error)
             Failure.exit(with: error)
         }
-        if predecessor != nil { await parts.node.game?.storage.open() }
+        if predecessor != nil { await parts.node.store?.open() }
         guard let upgrader else { return }
         await upgrader.run()
         await group.triggerGracefulShutdown()
@@ -245,7 +251,8 @@ struct Daemon: Sendable {
     /// The node's services, in the order in which they start. They stop in reverse order.
     private func services(
         _ node: LocalNode, connectionsMax: Int, log: Logger, gossip: GossipService,
-        keyring: Keyring, output: LogOutput, supervisor: Supervisor?, inheritance: NodeInheritance?
+        keyring: Keyring, output: LogOutput, supervisor: Supervisor?, storeStart: StoreStart,
+        inheritance: NodeInheritance?
     ) -> (all: [any Service], admin: AdminService) {
         var settings = settings
         settings.gatewayLimits.connectionsMax = connectionsMax
@@ -256,13 +263,14 @@ struct Daemon: Sendable {
                 storesRooms: settings.rooms.durability != .off,
                 hasWebhookURL: settings.site.webhookURL != nil))
         let cluster = ClusterService(
-            gossip: gossip, node: node, log: log, hasRooms: settings.mode.hasRooms)
+            gossip: gossip, node: node, log: log, hasRooms: settings.mode.hasRooms,
+            wasMember: storeStart.hasView)
         let admin = AdminService(
             settings: settings, node: node, keyring: keyring, source: source,
             inherits: inheritance != nil, log: log)
         let game = GameService(
             settings: settings, node: node, log: log, gossip: gossip, keyring: keyring,
-            inheritance: inheritance?.players)
+            storeStart: storeStart, inheritance: inheritance?.players)
         let follower = KeyFollower(settings: settings, gossip: gossip, reload: reload)
         let all: [(any Service)?] = [
             cluster, supervisor, admin, game, MainNode.isBeside ? follower : nil,

@@ -36,12 +36,9 @@ package struct Deliveries {
     /// The requests that have failed since the site last worked.
     private var failures = 0
     private var probeAt = Milliseconds.min
-    /// Since when the site has accepted no request.
-    private var failingSince: Milliseconds?
     /// The end of the pause that the site has asked for.
     package private(set) var pausedUntil = Milliseconds.min
     package private(set) var lastFailure: String?
-    package private(set) var isRejected = false
     /// When `start` must be called next.
     package private(set) var deadline: Milliseconds?
 
@@ -51,8 +48,6 @@ package struct Deliveries {
     /// After so many failures in a row the site is down, and gets one retry a second.
     private static let failuresMax = 8
     private static let probeInterval: Milliseconds = 1_000
-    /// After this long, another ledger tries: only this node's firewall may be wrong.
-    private static let rejectedAfter: Milliseconds = 30_000
 
     package init() {}
 
@@ -98,12 +93,6 @@ package struct Deliveries {
         inFlight.insert(key)
     }
 
-    /// Call this while another ledger is the sender.
-    package mutating func standBy(hasBacklog: Bool) {
-        (deadline, fresh) = (nil, [])
-        if !hasBacklog { forgetFailures() }
-    }
-
     /// Ends a pause, and treats the site as working again.
     package mutating func resume() { (pausedUntil, failures) = (.min, 0) }
 
@@ -111,8 +100,7 @@ package struct Deliveries {
     package mutating func finish(_ key: String, _ outcome: DeliveryOutcome, now: Milliseconds) {
         inFlight.remove(key)
         switch outcome {
-        case .accepted: return forgetFailures()
-        case .refused: failures = 0
+        case .accepted, .refused: failures = 0
         case .failed(_, let retryAfter):
             failures += 1
             // A burst that meets an outage joins the backlog.
@@ -120,12 +108,7 @@ package struct Deliveries {
             pausedUntil = max(
                 pausedUntil, now + min(retryAfter ?? 0, RetrySchedule.delays.upperBound))
         }
-        let since = failingSince ?? now
-        (failingSince, lastFailure) = (since, outcome.failure)
-        isRejected = now - since >= Self.rejectedAfter
+        lastFailure = outcome.failure
     }
 
-    private mutating func forgetFailures() {
-        (failures, failingSince, isRejected, lastFailure) = (0, nil, false, nil)
-    }
 }

@@ -13,7 +13,7 @@ public enum WebhookEvent: String, CaseIterable, Sendable {
     case alarm
 }
 
-/// What a ledger stores under one key: an order, the result that replaces it, or another event.
+/// What the store has under one key: an order, the result that replaces it, or another event.
 public struct SiteEntry: Equatable, Sendable {
     /// The ID of a match, or that of an event after a `/`, which no match has.
     public var key: String
@@ -119,13 +119,6 @@ public struct SiteEntry: Equatable, Sendable {
     package func replaces(_ stored: SiteEntry) -> Bool {
         (isResult && stored.isOrder) || (isDelivered && !stored.isDelivered)
     }
-}
-
-/// Why a disk could not be read or written.
-public struct StoreFailure: Error, Equatable, Sendable {
-    public let reason: String
-
-    public init(_ reason: String) { self.reason = reason }
 }
 
 /// BLAKE2b-128, for IDs, digests and fingerprints.

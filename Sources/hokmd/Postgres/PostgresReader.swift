@@ -19,26 +19,26 @@ package struct PostgresReader: StoreReader {
         try !entries("WHERE key = $1 AND event = 'match.ended'", [.text(id)]).isEmpty
     }
 
-    package func results(after start: StoredLedger.Position, limit: Int) throws(StoreFailure)
+    package func results(after start: EventPosition, limit: Int) throws(StoreFailure)
         -> [SiteEntry]
     {
         try entries("WHERE event = 'match.ended' AND \(Self.page)", Self.page(start, limit))
             .map(\.entry)
     }
 
-    package func events(after start: StoredLedger.Position, undeliveredOnly: Bool, limit: Int)
-        throws(StoreFailure) -> [StoredLedger.Position]
+    package func events(after start: EventPosition, undeliveredOnly: Bool, limit: Int)
+        throws(StoreFailure) -> [EventPosition]
     {
         try store.session.query(
             """
             SELECT time, key FROM hokmd.entries
             WHERE event IS NOT NULL \(undeliveredOnly ? "AND NOT delivered" : "") AND \(Self.page)
             """, Self.page(start, limit)
-        ).map { StoredLedger.Position(time: $0.bits(0), key: $0.text(1)) }
+        ).map { EventPosition(time: $0.bits(0), key: $0.text(1)) }
     }
 
     package func events(
-        of user: String, after start: StoredLedger.Position, resultsOnly: Bool, limit: Int
+        of user: String, after start: EventPosition, resultsOnly: Bool, limit: Int
     ) throws(StoreFailure) -> [StoredEntry] {
         try store.session.query(
             """
@@ -65,7 +65,7 @@ package struct PostgresReader: StoreReader {
             [.integer(start.storedAt), .integer(start.user), .integer(limit)])
     }
 
-    package func backlog() throws(StoreFailure) -> LedgerTotals.Backlog? {
+    package func backlog() throws(StoreFailure) -> Backlog? {
         try entries("WHERE event IS NOT NULL AND NOT delivered ORDER BY time, key LIMIT 1", [])
             .first?.backlog(of: usage().undelivered, at: store.header().time)
     }
@@ -119,7 +119,7 @@ package struct PostgresReader: StoreReader {
 
     private static let page = "(time, key) > ($1, $2) ORDER BY time, key LIMIT $3"
 
-    private static func page(_ start: StoredLedger.Position, _ limit: Int) -> [PostgresValue] {
+    private static func page(_ start: EventPosition, _ limit: Int) -> [PostgresValue] {
         [.integer(start.time), .text(start.key), .integer(limit)]
     }
 

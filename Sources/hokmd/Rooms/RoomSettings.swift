@@ -82,3 +82,12 @@ public struct RoomSettings: Sendable {
     /// How long a rematch waits for answers after the first one.
     static let rematchAfter: Milliseconds = 30_000
 }
+
+/// When rooms are written to the store.
+public enum Durability: String, CaseIterable, Sendable {
+    /// At the end of a hand, and with every move while no other server has a copy.
+    case auto
+    /// With every move. Games wait while the store can't commit.
+    case move
+    case off
+}

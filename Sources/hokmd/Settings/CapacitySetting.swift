@@ -23,7 +23,7 @@ enum CapacitySetting: SettingValue, Equatable {
 
     var text: String { if case .players(let number) = self { number.text } else { "auto" } }
 
-    /// For release 0.3.0, and for scripts that wrap a launched server. They get their former default for `auto`.
+    /// For scripts that wrap a launched server. They get their former default for `auto`.
     var asNumber: CapacitySetting { self == .auto ? .players(RoomSettings().capacity) : self }
 }
 

@@ -19,7 +19,6 @@ extension Settings {
             modes: mode.modes, capacity: rooms.viewWeight, zone: location.label, version: version)
         options.metadata.deliversResults = deliversResults
         options.metadata.capabilities = .ours
-        options.metadata.holdsKeepers = !allowsStore
         options.metadata.isSpot = isSpot
         options.metadata.machine = machineName
         options.metadata.scalerRank = mode.hasScaler ? .reserve : nil

@@ -11,19 +11,13 @@ extension Settings {
     static let testTable: [Setting] = [
         Setting(
             "time-scale", \.timeScale, in: TimeScale(0.01)...TimeScale(100), inherited: .never,
-            "Real seconds per second of this node's clock. Must be the same on all nodes."),
-        Setting(
-            "store", \.allowsStore, inherited: .always,
-            "With false, the cluster stores its data as release 0.3.0 does."),
+            "Real seconds per second of this node's clock. Must be the same on all nodes.")
     ]
 
     /// Throws if one of these options is used outside a test.
     func requireTest(_ variable: (String) -> String?) throws(SettingsError) {
         guard variable(Self.testVariable) != "1" else { return }
-        // The scaler that has launched this server has passed this check.
-        let isLaunched = variable(Self.inheritedVariable) != nil
-        for setting in Self.testTable
-        where !hasDefault(setting) && !(isLaunched && setting.inherited == .always) {
+        for setting in Self.testTable where !hasDefault(setting) {
             throw .flag("\(setting.flag) is for tests only: it requires \(Self.testVariable)=1")
         }
     }

@@ -50,7 +50,6 @@ struct Settings: Sendable {
     var logLevel = LogLevel.info
     var logFormat = LogFormat.logfmt
     var timeScale = TimeScale.real
-    var allowsStore = true
     /// Variables that are set but ignored, because the configuration file takes precedence.
     var unusedVariables: [String] = []
     /// Whether this launched server requires its scaler's tokens, but can't read their file.

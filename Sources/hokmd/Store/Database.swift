@@ -96,20 +96,6 @@ package final class Database {
         return Statement(handle: statement)
     }
 
-    /// Runs a statement that returns no rows, with as many of the two parameters as are given.
-    func run(_ statement: Statement, _ key: Int64? = nil, _ value: [UInt8]? = nil)
-        throws(StoreProblem)
-    {
-        defer { sqlite3_reset(statement.handle) }
-        errno = 0
-        if let key { sqlite3_bind_int64(statement.handle, 1, key) }
-        let result = value?.withUnsafeBytes { bytes in
-            sqlite3_bind_blob(statement.handle, 2, bytes.baseAddress, CInt(bytes.count), nil)
-            return sqlite3_step(statement.handle)
-        }
-        try check(result ?? sqlite3_step(statement.handle))
-    }
-
     /// Runs a statement with copies of the values, and calls `body` for each row.
     package func query(
         _ statement: Statement, _ values: [Value], _ body: (Row) throws(StoreProblem) -> Void

@@ -15,7 +15,6 @@ package struct DatabaseFiles {
 
     /// The size of the file with its write-ahead log.
     package var bytes: Int { statuses.reduce(0) { $0 + $1.st_size } }
-    package var inodes: [UInt] { statuses.map(\.st_ino) }
     private var statuses: [stat] { ["", "-wal"].compactMap { try? status($0) } }
 
     /// Whether there is a database to open. Call it before each opening.
@@ -26,31 +25,6 @@ package struct DatabaseFiles {
         // SQLite would delete the log of an empty file.
         if file?.st_size ?? 0 == 0, try status("-wal")?.st_size ?? 0 > 0 { throw .damaged }
         return file != nil
-    }
-
-    /// Writes the database that `install` puts in place. If this fails, nothing has changed.
-    ///
-    /// - Parameter fill: receives an empty database without a journal, and must not keep it.
-    package func prepare(_ fill: (Database) throws(StoreProblem) -> Void) throws(StoreProblem) {
-        let draft = path + ".new"
-        func removeDraft() { for ending in [""] + Self.logs { unlink(draft + ending) } }
-        removeDraft()
-        defer { removeDraft() }
-        do { try PrivateFile.create(draft, []) } catch { throw StoreProblem(error) }
-        // The connection closes at the end of this block.
-        do {
-            let database = try Database(path: draft)
-            try database.execute("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
-            try fill(database)
-            try database.execute("PRAGMA journal_mode = WAL")
-            try database.checkpoint(truncatesLog: false)
-        }
-        do throws(SystemError) {
-            let file = try File(draft)
-            defer { file.close() }
-            try file.sync()
-            try SystemError.check(rename(draft, path + ".ready"))
-        } catch { throw StoreProblem(error) }
     }
 
     /// Replaces the database by the prepared one. No connection to it may be open.

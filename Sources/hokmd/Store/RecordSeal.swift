@@ -25,7 +25,7 @@ package struct RecordSeal {
     }
 
     /// Finds the key that has sealed this record.
-    init(of sealed: UnsafeRawBufferPointer, in keyring: Keyring) throws(StoreProblem) {
+    package init(of sealed: UnsafeRawBufferPointer, in keyring: Keyring) throws(StoreProblem) {
         guard sealed.count >= Self.addedBytes else { throw .damaged }
         let id = UInt32(littleEndian: sealed.loadUnaligned(as: UInt32.self))
         guard let key = keyring.key(id) else { throw .otherKey }
@@ -33,7 +33,7 @@ package struct RecordSeal {
     }
 
     /// The last eight bytes of a sealed record's tag, which differ for each write.
-    static func fingerprint(of sealed: UnsafeRawBufferPointer) -> UInt64 {
+    package static func fingerprint(of sealed: UnsafeRawBufferPointer) -> UInt64 {
         UInt64(
             littleEndian: sealed.loadUnaligned(fromByteOffset: sealed.count - 8, as: UInt64.self))
     }

@@ -2,7 +2,7 @@ internal import Glibc
 package import Platform
 
 /// The reason why a write failed, or why a stored file was not loaded.
-public enum StoreProblem: String, Error, Sendable, CaseIterable, CustomStringConvertible {
+public enum StoreProblem: String, Error, Sendable, CaseIterable {
     // These can pass, or an operator can correct them. The file stays as it is.
     case full, readOnly, ioError, removed, locked, newer, otherKey, otherSchema
     // These stay true of the file.
@@ -17,8 +17,6 @@ public enum StoreProblem: String, Error, Sendable, CaseIterable, CustomStringCon
     }
 
     /// The cause, for operators.
-    public var description: String { description(for: "rooms.db") }
-
     package func description(for file: String) -> String {
         switch self {
         case .full: "the disk is full"

@@ -8,9 +8,6 @@ package import Store
 package enum ForeignFile {
     static let label = "foreign"
 
-    /// With the largest entry, a page still fits into a query.
-    private static let pageBytesMax = 96 << 10
-
     /// Renames the `store.db` of a stopped node that leaves its cluster.
     package static func create(in folder: String) throws(StoreProblem) {
         do {
@@ -30,41 +27,19 @@ package enum ForeignFile {
         }.map { "\(folder)/\($0)" }
     }
 
-    /// Passes the intact entries and revocations of these files to `store`, and keeps the files as `*.old`.
-    ///
-    /// - Parameter store: returns when the rows are committed.
-    package static func exportAll(_ paths: [String], to store: ([StoreRow]) -> Void)
-        throws(StoreProblem)
-    {
-        for path in paths {
-            do { try export(path, to: store) } catch {
-                guard error.isPermanent else { throw error }
+    /// Passes the intact revocations and entries of such a file to `add`. It throws only for faults that can pass.
+    package static func read(_ path: String, to add: (StoreRow) -> Void) throws(StoreProblem) {
+        do throws(StoreProblem) {
+            let database = try Database(path: path)
+            try Salvage.read("revocations", of: database) { row in
+                if let revocation = try? Revocation(checked: row.bytes(2)) {
+                    add(.revocation(revocation))
+                }
             }
-            try DatabaseFiles(path: path).putAside()
-        }
-    }
-
-    private static func export(_ path: String, to store: ([StoreRow]) -> Void)
-        throws(StoreProblem)
-    {
-        var (page, bytes) = ([StoreRow](), 0)
-        func add(_ row: StoreRow) {
-            page.append(row)
-            bytes += row.byteCount
-            guard bytes >= pageBytesMax else { return }
-            store(page)
-            (page, bytes) = ([], 0)
-        }
-        let database = try Database(path: path)
-        try Salvage.read("revocations", of: database) { row in
-            if let revocation = try? Revocation(checked: row.bytes(2)) {
-                add(.revocation(revocation))
+            try Salvage.read("entries", of: database) { row in
+                guard let stored = try? StoredEntry(checked: row.bytes(8)) else { return }
+                add(.entry(stored.entry.key, stored))
             }
-        }
-        try Salvage.read("entries", of: database) { row in
-            guard let stored = try? StoredEntry(checked: row.bytes(8)) else { return }
-            add(.entry(stored.entry.key, stored))
-        }
-        if !page.isEmpty { store(page) }
+        } catch { guard error.isPermanent else { throw error } }
     }
 }

@@ -9,7 +9,7 @@ package import Store
 /// necessary, and has an index for its query.
 ///
 /// Without the key of the stored rooms, `state` and all writes fail, and entries stay readable.
-package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
+package final class ReplicaFile: ReplicaStorage, StoreReader {
     package static let name = "store.db"
 
     private let folder: ReplicaFolder
@@ -197,7 +197,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
         try entry(id).map { $0.entry.isResult && !$0.entry.isPruned } ?? false
     }
 
-    package func results(after start: StoredLedger.Position, limit: Int) throws(StoreFailure)
+    package func results(after start: EventPosition, limit: Int) throws(StoreFailure)
         -> [SiteEntry]
     {
         try entries(
@@ -207,7 +207,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
     }
 
     package func events(
-        of user: String, after start: StoredLedger.Position, resultsOnly: Bool, limit: Int
+        of user: String, after start: EventPosition, resultsOnly: Bool, limit: Int
     )
         throws(StoreFailure) -> [StoredEntry]
     {
@@ -227,8 +227,8 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
         }
     }
 
-    package func events(after start: StoredLedger.Position, undeliveredOnly: Bool, limit: Int)
-        throws(StoreFailure) -> [StoredLedger.Position]
+    package func events(after start: EventPosition, undeliveredOnly: Bool, limit: Int)
+        throws(StoreFailure) -> [EventPosition]
     {
         try read(
             """
@@ -236,15 +236,24 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
             \(undeliveredOnly ? "INDEXED BY undelivered WHERE delivered = 0 AND" : "WHERE") \
             event IS NOT NULL AND (time, key) > (?, ?) ORDER BY time, key LIMIT ?
             """, [.number(start.time), .text(start.key), .number(limit)]
-        ) { StoredLedger.Position(time: UInt64(clamping: $0.integer(0)), key: $0.text(1)) }
+        ) { EventPosition(time: UInt64(clamping: $0.integer(0)), key: $0.text(1)) }
     }
 
-    package func backlog() throws(StoreFailure) -> LedgerTotals.Backlog? {
+    package func backlog() throws(StoreFailure) -> Backlog? {
         let (count, now) = try (usage().undelivered, header().time)
         return try entries(
             "INDEXED BY undelivered WHERE event IS NOT NULL AND delivered = 0 ORDER BY time LIMIT 1",
             []
         ).first?.backlog(of: count, at: now)
+    }
+
+    package func eventCounts(in seconds: Range<Int64>) throws(StoreFailure) -> [MinuteCount] {
+        try read(
+            """
+            SELECT time / 60, count(*) FROM entries \
+            WHERE event IS NOT NULL AND time >= ? AND time < ? GROUP BY 1
+            """, [.integer(seconds.lowerBound), .integer(seconds.upperBound)]
+        ) { ($0.integer(0), $0.integer(1)) }
     }
 
     /// Runs a query on the tables of `StoreSchema`.
@@ -272,7 +281,11 @@ package final class ReplicaFile: ReplicaStorage, StoreReader, ResultFile {
     private func translating<Value>(_ body: () throws(StoreProblem) -> Value) throws(StoreFailure)
         -> Value
     {
-        do { return try body() } catch { throw StoreFailure(error.description(for: Self.name)) }
+        do { return try body() } catch {
+            let kind: StoreFailure.Kind =
+                error == .full ? .full : error.isPermanent ? .damaged : .other
+            throw StoreFailure(error.description(for: Self.name), kind: kind)
+        }
     }
 }
 
@@ -280,7 +293,7 @@ extension StoredEntry {
     /// The backlog whose oldest event this is.
     ///
     /// - Parameter now: `StoreHeader.time`.
-    package func backlog(of count: Int, at now: Milliseconds) -> LedgerTotals.Backlog {
+    package func backlog(of count: Int, at now: Milliseconds) -> Backlog {
         // An event from a clock that was ahead still ages by the store's clock.
         let time = SystemClock.seconds - (now - storedAt) / 1_000
         return .init(count: count, oldest: min(Int64(entry.time), time), isRetried: due != nil)

@@ -27,7 +27,7 @@ struct UserIndex {
     }
 
     /// The events that name the user and follow a position, in their order.
-    func events(of user: String, after start: StoredLedger.Position, resultsOnly: Bool, limit: Int)
+    func events(of user: String, after start: EventPosition, resultsOnly: Bool, limit: Int)
         throws(StoreProblem) -> [StoredEntry]
     {
         try tables.read(

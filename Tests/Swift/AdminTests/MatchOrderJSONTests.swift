@@ -105,7 +105,7 @@ import Testing
         }
     }
 
-    @Test func `the digest stays what ledgers have stored`() throws {
+    @Test func `the digest stays what earlier releases have stored`() throws {
         #expect(try order(with: #""ref":1"#).digest == 0x65AFC23A0469A6EB)
     }
 

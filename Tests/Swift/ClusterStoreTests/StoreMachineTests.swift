@@ -5,12 +5,12 @@ import Testing
 @testable import ClusterStore
 
 @Suite struct StoreMachineTests {
-    @Test func `a request that fails while the store is not in use is repeated`() throws {
+    @Test func `no event is sent before the import has ended`() throws {
         let disk = MemoryStorage()
         var machine = StoreMachine(disk, events: [.alarm])
         func due(
             _ phase: StorePhase = .inUse, _ commands: [StoreCommand] = [],
-            outcomes: [BatchProposal.Outcome] = [], now: Int64 = 0
+            now: Int64 = 0
         ) throws -> [SiteEntry] {
             var store = StoreView()
             store.phase = phase
@@ -20,17 +20,14 @@ import Testing
                 base: base,
                 position: StorePosition(
                     lineage: 1, view: 1, number: (base?.number ?? 0) + 1, stamp: 1),
-                commands: commands, outcomes: outcomes, hasWebhook: true)
+                commands: commands, outcomes: [], hasWebhook: true)
             let prepared = try machine.prepare(proposal, now: now)
             if let batch = prepared.batch { try disk.write([batch], keepsLog: false) }
             return prepared.due
         }
         let event = SiteEntry(.alarm, origin: "a", time: 1, data: [])
-        let failure = BatchProposal.Outcome(
-            key: event.key, outcome: .failed(reason: "500", retryAfter: nil))
-        #expect(try due(.inUse, [.post(event)]).isEmpty)
-        #expect(try due() == [event])
-        #expect(try due(.entering, outcomes: [failure]).isEmpty)
+        #expect(try due(.importing, [.adopt(event)]).isEmpty)
+        #expect(try due(.importing, now: 10_000).isEmpty)
         #expect(try due(now: 10_000) == [event])
     }
 }

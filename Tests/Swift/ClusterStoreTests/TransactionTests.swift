@@ -16,12 +16,16 @@ import Testing
 
     @discardableResult
     private func commit<Value>(
-        at time: Milliseconds = 0, isOwed: Bool = true, _ body: (inout Transaction) throws -> Value
+        at time: Milliseconds = 0, isOwed: Bool = true, phase: StorePhase = .inUse,
+        _ body: (inout Transaction) throws -> Value
     ) throws -> Value {
         var header = StoreHeader()
         (header.time, header.owesUntil) = (time, isOwed ? time + 1 : 0)
+        var store = StoreView()
+        store.phase = phase
         let view = View(
-            number: 1, lineage: GossipLimits.lineageMin, servers: [], voters: Voters([]))
+            number: 1, lineage: GossipLimits.lineageMin, servers: [], voters: Voters([]),
+            store: store)
         var transaction = Transaction(on: disk, header: header, in: view, events: [.matchEnded])
         let value = try body(&transaction)
         let base = disk.contents.state.position
@@ -65,6 +69,34 @@ import Testing
                 .done, .refused, .done, .entry(order.withUnknownResult), .done,
                 .entry(.result("m2")),
             ])
+    }
+
+    @Test(arguments: [false, true])
+    func `an event that one file has given up is not sent, whichever file comes first`(
+        isFirst: Bool
+    ) throws {
+        let states = isFirst ? [true, false] : [false, true]
+        for isGivenUp in states {
+            try commit(phase: .importing) {
+                try $0.apply(.adopt(.result("m1"), isGivenUp: isGivenUp))
+            }
+        }
+        #expect(disk.contents.entries["m1"]?.isGivenUp == true)
+        #expect(try apply(.resend("m1", isFirst: true)) == [.done])
+        #expect(disk.contents.entries["m1"]?.stage == .scheduled)
+    }
+
+    @Test func `a file that returns late adds its results, and changes none`() throws {
+        var other = SiteEntry.result("m1", fingerprint: 2)
+        other.isDelivered = true
+        _ = try apply(
+            .post(.result("m1")), .adopt(other), .adopt(.result("m1"), isGivenUp: true),
+            .adopt(.result("m2")),
+            .adopt(.result("m3"), isGivenUp: true))
+        let entries = disk.contents.entries
+        #expect(entries["m1"]?.entry == .result("m1"))
+        #expect(
+            ["m1", "m2", "m3"].map { entries[$0]?.stage } == [.scheduled, .scheduled, .settled])
     }
 
     @Test func `a new room with the same code changes nothing`() throws {

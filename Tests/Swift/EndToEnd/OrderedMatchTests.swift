@@ -156,7 +156,7 @@ extension EndToEnd {
         private func expectRevenue(_ revenue: Double, at node: Node) async throws {
             try await AdminPort.waitUntilReady(node)
             let (site, token) = (Site(node: node), Self.operatorToken)
-            try await poll(until: "the ledger has counted") {
+            try await poll(until: "the store has counted") {
                 try await site.answer("GET", "costs", token: token).contains(#""results":{"#)
             }
             let costs = try await site.ask("GET", "costs", token: token, expecting: 200)

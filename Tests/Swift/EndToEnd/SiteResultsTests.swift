@@ -195,7 +195,7 @@ extension EndToEnd {
             }
         }
 
-        /// The body of each `webhook-id`, when no ledger has anything left to send.
+        /// The body of each `webhook-id`, when the store has nothing left to send.
         private func results(at office: SiteOffice, on fleet: Fleet) async throws -> [[UInt8]] {
             try await until("all results at the site", within: .minutes(2)) {
                 guard Set(office.endpoint.posts.map(\.id)).count >= Self.matches else {

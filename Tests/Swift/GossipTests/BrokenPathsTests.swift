@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct BrokenPathsTests {
     /// A name's first letter gives the mode: server, balancer or all.
-    private func members(_ links: [String: [String]], version: String = "0.3.0") -> [Member] {
+    private func members(_ links: [String: [String]], version: String = "0.4.0") -> [Member] {
         links.map { name, unreached in
             var metadata = Metadata(
                 modes: name.first == "s" ? .server : name.first == "b" ? .balancer : .all,

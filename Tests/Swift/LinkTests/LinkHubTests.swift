@@ -193,7 +193,7 @@ import Testing
             #expect(known.count { $0 == 5 } == 2)
             // An earlier instance changes nothing.
             try await a.on { $0.adoptNewerInstance(4) }
-            #expect(try await a.on { $0.hello(as: .accepted).instance } == 5)
+            #expect(try await a.on { $0.hello.instance } == 5)
         }
     }
 }

@@ -65,13 +65,13 @@ import Testing
         #expect(registry.admission(of: endpoint(instance: 3, loop: 1), on: new) == replacing)
     }
 
-    @Test mutating func `a keeper's newer instance leaves the links of its gateway alone`() throws {
+    @Test mutating func `a store's newer instance leaves the links of its gateway alone`() throws {
         let ids = (accept(), accept())
         let (old, new) = (try #require(ids.0), try #require(ids.1))
         registry.established(old, with: endpoint(instance: 1), now: .origin)
-        let keeper = LinkEndpoint(node: node, instance: 2, purpose: .keeper)
-        #expect(registry.admission(of: keeper, on: new) == .admitted([]))
-        registry.established(new, with: keeper, now: .origin)
+        let store = LinkEndpoint(node: node, instance: 2, purpose: .store)
+        #expect(registry.admission(of: store, on: new) == .admitted([]))
+        registry.established(new, with: store, now: .origin)
         #expect(registry.admission(of: endpoint(loop: 1), on: LinkID(3)) == .admitted([]))
     }
 

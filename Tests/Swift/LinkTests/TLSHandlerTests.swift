@@ -119,14 +119,14 @@ import Testing
 
     @Test func `a handler that keeps what it read keeps it unchanged`() throws {
         let pair = try TLSPair().connected()
-        let keeper = Keeper()
+        let collector = Collector()
         try pair.listener.pipeline.syncOperations.addHandler(
-            keeper, position: .after(handler(pair)))
+            collector, position: .after(handler(pair)))
         for text in ["one", "two", "three"] {
             pair.dialler.send(text)
             try pair.pump()
         }
-        #expect(keeper.kept.map { String(buffer: $0) } == ["one", "two", "three"])
+        #expect(collector.kept.map { String(buffer: $0) } == ["one", "two", "three"])
     }
 
     @Test func `a read request is repeated after a partial record`() throws {
@@ -171,7 +171,7 @@ import Testing
         try pair.listener.pipeline.syncOperations.handler(type: TLSHandler.self)
     }
 
-    private final class Keeper: ChannelInboundHandler {
+    private final class Collector: ChannelInboundHandler {
         typealias InboundIn = ByteBuffer
         var kept: [ByteBuffer] = []
 

@@ -55,14 +55,18 @@ enum Layers {
         Row(
             "Delivery", "Sources/hokmd/Delivery",
             [
-                "Core", "Game", "Gossip", "Link", "JSON", "Platform", "Store", "HTTPClient",
-                "CSodium", "CSQLite", "Sockets",
+                "Core", "Game", "Gossip", "Link", "JSON", "Platform", "HTTPClient", "CSodium",
+                "Sockets",
             ], isShell: true),
         Row(
             "ClusterStore", "Sources/hokmd/ClusterStore",
             ["Core", "Game", "Gossip", "Link", "Delivery"]),
         Row(
             "StoreFile", "Sources/hokmd/StoreFile",
+            ["Core", "Game", "Gossip", "Link", "Delivery", "Platform", "Store", "ClusterStore"],
+            isShell: true),
+        Row(
+            "Import", "Sources/hokmd/Import",
             ["Core", "Game", "Gossip", "Link", "Delivery", "Platform", "Store", "ClusterStore"],
             isShell: true),
         Row(
@@ -76,7 +80,7 @@ enum Layers {
             [
                 "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
                 "CSodium",
-                "Store", "Delivery", "ClusterStore", "Requests",
+                "Delivery", "ClusterStore", "Requests",
             ],
             isShell: true),
         Row(
@@ -127,7 +131,7 @@ enum Layers {
                 "Sockets", "Platform",
                 "Rooms",
                 "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text", "Store", "Delivery",
-                "ClusterStore", "StoreFile", "Postgres", "HTTPClient",
+                "ClusterStore", "StoreFile", "Import", "Postgres", "HTTPClient",
             ], isShell: true),
     ]
 

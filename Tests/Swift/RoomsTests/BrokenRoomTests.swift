@@ -59,15 +59,15 @@ import Testing
         let (stage, voters, _) = DiskStage.cluster()
         stage.startOrdered()
         stage.playToLastCard()
-        stage.ledgers?.hanging = Set(voters.map(\.id))
+        for voter in voters { voter.isHanging = true }
         stage.owner.server?.manager.rooms[stage.code]?.room.state.players[east] = nil
         #expect(brokenRules { stage.play() }.count == 1)
         if ownerDies { stage.kill(stage.owner) }
-        stage.ledgers?.hanging = []
+        for voter in voters { voter.isHanging = false }
         stage.agree()
         stage.wait(2_000)
         #expect(stage.results.map { $0["reason"] } == ["lost"] && stage.table == nil)
-        #expect(voters.allSatisfy { $0.records.isEmpty })
+        #expect(voters.allSatisfy { stage.storedRooms(of: $0).isEmpty })
     }
 
     @Test func `a result from before the broken change reaches the site unchanged`() {
@@ -75,7 +75,7 @@ import Testing
             let (stage, voters, _) = DiskStage.cluster()
             stage.startOrdered()
             stage.playToLastCard()
-            stage.ledgers?.hanging = Set(voters.map(\.id))
+            for voter in voters { voter.isHanging = true }
             stage.play()
             if breaks {
                 stage.owner.server?.manager.rooms[stage.code]?.room.state.players[east] = nil
@@ -88,7 +88,7 @@ import Testing
             }
             stage.wait(100)
             stage.kill(stage.owner)
-            stage.ledgers?.hanging = []
+            for voter in voters { voter.isHanging = false }
             stage.agree()
             stage.wait(2_000)
             return stage.results

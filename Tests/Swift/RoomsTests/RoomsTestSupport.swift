@@ -329,14 +329,14 @@ extension JSONValue {
 }
 
 extension RoomManager {
-    /// A server without keepers, whose rooms have predictable secrets.
+    /// A server without a store, whose rooms have predictable secrets.
     init(
         _ settings: RoomSettings, _ tokens: SeatTokens, at own: ServerInstance, secrets: UInt64,
         seed: UInt64
     ) {
         let secrets = Mutex(SplitMix64(seed: secrets))
         self.init(
-            settings: settings, tokens: tokens, instance: own, store: KeeperClient(settings),
+            settings: settings, tokens: tokens, instance: own, store: StoreClient(settings),
             seed: seed
         ) {
             secrets.withLock { generator in

@@ -104,7 +104,6 @@ import Testing
 
     @Test func `a server that starts behind its fence is not expected in the view`() throws {
         var world = World(seed: 10)
-        world.usesStore = true
         for index in 0..<4 { _ = world.addNode(founders: index < 3 ? 2 : 0) }
         for index in 0..<3 { world.start(index) }
         world.run(for: .seconds(15))
@@ -122,7 +121,7 @@ import Testing
 
     @Test func `a node that is added to a stopped cluster gets its present key`() throws {
         var world = World(seed: 11)
-        world.usesStore = true
+        world.addsNodesLate = true
         let first = world.addNode(founders: 1)
         let key = try #require(Key(bytes: [UInt8](repeating: 99, count: 32)))
         world.nodes[first].keyring = Keyring(primary: key)

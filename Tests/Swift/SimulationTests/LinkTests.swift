@@ -8,14 +8,14 @@ import Testing
 @Suite struct LinkTests {
     /// Sends rising numbers over each of its links, and counts those that arrive out of order.
     struct Counter: SimulatedActor {
-        private var keeper = LinkKeeper()
+        private var holder = LinkHolder()
         private var sent: [WorldLinkID: UInt32] = [:]
         private(set) var got: [WorldLinkID: UInt32] = [:]
         private(set) var faults = 0
         private(set) var closings = 0
         private var tick = Instant.origin
 
-        var nextDeadline: Instant { min(keeper.nextDeadline, tick) }
+        var nextDeadline: Instant { min(holder.nextDeadline, tick) }
 
         mutating func handle(
             _ input: ActorInput, now: Instant, using generator: inout Randomness
@@ -40,7 +40,7 @@ import Testing
                 }
             default: break
             }
-            return effects + keeper.handle(input, now: now, using: &generator)
+            return effects + holder.handle(input, now: now, using: &generator)
         }
     }
 

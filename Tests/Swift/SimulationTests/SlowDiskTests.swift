@@ -18,7 +18,7 @@ import Testing
     }
 
     private func cluster(of count: Int, seed: Int) -> World {
-        var world = Scenario.cluster(of: count, seed: UInt64(seed)) { _ in [LinkKeeper()] }
+        var world = Scenario.cluster(of: count, seed: UInt64(seed)) { _ in [LinkHolder()] }
         world.run(for: .seconds(2))
         return world
     }

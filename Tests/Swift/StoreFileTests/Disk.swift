@@ -117,7 +117,9 @@ extension ReplicaStorage {
 }
 
 func failure(_ problem: StoreProblem) -> StoreFailure {
-    StoreFailure(problem.description(for: "store.db"))
+    StoreFailure(
+        problem.description(for: "store.db"),
+        kind: problem == .full ? .full : problem.isPermanent ? .damaged : .other)
 }
 
 func testSeed() -> UInt64 {

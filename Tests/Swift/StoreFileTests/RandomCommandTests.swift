@@ -101,7 +101,7 @@ import Testing
 
     private mutating func compareQueries(of one: any StoreReader, _ other: any StoreReader) throws {
         let (seed, key, limit, flag) = (seed, key(), draw(9), draw(2) == 0)
-        let start = StoredLedger.Position(time: UInt64(draw(200)), key: key)
+        let start = EventPosition(time: UInt64(draw(200)), key: key)
         let user = Self.users[draw(Self.users.count)]
         let row = [.room(9), .revocation(2), StoreRow.Key.entry(key)][draw(3)]
         func compare(

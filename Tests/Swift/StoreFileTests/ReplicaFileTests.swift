@@ -98,7 +98,7 @@ import Testing
     }
 
     @Test func `lists leave orders and pruned results out`() throws {
-        let (file, start) = (disk.open(), StoredLedger.Position(time: 0))
+        let (file, start) = (disk.open(), EventPosition(time: 0))
         #expect(try file.results(after: start, limit: 9).map(\.key) == ["c", "b"])
         #expect(try file.results(after: .init(time: 2, key: "c"), limit: 9).map(\.key) == ["b"])
         #expect(
@@ -207,8 +207,9 @@ import Testing
 
     private func exportedKeys() throws -> [String] {
         var keys: [String] = []
-        try ForeignFile.exportAll(ForeignFile.paths(in: disk.folder)) { page in
-            for case .entry(let key, _) in page { keys.append(key) }
+        for path in try ForeignFile.paths(in: disk.folder) {
+            try ForeignFile.read(path) { if case .entry(let key, _) = $0 { keys.append(key) } }
+            try DatabaseFiles(path: path).putAside()
         }
         return keys
     }

@@ -31,18 +31,6 @@ import Testing
         #expect(server.zone == nil && server.keyFile == nil && server.rooms.weight == 100)
     }
 
-    @Test func `only a test switches the store off, and launched servers inherit that`() throws {
-        #expect(throws: SettingsError.self) { try server(of: ["--store=false"]) }
-        let scaler = try Settings(
-            flags: ["--store=false"], variable: { ["HOKMD_TESTING": "1"][$0] }
-        ) {
-            _ in []
-        }
-        let variables = [Settings.inheritedVariable: scaler.inheritedText]
-        #expect(try !server(of: [], variables: variables).allowsStore)
-        #expect(try server(of: []).allowsStore)
-    }
-
     @Test func `the server's own values take precedence, except the defaults in its file`() throws {
         let server = try server(
             of: ["--loops", "3", "--capacity", "7", "--replicas", "3", "--tls-own-records=false"],

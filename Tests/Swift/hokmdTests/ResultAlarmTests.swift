@@ -1,4 +1,5 @@
 import Platform
+import StoreFile
 import Testing
 
 @testable import Admin
@@ -6,33 +7,35 @@ import Testing
 @testable import hokmd
 
 @Suite struct ResultAlarmTests {
-    private var ledger = LedgerTotals(folder: "/state", bytesMax: 1 << 20)
+    private var store = StoreTotals(folder: "/state", bytesMax: 1 << 20)
 
     private func alarms(waitedFor: Int64 = 0) -> [Alarm] {
         var tracker = AlarmTracker()
-        let causes = ResultCauses(name: "a1", ledger: ledger, waitedFor: waitedFor).all
+        let causes = ResultCauses(name: "a1", store: store, waitedFor: waitedFor).all
         return tracker.update(causes, uptime: .zero)
     }
 
     @Test mutating func `the sender names the age of the oldest event, and the last failure`() {
-        ledger.backlog = .init(count: 3, oldest: SystemClock.seconds - 7_200, isRetried: true)
-        ledger.lastDeliveryFailure = "the site answered 500"
+        store.backlog = .init(count: 3, oldest: SystemClock.seconds - 7_200, isRetried: true)
+        store.lastDeliveryFailure = "the site answered 500"
         #expect(alarms() == [])
-        ledger.isSender = true
+        store.isSender = true
         #expect(
             alarms().map(\.summary) == [
                 "The site lacks 3 events, the oldest for 2h: the site answered 500."
             ])
-        ledger.backlog?.isRetried = false
+        store.backlog?.isRetried = false
         #expect(alarms().first?.todo?.contains("hokmd webhooks resend") == true)
-        ledger.backlog?.oldest = SystemClock.seconds
+        store.backlog?.oldest = SystemClock.seconds
         #expect(alarms() == [])
     }
 
-    @Test mutating func `each problem of the ledger has its alarm`() {
+    @Test mutating func `each problem of the store has its alarm`() {
         #expect(alarms(waitedFor: 9_000) == [])
-        (ledger.failure, ledger.secretProblem, ledger.isTooLarge) = ("full", "empty", true)
-        (ledger.discarded, ledger.discardedAt, ledger.busySince) = (
+        (store.failure, store.secretProblem, store.isTooLarge) = (
+            StoreFailure("full"), "empty", true
+        )
+        (store.discarded, store.discardedAt, store.busySince) = (
             "damaged", .now, .now - .seconds(2)
         )
         #expect(
@@ -40,6 +43,23 @@ import Testing
                 "webhook_secret_refused", "store_not_writable", "store_discarded", "disk_slow",
                 "results_too_large", "results_waiting",
             ])
+    }
+
+    @Test mutating func `a store's problems name its folder, its node and the cause`() {
+        store.failure = StoreFailure("the disk is full", kind: .full)
+        store.slowWrite = .seconds(2)
+        store.discarded = "a copy"
+        store.discardedAt = .now
+        let place = "The store in /state on a1"
+        #expect(
+            alarms().map(\.summary) == [
+                "\(place) cannot be written: the disk is full.",
+                "\(place) may be incomplete: a copy.",
+                "\(place) takes 2000 ms for a write.",
+            ])
+        #expect(alarms().first?.todo?.hasPrefix("Free space") == true)
+        store.discardedAt = .now - .seconds(600)
+        #expect(alarms().count == 2)
     }
 
     @Test func `an alarm becomes one event when it is raised and one when it ends`() {

@@ -1,32 +1,30 @@
+import ClusterStore
 import Core
 import Delivery
 import Glibc
-import Logging
+import Gossip
 import Platform
 import Scaler
+import StoreFile
+import Synchronization
 import Testing
 
 @testable import hokmd
 
 @Suite final class RevenueMeterTests {
     private let folder = "/tmp/hokmd-revenue-\(UInt64.random(in: 0 ... .max))"
-    private let ledger: LedgerService
+    private let file: SharedFile
     private let now = SystemClock.seconds
     private var meter = RevenueMeter(field: "price.fee")
 
     init() throws {
         try #require(mkdir(folder, 0o700) == 0)
-        ledger = LedgerService(
-            node: NodeID(name: "k"),
-            .init(folder: folder, sizeMax: 64 << 20),
-            logger: Logger(label: "test"))
+        file = SharedFile(in: folder)
     }
 
     deinit {
-        ledger.close { [folder] in
-            unlink("\(folder)/results.db")
-            rmdir(folder)
-        }
+        for name in (try? Folder.names(in: folder)) ?? [] { unlink("\(folder)/\(name)") }
+        rmdir(folder)
     }
 
     private func store(
@@ -39,15 +37,11 @@ import Testing
                 key: $0, event: .matchEnded, webhookID: $0, room: nil, digest: 1, fingerprint: 1,
                 time: UInt64(now - age), ref: [], data: Array(data.utf8))
         }
-        // A turn opens the file.
-        ledger.submit(.delivered(key: "", .accepted))
-        try await ledger.perform { storage throws(StoreFailure) in
-            for entry in entries { try storage.put(entry, due: nil) }
-        }
+        try file.add(entries)
     }
 
     private func totals(within time: Duration = .seconds(600)) async throws -> ResultTotals? {
-        try await meter.totals(in: ledger, now: now, until: .now + time)
+        try await meter.totals(in: file, now: now, until: .now + time)
     }
 
     @Test func `results of the week earn if they have a winner and an amount`() async throws {
@@ -83,5 +77,34 @@ import Testing
         #expect(counted.revenueWeek == 8 && counted.revenuePer1000Matches == 2_000)
         unknown.replaceEstimate(by: nil)
         #expect(unknown.revenueWeek == nil && unknown.revenuePer1000Matches == nil)
+    }
+}
+
+/// A replica's file without a cluster.
+private final class SharedFile: StoreReading {
+    private let file: Mutex<ReplicaFile>
+
+    init(in folder: String) {
+        let key = Key(bytes: [UInt8](repeating: 1, count: 32))!
+        file = Mutex(ReplicaFile(folder: folder, sizeMax: 64 << 20, keyring: Keyring(primary: key)))
+    }
+
+    func add(_ entries: [SiteEntry]) throws {
+        try file.withLock { file in
+            let base = try file.state().position
+            let position = StorePosition(
+                lineage: 1, view: 1, number: (base?.number ?? 0) + 1, stamp: 1)
+            let rows = entries.map {
+                StoreRow.entry($0.key, StoredEntry($0, storedAt: 0, due: nil))
+            }
+            try file.write(
+                [StoreBatch(base: base, position: position, rows: rows)], keepsLog: false)
+        }
+    }
+
+    func read<Value: Sendable>(
+        _ body: @escaping @Sendable (any StoreReader) throws(StoreFailure) -> Value
+    ) async throws -> Value {
+        try file.withLock { try body($0) }
     }
 }

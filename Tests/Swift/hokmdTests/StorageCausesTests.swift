@@ -8,7 +8,6 @@ import Testing
 
 @Suite struct StorageCausesTests {
     private var members = [member("s1", disk: 0), member("b1", disk: 1)]
-    private var keeper = KeeperTotals()
     private var rooms: StorageStatus? = StorageStatus()
     private let b1 = NodeID(name: "b1")
 
@@ -30,7 +29,7 @@ import Testing
     }
 
     private var summaries: [String: String?] {
-        let causes = StorageCauses(snapshot: snapshot, keeper: keeper, rooms: rooms).all
+        let causes = StorageCauses(snapshot: snapshot, rooms: rooms).all
         return Dictionary(uniqueKeysWithValues: causes.map { ($0.alarm.name, $0.alarm.summary) })
     }
 
@@ -45,33 +44,18 @@ import Testing
                 == "A bug has ended 2 rooms on s1. The broken rule: a card has one holder.")
     }
 
-    @Test mutating func `a store's problems name its folder, its node and the cause`() {
-        keeper.folder = "/state"
-        #expect(summaries == [:])
-        (keeper.failure, keeper.discarded, keeper.slowWrite) = ("full", "a copy", .seconds(2))
-        let store = "The store in /state on s1"
-        #expect(
-            summaries == [
-                "store_not_writable": "\(store) cannot be written: full.",
-                "store_discarded": "\(store) was not loaded, and starts empty: a copy.",
-                "disk_slow": "\(store) takes 2000 ms for a write.",
-            ])
-        keeper.discardedAge = .seconds(600)
-        #expect(summaries["store_discarded"] == nil)
-    }
-
-    @Test mutating func `rooms are not stored only if no keeper works`() {
-        rooms?.lateKeepers = [b1]
+    @Test mutating func `rooms are not stored only if no replica works`() {
+        rooms?.lateReplicas = [b1]
         let text = "No disk stores the rooms of s1 (b1: slow or failing disk)."
         #expect(summaries == ["rooms_not_stored": text])
-        rooms?.keepers = [NodeID(name: "b2")]
+        rooms?.replicas = [NodeID(name: "b2")]
         #expect(summaries == [:])
     }
 
     @Test mutating func `a disk that is unlinked or has left is named, a node without one is not`()
     {
         let unreached = ["rooms_not_stored": "No disk stores the rooms of s1 (b1: out of reach)."]
-        rooms?.unlinkedKeepers = [b1]
+        rooms?.unlinkedReplicas = [b1]
         #expect(summaries == unreached)
         (members[1], rooms) = (Self.member("b1", .left, disk: 1), StorageStatus())
         #expect(summaries == unreached)
@@ -95,7 +79,7 @@ import Testing
     @Test mutating func `another node shows the advice of an alarm once`() throws {
         rooms?.isLeaseOver = true
         let own = try #require(
-            StorageCauses(snapshot: snapshot, keeper: keeper, rooms: rooms).all.first
+            StorageCauses(snapshot: snapshot, rooms: rooms).all.first
         ).alarm
         let sent = Alarm(own.name, own.severity, own.text)
         let shown = AlarmTracker.Cause(sent, on: "s1").alarm

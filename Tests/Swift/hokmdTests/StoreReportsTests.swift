@@ -17,7 +17,7 @@ import Testing
             (metadata.machine, metadata.capabilities) = (
                 "\(name)", disks.contains(name) ? .store : []
             )
-            metadata.holdsKeepers = holding.contains(name)
+            metadata.wantsDowngrade = holding.contains(name)
             return ClusterMember(
                 Member(
                     name: "\(name)", address: Address(ipv4: 1, port: 1),
@@ -66,24 +66,28 @@ import Testing
         #expect(summary() == "The store waits for a, b: too few working disks with its data.")
     }
 
-    @Test func `a migration names what it waits for, and a store that is not in use has no alarm`()
-    {
-        #expect(MigrationReport(cluster(replicas: "ab")) == nil)
-        let entering = cluster(replicas: "ab", failed: "b", phase: .entering)
-        #expect(StoreCauses(snapshot: entering, status: nil).ofCluster == nil)
-        #expect(MigrationReport(entering)?.waitsFor == "the return of b, or `hokmd forget`")
-        let leaving = MigrationReport(
-            cluster(replicas: "ab", phase: .leaving, holding: "c"), obstacle: "busy")
+    @Test func `an import names what it waits for`() {
+        #expect(ImportReport(cluster(replicas: "ab"), obstacle: nil) == nil)
+        let importing = cluster(replicas: "ab", phase: .importing)
+        let report = ImportReport(importing, obstacle: "the results of b: 5 of 9")
         #expect(
-            leaving?.text
-                == "migrating back to that of 0.3.0, for c; the migration waits for a: busy")
-        #expect(leaving?.cause?.alarm.name == "migration_slow")
-        #expect(MigrationReport(cluster(replicas: "", phase: nil, holding: "c"))?.cause == nil)
+            report?.text
+                == "migrating from that of 0.3.0; the migration waits for the results of b: 5 of 9")
+        #expect(report?.cause?.alarm.name == "migration_slow")
+        #expect(ImportReport(cluster(replicas: "ab"), obstacle: "a file")?.state == .entering)
+        let leaving = ImportReport(
+            cluster(replicas: "ab", phase: .leaving, holding: "c"), obstacle: nil)
+        #expect(
+            leaving?.heldBy == ["c"]
+                && leaving?.waitsFor == "release 0.4.0 on all nodes, or the stop of c")
+        #expect(
+            ImportReport(cluster(replicas: "", phase: nil), obstacle: nil)?.waitsFor
+                == "the next view")
     }
 
     @Test func `what a cluster survives follows from the listed replicas and their minimum`() {
         func losses(_ snapshot: ClusterSnapshot) -> [String]? {
-            Survival(snapshot, storing: [])?.except.filter { $0.kind == "node" }.flatMap {
+            Survival(snapshot)?.except.filter { $0.kind == "node" }.flatMap {
                 [$0.name] + $0.loses
             }
         }

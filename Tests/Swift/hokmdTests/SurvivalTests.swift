@@ -26,8 +26,11 @@ import Testing
             servers: zip(members, copyZones ?? (zones.isEmpty ? machines : zones)).map {
                 .init(id: $0.id, instance: 1, zone: $1)
             },
-            voters: Voters(members.prefix(3).map { VoterID(node: $0.id, disk: 1) }))
-        return Survival(snapshot, storing: members.prefix(3).map(\.name))?.text
+            voters: Voters(members.prefix(3).map { VoterID(node: $0.id, disk: 1) }),
+            store: StoreView(
+                replicas: members.prefix(3).map { .init(node: $0.id, instance: 1, state: .current) }
+            ))
+        return Survival(snapshot)?.text
     }
 
     @Test func `a spread cluster survives any single loss`() {

@@ -125,7 +125,7 @@ def test_a_backup_of_format_1_opens(world):
 def test_the_last_node_restarts_alone_after_the_other_has_stopped(world):
     first = ConfiguredNode(world).run()
     second = join(world, first)
-    wait("both store the results", lambda: len(second.keepers()) == 2)
+    wait("both store the results", lambda: len(second.replicas()) == 2)
     matches = first.finish("early", 2)
     first.stop()
     second.kill()

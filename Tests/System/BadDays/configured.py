@@ -50,7 +50,7 @@ class ConfiguredNode(SiteNode):
         assert (done.returncode != 0) == fails, (words, done.returncode, done.stdout, done.stderr)
         return done.stdout + done.stderr
 
-    def keepers(self):
+    def replicas(self):
         """The list is empty until the store has answered the node."""
         return (self.get("/v1/status")["storage"] or {}).get("keepers", [])
 
@@ -78,6 +78,6 @@ def start_cluster(world, count):
     first = ConfiguredNode(world).run()
     nodes = [first, *(join(world, first) for _ in range(count - 1))]
     wait("all nodes are ready", lambda: agree(nodes))
-    wait("all store the results", lambda: len(first.keepers()) == count)
+    wait("all store the results", lambda: len(first.replicas()) == count)
     wait("three nodes vote", lambda: count < 3 or len(first.get("/v1/status")["view"]["voters"]) == 3)
     return nodes

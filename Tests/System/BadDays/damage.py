@@ -6,6 +6,7 @@ import sqlite3
 from replicas import wait_for_replicas
 from rooms import ask, expect_exact, open_rooms
 
+from support.stored_files import flip_value
 from support.waiting import wait
 
 
@@ -13,15 +14,6 @@ def flip(file, offset):
     content = bytearray(file.read_bytes())
     content[offset] ^= 1
     file.write_bytes(content)
-
-
-def flip_value(file, query):
-    """Flips a bit in the value that the query selects, and in the remains of it in unused space."""
-    with contextlib.closing(sqlite3.connect(file)) as database:
-        value = database.execute(query).fetchone()[0][:48]
-    content = file.read_bytes()
-    assert value in content
-    file.write_bytes(content.replace(value, value[:-1] + bytes([value[-1] ^ 1])))
 
 
 def pay_and_owe(world, node):

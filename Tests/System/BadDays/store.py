@@ -5,10 +5,9 @@ import re
 import signal
 import subprocess
 
-from damage import flip_value, pay_and_owe
 from matches import Matches
 from replicas import add_node, broken_disk, wait_for_replicas
-from rooms import Room, ask, expect_exact, open_rooms
+from rooms import Room, ask
 from support.paths import BINARY
 from support.waiting import PATIENCE, wait
 from world import SiteNode, World
@@ -91,23 +90,3 @@ def test_the_only_replica_hands_its_file_over_to_its_next_process(world: World) 
     world.site.answer_all(200)
     world.site.wait_for(owed + balancer.finish("after", 2))
     assert len(balancer.results()) == 4 and "not written" not in balancer.text()
-
-
-def test_the_keepers_of_a_mixed_cluster_survive_a_crash_with_damage_and_a_wrong_setting(world: World) -> None:
-    nodes = [world.node({"durability": "move"}) for _ in range(3)]
-    for node in nodes:
-        node.environment |= {"HOKMD_TESTING": "1", "HOKMD_STORE": "false"}
-    world.run_cluster()
-    node = nodes[0]
-    (paid, owed), rooms = pay_and_owe(world, node), open_rooms(node, 3)
-    for each in nodes:
-        each.kill()
-    assert "set name to a1" in node.refusal({"name": "typo"})
-    flip_value(node.state / "results.db", "SELECT data FROM entries")
-    flip_value(node.state / "rooms.db", "SELECT value FROM records WHERE key >= 0")
-    world.site.answer_all(200)
-    world.run_cluster()
-    expect_exact(node, rooms)
-    node.wait_for_alarm("only the entry")
-    wait("the result is back", lambda: node.results() == {*paid, *owed})
-    world.site.wait_for(owed)

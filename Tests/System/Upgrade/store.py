@@ -3,15 +3,13 @@
 import asyncio
 import json
 import re
-import subprocess
 from pathlib import Path
 from typing import Any
 
 from support.keys import write_secret
 from support.nodes import BareNode, Node, agree, cluster
 from support.player import Player
-from support.releases import WITH_KEEPERS, release
-from support.waiting import PATIENCE, wait
+from support.waiting import wait
 
 WITHOUT_STORE = ("0.1.0", "0.2.0")
 ORDER = {"seats": [{"user": "u1"}, *[{"bot": "easy"}] * 3], "join_within": "10m", "ref": {"stake": 50}}
@@ -21,17 +19,6 @@ def site_flags(folder: str) -> list[str]:
     """The options with which a node accepts orders."""
     write_secret(f"{folder}/keys.json", json.dumps({"keys": [{"kty": "oct", "k": "BQUF" * 11}]}))
     return ["--auth", "optional", "--auth-keys-file", f"{folder}/keys.json"]
-
-
-def downgrade(program: str, node: BareNode) -> None:
-    """Prepares the cluster of a node, which runs today's program, for a release without the store."""
-    subprocess.check_output([program, "downgrade", "--admin", node.admin_address, "--wait", str(PATIENCE)])
-
-
-def prepare_return(program: str, released: str, node: BareNode) -> None:
-    """Does what the manual asks for before a node goes back to the previous release."""
-    if release(released) == WITH_KEEPERS:
-        downgrade(program, node)
 
 
 def order(node: BareNode, name: str) -> None:
@@ -64,33 +51,6 @@ def outcome(node: BareNode, table: dict[str, Any]) -> str:
     return wait(f"an answer for room {table['room']}", answer, pause=0.2, details=lambda: node.text()[-2000:])
 
 
-def check_ignored(folder: str, program: str, released: str) -> None:
-    """A release without a store ignores it, and no old room returns with the next upgrade."""
-    node = BareNode(folder, "a1", "all", flags=["--dry-run", "--key-file", "cluster.key", "--state-dir", "state"])
-
-    def run(binary: str) -> None:
-        if node.process:
-            node.stop()
-        node.start(binary)
-        wait("the node is ready", node.is_ready)
-
-    with cluster(program, folder, [node]):
-        run(program)
-        old = open_table(node)
-        run(program)
-        assert outcome(node, old) == "joined", "the room was not stored"
-        downgrade(program, node)
-        run(released)
-        assert ask(node, ("watch", {"room": old["room"]}))["type"] == "error"
-        open_table(node)
-        run(program)
-        new = open_table(node)
-        run(program)
-        assert outcome(node, new) == "joined", "the store does not work again"
-        assert ask(node, ("resume", {"token": old["token"], "version": 0}))["type"] == "error"
-        assert node.get("/v1/status")["rooms"]["total"] == 1, "an old room is back"
-
-
 def check_cluster(folder: str, program: str, released: str) -> None:
     """The balancer keeps today's program and its store, while a stored room ends on servers of the release."""
     balancer = Node(folder, "b1", "balancer")
@@ -109,13 +69,11 @@ def check_cluster(folder: str, program: str, released: str) -> None:
         wait("all are ready", lambda: agree(nodes))
         assert not [*Path(folder).glob("*/rooms.db*"), *Path(folder).glob("*/results.db*")], "old files exist"
         ending, lasting = open_table(balancer), open_table(balancer)
-        prepare_return(program, released, servers[0])
         replace_servers(released)
         joined = ask(balancer, ("resume", {"token": ending["token"], "version": 0}), ("leave", {}))
         assert joined["type"] == "joined", joined
         wait("the room ends", lambda: outcome(balancer, ending) == "no_such_room")
         replace_servers(program)
-        wait("the store is in use", lambda: not balancer.get("/v1/status")["migration"])
         for node in reversed(nodes):
             node.stop()
         for node in nodes:

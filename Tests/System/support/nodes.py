@@ -23,8 +23,6 @@ class BareNode(Admin):
         self.log = Path(folder, f"{name}.log")
         self.ports = dict.fromkeys(["gossip", "link", "admin"] + ["players"] * (mode in ("balancer", "all")), 0)
         self.environment = {"PATH": os.environ["PATH"], "SWIFT_BACKTRACE": "enable=no"}
-        if "HOKMD_STORE" in os.environ:
-            self.environment |= {"HOKMD_STORE": os.environ["HOKMD_STORE"], "HOKMD_TESTING": "1"}
         self.process: Process | None = None
 
     def options(self) -> list[object]:

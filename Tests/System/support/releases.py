@@ -3,9 +3,6 @@
 import subprocess
 from collections.abc import Sequence
 
-# Today's program still has the keepers and ledgers of this release, so its nodes can join too.
-WITH_KEEPERS = "0.3.0"
-
 
 def unpack(package: str, folder: str) -> str:
     """Extracts a release's package, and returns the path of its program."""
@@ -18,14 +15,14 @@ def release(program: str) -> str:
 
 
 def compatible(program: str, packages: Sequence[str]) -> list[str]:
-    """The packages whose nodes form a cluster with the program's: of its minor release, the one before, and 0.3.0."""
+    """The packages whose nodes form a cluster with the program's: of its minor release, and the one before."""
     def numbers(version: str) -> list[int]:
         return [int(part) for part in version.split(".")[:2]]
 
     major, minor = numbers(release(program))
     return [package for package in packages
             if numbers(subprocess.check_output(["dpkg-deb", "--field", package, "Version"], text=True))
-            in ([major, minor], [major, minor - 1], numbers(WITH_KEEPERS))]
+            in ([major, minor], [major, minor - 1])]
 
 
 def previous(program: str, packages: Sequence[str]) -> list[str]:

@@ -20,8 +20,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case json
     /// A table's snapshot.
     case snapshot
-    /// The frames between servers and keepers, and what a keeper stores.
-    case keeper
+    /// The frames between servers and the store, and the rooms that an import collects.
+    case store
     /// The reports of nodes, and the messages that scalers send to each other and to servers.
     case figures
     /// The state that a scaler gets when it takes over.
@@ -49,7 +49,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .stream: StreamFuzz.run(bytes)
         case .json: JSONFuzz.scan(bytes)
         case .snapshot: SnapshotFuzz.decode(bytes)
-        case .keeper: KeeperFuzz.decode(bytes)
+        case .store: StoreFuzz.decode(bytes)
         case .figures: ReportFuzz.decode(bytes)
         case .scalerState: ScalerFuzz.takeOver(bytes)
         case .minutes: ScalerFuzz.history(bytes)

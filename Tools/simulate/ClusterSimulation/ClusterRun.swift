@@ -105,9 +105,6 @@ package struct ClusterRun: FaultRun {
     package static func search(
         for bug: InjectedClusterBug, in seeds: some Sequence<UInt64>, minutes: Double = 1
     ) -> (seed: UInt64, finding: Violation)? {
-        if bug.isOfMigration {
-            return BugSearch.first(in: seeds) { MigrationRun(seed: $0, bug: $1 ? bug : .none) }
-        }
         if bug.isOfStorage || bug.isOfSite {
             return BugSearch.first(in: seeds) { seed, hasBug in
                 PowerRun(

@@ -128,18 +128,6 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     /// An unlisted disk becomes the primary while no replica is present.
     case unlistedDiskPromoted
 
-    // Bugs of a migration, which need `MigrationRun`.
-    /// The store gets no rooms from a migration.
-    case roomsNotImported
-    /// The store gets no entries from the ledgers.
-    case entriesNotImported
-    /// The ledgers get no entries from the store.
-    case entriesNotExported
-
-    var isOfMigration: Bool {
-        [.roomsNotImported, .entriesNotImported, .entriesNotExported].contains(self)
-    }
-
     var isOfStorage: Bool {
         [
             .writeNotSynced, .refillLosesRooms, .laterSavesIgnored, .exactPassedAsCheckpoint,

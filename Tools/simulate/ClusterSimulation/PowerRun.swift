@@ -31,13 +31,13 @@ package struct PowerRun: FaultRun {
         case replacement, machineLoss
     }
 
-    var world: World
-    var random: Randomness
-    let clients: SimulatedPlayers
+    private var world: World
+    private var random: Randomness
+    private let clients: SimulatedPlayers
     private let site: SimulatedSite?
     private let layout: Layout
     private var outages = FaultMix<Outage>()
-    var done: [String: Int] = [:]
+    private var done: [String: Int] = [:]
     /// Injects the faults of `ClusterRun` too, in some runs.
     private var injector: Injector?
     /// The nodes that are down, and that the end of an outage does not start.
@@ -45,7 +45,7 @@ package struct PowerRun: FaultRun {
     private let seed: UInt64
     private let outageCount: Int
     private var injected: [FaultKind: Int] = [:]
-    var faultDuration = Duration.zero
+    private var faultDuration = Duration.zero
     private var agreedAfter: Duration?
 
     /// Links and views are in order this long after a fault.
@@ -53,12 +53,10 @@ package struct PowerRun: FaultRun {
     /// A stored room is back after the lease of its servers and the time for their views.
     private static let restoreTimeMax = Duration.seconds(200)
 
-    /// - Parameters:
-    ///   - durability: nil for the seed's own.
-    ///   - startsOnKeepers: for `MigrationRun`, which injects all faults itself.
+    /// - Parameter durability: nil for the seed's own.
     package init(
         seed: UInt64, minutes: Double = 1, durability: Durability? = nil, hasFriends: Bool = false,
-        hasSite: Bool = false, hasDatabase: Bool = false, startsOnKeepers: Bool = false,
+        hasSite: Bool = false, hasDatabase: Bool = false,
         isBatching: Bool = false, bug: InjectedClusterBug = .none, reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
@@ -77,13 +75,9 @@ package struct PowerRun: FaultRun {
         world = World(seed: random.next())
         (world.trace.reader, world.isBatching) = (reader, isBatching)
         // Without other faults, the oracle can demand more of the outages.
-        let faults = random.chance(0.4) && !startsOnKeepers ? DiskFaults.Kind.ofOneDisk : []
+        let faults = random.chance(0.4) ? DiskFaults.Kind.ofOneDisk : []
         clients.store = StoreRun(clients, seed: seed, faults: faults, hasDatabase: hasDatabase)
         clients.store.apply(to: &world)
-        if startsOnKeepers {
-            // Ledgers do not keep the ID of a pruned result.
-            (clients.storage.keeperFiles, clients.store.sizes.entries) = ([:], StoreRun.plentyBytes)
-        }
         world.makeActors = { [NodeActor(on: $0, clients: clients)] }
         site = hasSite ? SimulatedSite(beside: clients, seed: ~seed) : nil
         world.attach(clients, site: site)
@@ -94,7 +88,7 @@ package struct PowerRun: FaultRun {
             outages.add(
                 outage, weight: outage == .longCut ? 2 : 4, timesOneOf: [0, 1, 4], using: &random)
         }
-        if random.chance(0.3), !startsOnKeepers {
+        if random.chance(0.3) {
             // The lease assumes that steady clocks do not jump.
             let plan = FaultPlan(
                 nodesMax: 5, minutes: minutes, interval: .seconds(5), without: [.clockJump],
@@ -106,10 +100,7 @@ package struct PowerRun: FaultRun {
         }
         self.random = random
         addNodes()
-        for index in world.nodes.indices {
-            world.holdKeepers(startsOnKeepers && world.nodes[index].hasStateDirectory, at: index)
-            world.start(index)
-        }
+        for index in world.nodes.indices { world.start(index) }
     }
 
     private mutating func addNodes() {
@@ -147,7 +138,7 @@ package struct PowerRun: FaultRun {
         return outcome(since: start)
     }
 
-    func outcome(since start: Instant) -> ClusterRun.Outcome {
+    private func outcome(since start: Instant) -> ClusterRun.Outcome {
         let run = SeedRun.Outcome(
             of: world, seed: seed, injected: injected, since: start, agreedAfter: agreedAfter)
         let outages = done.map { "\($0):\($1)" }.sorted().joined(separator: ",")
@@ -198,7 +189,7 @@ package struct PowerRun: FaultRun {
     }
 
     /// Launched servers may vote beside a balancer without a disk, and all these votes can be lost.
-    var hasMajority: Bool {
+    private var hasMajority: Bool {
         layout != .scalers || world.nodes.contains { $0.isUp && $0.views.seesMajority }
     }
 
@@ -215,7 +206,7 @@ package struct PowerRun: FaultRun {
     // MARK: Time
 
     /// Runs for a random number of milliseconds, or until the step after which the condition holds.
-    mutating func pass(
+    private mutating func pass(
         _ time: ClosedRange<Int>, until isReached: (World) -> Bool = { _ in false }
     ) {
         let end = world.now.advanced(by: .milliseconds(random.pick(time)))
@@ -226,7 +217,7 @@ package struct PowerRun: FaultRun {
         }
     }
 
-    mutating func pass(stepsMax: Int) {
+    private mutating func pass(stepsMax: Int) {
         let last = world.trace.steps + random.pick(0...stepsMax)
         pass(1_000...1_000) { $0.trace.steps >= last }
     }
@@ -240,7 +231,7 @@ package struct PowerRun: FaultRun {
 
     // MARK: Outages
 
-    var running: [Int] { world.nodes.filter(\.isAlive).map(\.index) }
+    private var running: [Int] { world.nodes.filter(\.isAlive).map(\.index) }
 
     private mutating func inject(_ outage: Outage) {
         guard finding == nil else { return }
@@ -278,7 +269,7 @@ package struct PowerRun: FaultRun {
     }
 
     /// The holders of a room, the nodes without a disk or with one, or any nodes.
-    mutating func drawNodes() -> [Int] {
+    private mutating func drawNodes() -> [Int] {
         switch random.pick(0...3) {
         case 0: holders()
         case 1: running.filter { !world.nodes[$0].hasStateDirectory }
@@ -310,7 +301,7 @@ package struct PowerRun: FaultRun {
         } while finding == nil
     }
 
-    mutating func stop(_ nodes: [Int]) {
+    private mutating func stop(_ nodes: [Int]) {
         let gapMax = [0, 5, 50, 500, 4_000][random.pick(0...4)]
         for index in nodes.shuffled(using: &random) {
             while finding == nil, injector?.hasShortLivedNode(in: world) == true,
@@ -331,7 +322,7 @@ package struct PowerRun: FaultRun {
 
     /// Starts nodes in a random order. Most servers without a disk return under another name, and an
     /// operator or a provisioner usually confirms that the former ones have ended.
-    mutating func start(_ nodes: [Int]) {
+    private mutating func start(_ nodes: [Int]) {
         let gapMax = [0, 50, 500, 4_000][random.pick(0...3)]
         let (keepsNames, isConfirmed) = (random.chance(0.3), random.chance(0.8))
         var ended: [Int] = []

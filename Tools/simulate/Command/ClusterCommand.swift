@@ -20,7 +20,6 @@ struct ClusterCommand {
     let hasCipher: Bool
     let hasDatabase: Bool
     let isBatching: Bool
-    let migrates: Bool
     let variesPlacement: Bool
     let bug: InjectedClusterBug
     let isTraced: Bool
@@ -62,7 +61,7 @@ struct ClusterCommand {
             fflush(nil)
         }
         if hasFriends { print("received=" + Self.text(received)) }
-        if hasSite || migrates { print("site=" + Self.text(situations)) }
+        if hasSite { print("site=" + Self.text(situations)) }
         print("store=" + Self.text(store))
         let took = Cores.seconds - start
         print(
@@ -80,12 +79,6 @@ struct ClusterCommand {
 
     private func simulate(_ seed: UInt64) -> ClusterRun.Outcome {
         let reader: ((String) -> Void)? = isTraced ? { print($0) } : nil
-        if migrates {
-            var run = MigrationRun(
-                seed: seed, minutes: minutes, durability: durability, hasFriends: hasFriends,
-                bug: bug, reader: reader)
-            return run.simulate()
-        }
         if cutsPower {
             var run = PowerRun(
                 seed: seed, minutes: minutes, durability: durability, hasFriends: hasFriends,

@@ -66,9 +66,6 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: a site that orders matches for its users, and receives results.")
     var site = false
 
-    @Flag(help: "With --cluster: from the keepers to the store and back, with a site and faults.")
-    var migration = false
-
     @Flag(help: "With --cluster: random regions, and servers that become canaries or stand by.")
     var placement = false
 
@@ -101,19 +98,15 @@ struct Simulate: ParsableCommand {
         if let durability, Durability(rawValue: durability) == nil {
             throw ValidationError("unknown durability '\(durability)'; expected auto, move or off")
         }
-        guard !(site || migration) || durability != Durability.off.rawValue else {
+        guard !site || durability != Durability.off.rawValue else {
             throw ValidationError("a site needs stored rooms; omit --durability off")
-        }
-        guard !migration || cluster && !power && !database && !batching else {
-            throw ValidationError(
-                "--migration needs --cluster, and excludes --power, --database and --batching")
         }
         guard !placement || roundTrip == nil else {
             throw ValidationError("--placement draws regions of its own; omit --round-trip")
         }
-        guard !(power || migration) || !(scaling || placement || cipher || roundTrip != nil) else {
+        guard !power || !(scaling || placement || cipher || roundTrip != nil) else {
             throw ValidationError(
-                "--power and --migration draw their own nodes; omit --scaling, --placement, --cipher and --round-trip"
+                "--power draws its own nodes; omit --scaling, --placement, --cipher and --round-trip"
             )
         }
     }
@@ -136,7 +129,7 @@ struct Simulate: ParsableCommand {
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
                 cutsPower: power, durability: durability.flatMap(Durability.init), scales: scaling,
                 hasFriends: friends, hasSite: site,
-                hasCipher: cipher, hasDatabase: database, isBatching: batching, migrates: migration,
+                hasCipher: cipher, hasDatabase: database, isBatching: batching,
                 variesPlacement: placement,
                 bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace, regions: regions
             ).run(findsBugs: findBugs)

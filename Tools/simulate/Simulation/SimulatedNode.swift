@@ -102,7 +102,6 @@ package final class SimulatedNode {
     package var isLaunched = false
     /// Without a state directory, the node has a new disk at each start.
     package var hasStateDirectory = true
-    package internal(set) var holdsKeepers = false
     /// Whether the node stops as after SIGTERM. Its `departure` begins when its actors have stopped.
     var isStopping = false
     var departure: Departure?

@@ -21,7 +21,7 @@ extension World {
         }
         // Replacements join late, when the cluster may have removed its first key, or be stopped.
         let staying = nodes.filter { !$0.hasGone }
-        let keyrings = usesStore ? (staying.isEmpty ? nodes : staying).map(\.keyring) : []
+        let keyrings = addsNodesLate ? (staying.isEmpty ? nodes : staying).map(\.keyring) : []
         let keyring = keyrings.max { $0.generation < $1.generation } ?? Keyring(primary: key)
         let swim = SWIM(
             SWIMConfiguration(
@@ -115,8 +115,7 @@ extension World {
         configuration.timing = timing
         if bug != .ignoredMachines { configuration.metadata.machine = machineOfNode(index) }
         configuration.metadata.isSpot = isSpotNode(index)
-        if usesStore { configuration.metadata.capabilities = .ours }
-        configuration.metadata.holdsKeepers = node.holdsKeepers
+        configuration.metadata.capabilities = .ours
         configuration.metadata.deliversResults = deliversResults && node.hasStateDirectory
         let local = local(index)
         var viewing = ViewMachine.Configuration(id: node.id, founders: node.founders)

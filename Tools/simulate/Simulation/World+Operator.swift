@@ -21,17 +21,6 @@ extension World {
         runUntilIdle(index)
     }
 
-    /// `hokmd downgrade` on one node, or its end.
-    package mutating func holdKeepers(_ isHolding: Bool, at index: Int) {
-        guard exchange(&nodes[index].holdsKeepers, with: isHolding) != isHolding, nodes[index].isUp
-        else { return }
-        trace.log(now, "the operator \(isHolding ? "holds" : "releases") the keepers at n\(index)")
-        var metadata = nodes[index].swim.own.metadata
-        metadata.holdsKeepers = isHolding
-        nodes[index].swim.update(metadata, now: local(index))
-        runUntilIdle(index)
-    }
-
     /// Starts a node with a copy of another node's key file.
     package mutating func start(_ index: Int, withKeysOf other: Int) {
         nodes[index].keyring = nodes[other].keyring

@@ -43,8 +43,8 @@ package struct World {
     package var actorsReportReady = false
     /// Whether the nodes with a state directory announce a webhook.
     package var deliversResults = false
-    /// Whether the nodes announce the store.
-    package var usesStore = false
+    /// Whether a new node gets the cluster's latest keys, and not only its first one.
+    package var addsNodesLate = false
     /// If false, no node offers a disk to the store. Votes still outlive a restart, so that any faults fit.
     package var hasDurableDisks = true
     /// The zone of the node with an index, unless `addNode` is given one.

@@ -1,3 +1,5 @@
+internal import Core
+
 /// The acceptor of Paxos: how one voter answers proposals for the view of one number.
 ///
 /// A promise or an acceptance binds the voter, so the caller sends it only after this state is on
@@ -10,6 +12,8 @@ public struct Voter: Equatable, Sendable {
     public private(set) var accepted: Accepted?
 
     public init(number: UInt64, promised: Ballot = .none, accepted: Accepted? = nil) {
+        invariant(
+            accepted.map { $0.view.number == number } ?? true, "a vote is for one view number")
         self.number = number
         self.promised = promised
         self.accepted = accepted
@@ -44,10 +48,18 @@ public struct Voter: Equatable, Sendable {
     /// Phase 2 of Paxos: handles a request to accept a view. The voter's evidence does not matter
     /// here, since a quorum agreed in phase 1.
     public mutating func accept(_ ballot: Ballot, _ view: View) -> Answer {
+        invariant(view.number == number, "a voter accepts only the view that is being decided")
         guard ballot >= promised else { return .outbid(by: promised) }
         promised = ballot
         accepted = Accepted(ballot: ballot, view: view)
         return .accepted
+    }
+
+    /// Whether this state takes back no promise and no vote of an earlier one.
+    func keepsPromises(of earlier: Voter) -> Bool {
+        guard number == earlier.number else { return number > earlier.number }
+        let (vote, earlierVote) = (accepted?.ballot ?? .none, earlier.accepted?.ballot ?? .none)
+        return promised >= earlier.promised && vote >= earlierVote
     }
 }
 

@@ -172,13 +172,6 @@ struct Evidence: Sendable {
         presentIDs.compactMap { known[$0]?.member }
     }
 
-    /// When this node last received something from one of these members, unless it is declared gone.
-    func lastContact(withAny matches: (Member) -> Bool) -> Instant? {
-        known.values.lazy.filter { !isDismissed($0.member) }.reduce(nil) {
-            matches($1.member) ? max($0 ?? .origin, $1.receivedAt) : $0
-        }
-    }
-
     /// The ids of `present`, in ascending order.
     var presentIDs: [NodeID] {
         var ids: [NodeID] = []
@@ -200,7 +193,7 @@ struct Evidence: Sendable {
     /// adopts none of this one, so rooms that were assigned to it would never run. A view with
     /// a store needs that capability.
     func mayTakePart(_ member: Member, in view: View) -> Bool {
-        guard view.store == nil || member.metadata.capabilities.contains(.store) else {
+        guard view.store == nil || member.metadata.canLink else {
             return false
         }
         return member.metadata.lineage == view.lineage || member.metadata.lineage == 0

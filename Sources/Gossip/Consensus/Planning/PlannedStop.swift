@@ -45,7 +45,7 @@ struct PlannedStop {
 
     /// The stopping nodes that must have the votes, because none of the candidates can carry the
     /// cluster. Nil if one can, or if no stopping node has a state directory.
-    func keepers(after view: View, of present: [Member], candidates: [VoterID]) -> [VoterID]? {
+    func lastVoters(after view: View, of present: [Member], candidates: [VoterID]) -> [VoterID]? {
         guard !candidates.contains(where: carriesCluster) else { return nil }
         let durable = view.voters.members.filter(isDurable)
         if durable.contains(where: isStopping) { return durable }

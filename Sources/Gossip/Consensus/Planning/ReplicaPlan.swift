@@ -27,7 +27,7 @@ struct ReplicaPlan {
     private var members: [Member] { evidence.present.filter { evidence.mayTakePart($0, in: view) } }
 
     func next(with change: StoreChange?) -> StoreView {
-        // Disks may still have a store that the cluster has left earlier.
+        // Before an import, disks may still have a store that the cluster has left under release 0.4.0.
         var floor = view.store?.floor ?? StoreView.Floor(view: view.number + 1)
         var next = view.store ?? StoreView()
         var known = next.unlisted + listed.filter { $0.state != .founding }.map(\.node)
@@ -40,6 +40,9 @@ struct ReplicaPlan {
         case .recovery(_, let lost):
             (next, floor, known) = (recovered(without: lost), StoreView.Floor(), [])
         }
+        precondition(
+            change?.isRecovery == true || floor >= view.store?.floor ?? floor,
+            "only a recovery lowers the floor")
         next.floor = floor
         for node in (floor == view.store?.floor ? known : []) + learners {
             next.unlisted.removeAll { $0 == node }

@@ -28,8 +28,9 @@ struct ViewPlan {
     func store(after view: View, servers: [View.Server], with change: StoreChange? = nil)
         -> StoreView?
     {
-        let migration = MigrationPlan(view: view, evidence: evidence, now: now)
-        guard let phase = migration.nextPhase(with: change, servers: servers) else { return nil }
+        guard let phase = ImportPlan(view: view, evidence: evidence).nextPhase(with: change) else {
+            return nil
+        }
         var store = ReplicaPlan(view: view, evidence: evidence, now: now).next(with: change)
         store.phase = phase
         store.departed = evidence.departed.next(after: view, servers: servers, now: now) {
@@ -63,15 +64,14 @@ struct ViewPlan {
     func founding(lineage: UInt64) -> View? {
         let voters = VoterSelection(evidence: evidence, now: now).founding()
         guard !voters.isEmpty else { return nil }
-        let hasStore = evidence.present.allSatisfy { !$0.metadata.needsKeepers }
         let founders = evidence.present.filter { $0.metadata.lineage == 0 }
         var servers = founders.compactMap { newServer($0, state: .serving) }
         CopyZones(evidence: evidence).assign(to: &servers)
         var store = FoundingReplicas.store(among: founders)
-        if servers.isEmpty { store.phase = .unused } else { store.serverChanges = [1] }
+        if !servers.isEmpty { store.serverChanges = [1] }
         return View(
             number: 1, lineage: lineage, servers: Array(servers.prefix(GossipLimits.serversMax)),
-            voters: Voters(voters), store: hasStore ? store : nil)
+            voters: Voters(voters), store: store)
     }
 
     /// The next time at which the evidence about this view changes without any new event.
@@ -81,8 +81,7 @@ struct ViewPlan {
         let replicas = (view.store?.replicas ?? []).compactMap {
             evidence.gone($0.node, instance: $0.instance)
         }
-        let migration = MigrationPlan(view: view, evidence: evidence, now: now).earliestStart
-        let gone = (servers + voters + replicas + [migration]).filter { $0 > now }.min() ?? .never
+        let gone = (servers + voters + replicas).filter { $0 > now }.min() ?? .never
         return min(gone, evidence.nextStable(after: now), evidence.departed.nextEnd(after: now))
     }
 
@@ -133,7 +132,7 @@ struct ViewPlan {
             }
         }
         // The last servers keep their rooms and store them. Those that drained earlier may have stopped.
-        if view.usesStore, !servers.contains(where: { $0.state == .serving }) {
+        if !servers.contains(where: { $0.state == .serving }) {
             for index in servers.indices where view.server(servers[index].id)?.state == .serving {
                 servers[index].state = .serving
             }

@@ -50,10 +50,10 @@ struct VoterSelection {
                 unstable.append(voter)
             }
         }
-        if let keepers = PlannedStop(evidence: evidence).keepers(
+        if let last = PlannedStop(evidence: evidence).lastVoters(
             after: view, of: present, candidates: staying + stable + unstable)
         {
-            return keepers
+            return last
         }
         let others = (staying + stable).count { !evidence.isLaunched($0.node) }
         guard others > 0 else {

@@ -13,8 +13,8 @@ public struct ReplicaRequest: Equatable, Sendable {
     public var floor = StoreView.Floor()
     /// The unlisted disks that the primary wants to copy to. See `StoreView.unlisted`.
     public var learners: [NodeID] = []
-    /// Whether all servers have paused in this view, and have copied everything (`StorePhase`).
-    public var endsMigration = false
+    /// Whether the store has all that the nodes had in their files (`StorePhase.importing`).
+    public var endsImport = false
 
     public init(view: UInt64, replicas: [StoreView.Replica], minimum: Int) {
         self.view = view

@@ -53,7 +53,7 @@ extension ReplicaRequest {
         writer.count(minimum)
         writer.varint(floor.view)
         writer.varint(floor.number)
-        writer.count(endsMigration ? 1 : 0)
+        writer.count(endsImport ? 1 : 0)
         writer.nodes(learners)
     }
 
@@ -63,7 +63,7 @@ extension ReplicaRequest {
         replicas = try [StoreView.Replica](from: &reader)
         minimum = try reader.count(max: StoreView.minimumMax)
         floor = try StoreView.Floor(view: reader.varint(), number: reader.varint())
-        endsMigration = try reader.count(max: 1) == 1
+        endsImport = try reader.count(max: 1) == 1
         learners = try reader.nodes(max: StoreView.replicasMax)
         guard isWellFormed else { throw .badValue }
     }

@@ -49,13 +49,11 @@ public struct Metadata: Equatable, Sendable {
     public var deliversResults = false
     /// Whether the node runs on a spot instance. A provider may take all of those back at once.
     public var isSpot = false
-    /// Whether undelivered results fill the node's `results-size`, so that servers refuse orders.
-    public var isLedgerFull = false
     public var capabilities: Capabilities
     /// The name of the computer on which the node runs; empty if the record does not tell.
     public var machine = ""
-    /// Whether an operator wants to go back to release 0.3.0, so that the cluster must not use the store.
-    public var holdsKeepers = false
+    /// Whether a node of release 0.4.0 has got `hokmd downgrade`.
+    public var wantsDowngrade = false
     /// Nil unless the node has a scaler of release 0.4.0 or later.
     public var scalerRank: ScalerRank?
 
@@ -93,11 +91,11 @@ public struct Metadata: Equatable, Sendable {
 
     /// An older node gossips like this one, but gets no link. It must stay out of the view, since a
     /// listed server without links would hold up every new room.
-    public var canLink: Bool { capabilities.contains(.keepers) }
+    public var canLink: Bool { capabilities.contains(.store) }
 
     /// Whether the node can be a replica of the store.
     public var hasStoreDisk: Bool {
-        capabilities.contains(.store) && disk != 0 && disk < VoterID.volatileMin
+        canLink && disk != 0 && disk < VoterID.volatileMin
     }
 
     /// Whether a view may add the node as a server or voter.
@@ -122,16 +120,17 @@ public struct Metadata: Equatable, Sendable {
             body.fixed(lineage)
             // The fields that release 0.3.0 lacks are left out if they add nothing.
             let hasMore =
-                isLedgerFull || holdsKeepers || !machine.isEmpty || scalerRank != nil
+                wantsDowngrade || !machine.isEmpty || scalerRank != nil
                 || capabilities != Capabilities(impliedBy: version)
             guard !brokenLinks.isEmpty || hasMore else { return }
             body.count(brokenLinks.count)
             for link in brokenLinks { link.encode(into: &body) }
             guard hasMore else { return }
-            body.byte(isLedgerFull ? 1 : 0)
+            // A flag of release 0.4.0 that has no meaning with the store.
+            body.byte(0)
             body.varint(capabilities.rawValue)
             body.text(machine)
-            if holdsKeepers || scalerRank != nil { body.byte(holdsKeepers ? 1 : 0) }
+            if wantsDowngrade || scalerRank != nil { body.byte(wantsDowngrade ? 1 : 0) }
             if let scalerRank { body.byte(scalerRank.rawValue) }
         }
     }
@@ -161,10 +160,10 @@ public struct Metadata: Equatable, Sendable {
         for _ in 0..<(try body.count(max: BrokenLink.announcedMax)) {
             brokenLinks.append(try BrokenLink(from: &body))
         }
-        if body.remaining > 0 { isLedgerFull = try body.byte() == 1 }
+        if body.remaining > 0 { _ = try body.byte() }
         if body.remaining > 0 { capabilities = Capabilities(rawValue: try body.varint()) }
         if body.remaining > 0 { machine = try body.text(maxBytes: GossipLimits.machineBytesMax) }
-        if body.remaining > 0 { holdsKeepers = try body.byte() == 1 }
+        if body.remaining > 0 { wantsDowngrade = try body.byte() == 1 }
         if body.remaining > 0 { scalerRank = ScalerRank(rawValue: try body.byte()) }
     }
 }

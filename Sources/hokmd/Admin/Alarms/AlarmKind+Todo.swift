@@ -31,7 +31,7 @@ extension AlarmKind {
         case .policyOverridden: "To keep this policy, select it in the policy file."
         case .serversNotSpread: "Start a server elsewhere, with another zone."
         case .singleLocation: "If games must go on then, add servers elsewhere."
-        case .migrationSlow: "`hokmd status` on each server shows what it waits for."
+        case .migrationSlow: "`hokmd status` on each node with a state-dir shows what it waits for."
         case .auditNotWritable, .scalerAuditFails:
             "Free the disk of the audit log, or correct its permissions."
         case .keyFileNotWritten: "Write the key into the key-file, then reload."

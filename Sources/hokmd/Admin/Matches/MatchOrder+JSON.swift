@@ -93,7 +93,7 @@ extension MatchOrder {
     }
 
     /// The next value without white space, with sorted keys and one spelling of each string.
-    /// Ledgers store the hash of this text, so it must never change.
+    /// The store has the hash of this text, so it must never change.
     @_lifetime(scanner: copy scanner)
     private static func canonicalText(_ scanner: inout JSONScanner) throws(JSONError) -> [UInt8] {
         var parts: [[UInt8]] = []

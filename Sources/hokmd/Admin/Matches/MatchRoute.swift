@@ -28,7 +28,7 @@ struct MatchRoute: Hashable, Sendable {
         }
     }
 
-    /// Orders are too many for the audit log, and the ledgers have them.
+    /// Orders are too many for the audit log, and the store has them.
     func response(from cluster: any ClusterSource, _ audit: AuditedActions, to requester: Requester)
         async -> AdminResponse
     {

@@ -122,12 +122,12 @@ package enum Collectors {
     }
 
     /// Metrics of this node's store; 0 if it has none.
-    package static func store(_ keeper: KeeperTotals) -> [MetricFamily] {
+    package static func store(rooms: Int, bytes: Int) -> [MetricFamily] {
         [
             MetricFamily(
-                "hokmd_store_rooms", .gauge, "Rooms in this node's store.", Double(keeper.rooms)),
+                "hokmd_store_rooms", .gauge, "Rooms in this node's store.", Double(rooms)),
             MetricFamily(
-                "hokmd_store_bytes", .gauge, "The size of this node's store.", Double(keeper.bytes)),
+                "hokmd_store_bytes", .gauge, "The size of this node's store.", Double(bytes)),
         ]
     }
 

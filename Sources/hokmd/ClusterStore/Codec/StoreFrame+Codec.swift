@@ -16,7 +16,7 @@ extension StoreFrame: BatchedFrame {
         case .relayed(let peer, let message):
             writer.put(case: 6, peer.rawValue)
             writer.bytes(message)
-        case .migration(let step): writer.put(case: 7, step)
+        case .leaving(let step): writer.raw([7, step])
         }
     }
 
@@ -33,7 +33,7 @@ extension StoreFrame: BatchedFrame {
             self = try .relayed(
                 peer: NodeID(rawValue: reader.next()),
                 reader.bytes(max: SessionLimits.messageBytesMax))
-        case 7: self = try .migration(reader.next())
+        case 7: self = try .leaving(step: reader.byte())
         default: throw .badValue
         }
     }
@@ -63,8 +63,7 @@ extension StoreCommand: WireValue {
         case .resend(let key, let isFirst): writer.put(case: 7, key, isFirst)
         case .giveUp(let key): writer.put(case: 8, key)
         case .barrier: writer.byte(9)
-        case .migration(let command): writer.put(case: 10, command)
-        case .adopt(let entry): writer.put(case: 11, entry)
+        case .adopt(let entry, let isGivenUp): writer.put(case: isGivenUp ? 14 : 11, entry)
         case .revoke(let revocation): writer.put(case: 12, revocation)
         case .amend(let key, let former, let data):
             writer.put(case: 13, key, former)
@@ -85,12 +84,17 @@ extension StoreCommand: WireValue {
         case 7: self = try .resend(reader.next(), isFirst: reader.next())
         case 8: self = try .giveUp(reader.next())
         case 9: self = .barrier
-        case 10: self = try .migration(reader.next())
+        case 10:
+            // A server of release 0.4.0 that tries to leave the store asks for an export, and gets none.
+            guard try reader.byte() == 1 else { throw .badValue }
+            _ = try ReplicaProgress.Draft?(from: &reader)
+            self = .barrier
         case 11: self = try .adopt(reader.next())
         case 12: self = try .revoke(reader.next())
         case 13:
             self = try .amend(
                 reader.next(), former: reader.next(), reader.bytes(max: SiteEntry.dataBytesMax))
+        case 14: self = try .adopt(reader.next(), isGivenUp: true)
         default: throw .badValue
         }
     }
@@ -105,7 +109,6 @@ extension StoreReply: WireValue {
         case .room(let room): writer.put(case: 3, room)
         case .rooms(let codes, let stopped): writer.put(case: 4, codes, stopped)
         case .entry(let entry): writer.put(case: 5, entry)
-        case .exported(let page): writer.put(case: 6, page)
         }
     }
 
@@ -118,7 +121,6 @@ extension StoreReply: WireValue {
         case 3: self = try .room(reader.next())
         case 4: self = try .rooms(reader.next(), stopped: reader.next())
         case 5: self = try .entry(reader.next())
-        case 6: self = try .exported(reader.next())
         default: throw .badValue
         }
     }

@@ -116,6 +116,9 @@ public struct StoredEntry: Equatable, Sendable {
         (self.entry, self.storedAt, self.due, self.waited) = (entry, storedAt, due, waited)
     }
 
+    /// Whether the site has not accepted the event, and it is no longer retried.
+    public var isGivenUp: Bool { stage == .settled && !entry.isDelivered }
+
     public var stage: Stage {
         entry.isOrder ? .order : entry.isPruned ? .pruned : due == nil ? .settled : .scheduled
     }

@@ -7,11 +7,12 @@ package struct DatabaseExpectation: Equatable, Sendable {
     let floor: StoreView.Floor
     /// The *mark*: the latest batch of this cluster that is known to have committed.
     private(set) var mark: StorePosition?
-    private let usesStore: Bool
+    private let awaitsImport: Bool
 
     package init(in view: View, mark: StorePosition?) {
         owner = DatabaseOwner(lineage: view.lineage, view: view.number)
-        (floor, usesStore) = (view.store?.floor ?? .init(), view.usesStore)
+        floor = view.store?.floor ?? .init()
+        awaitsImport = view.awaitsImport
         require(mark)
     }
 
@@ -21,7 +22,7 @@ package struct DatabaseExpectation: Equatable, Sendable {
 
     /// Nil if the database has all that the cluster has committed, and no later primary has claimed it.
     package func objection(to state: DatabaseState) -> DatabaseObjection? {
-        guard usesStore else { return .keepers }
+        guard !awaitsImport else { return .notImported }
         if let position = state.position {
             guard position.isRelated(to: owner.lineage) else { return .otherCluster }
             guard position.reaches(floor, in: owner.lineage), mark?.isNewer(than: position) != true
@@ -38,7 +39,7 @@ package struct DatabaseExpectation: Equatable, Sendable {
 
 /// Why a node does not use a database that works.
 package enum DatabaseObjection: String, CaseIterable, Sendable {
-    case keepers = "the cluster still stores its data as release 0.3.0 does"
+    case notImported = "the cluster has not imported the files of release 0.3.0 yet"
     case otherCluster = "it has the data of another cluster"
     case empty = "it is empty, although this cluster has stored data"
     case rolledBack = "it has gone back in time, and lacks commits of this cluster"

@@ -102,8 +102,8 @@ struct DatabaseTarget: CommitTarget {
         request(next, in: &turn)
     }
 
-    /// A database takes no part in a migration, so it ends none.
-    mutating func requestView(endingMigration: Bool, in turn: inout StoreTurn) {
+    /// A database takes no part in an import, so it ends none.
+    mutating func requestView(endingImport: Bool, in turn: inout StoreTurn) {
         request(list.replicas, in: &turn)
     }
 

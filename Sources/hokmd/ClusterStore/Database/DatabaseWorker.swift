@@ -113,7 +113,8 @@ public struct DatabaseWorker {
             _ = try claim()
             return nil
         } catch {
-            guard let found = DatabaseObjection(rawValue: error.reason), found != .keepers else {
+            guard let found = DatabaseObjection(rawValue: error.reason), found != .notImported
+            else {
                 throw error
             }
             objection = found
@@ -148,8 +149,8 @@ extension StoreCommand {
         case .load(let code): [.room(code.number)]
         case .lookUp(let key), .resend(let key, _), .giveUp(let key), .amend(let key, _, _):
             [.entry(key)]
-        case .post(let entry), .adopt(let entry): [.entry(entry.key)]
-        case .list, .stopped, .revoke, .barrier, .migration: []
+        case .post(let entry), .adopt(let entry, _): [.entry(entry.key)]
+        case .list, .stopped, .revoke, .barrier: []
         }
     }
 }

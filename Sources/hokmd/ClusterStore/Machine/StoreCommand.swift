@@ -24,15 +24,15 @@ public enum StoreCommand: Equatable, Sendable {
     /// Has an event sent again: before the backlog, or after it.
     case resend(String, isFirst: Bool)
     case giveUp(String)
-    /// Takes an entry over from another store, or from a ledger.
-    case adopt(SiteEntry)
+    /// Takes an entry over from a node's former files.
+    ///
+    /// - Parameter isGivenUp: whether the site has not accepted it, and it is no longer retried.
+    case adopt(SiteEntry, isGivenUp: Bool = false)
     case revoke(Revocation)
     /// Replaces the data of an event that the site has accepted, if the `ShortHash` of its data is `former`.
     case amend(String, former: UInt64, [UInt8])
     /// Does nothing. Its answer proves that all earlier batches have committed.
     case barrier
-
-    case migration(MigrationCommand)
 
     /// False if no player would notice a delay of some milliseconds.
     var isUrgent: Bool {
@@ -40,7 +40,7 @@ public enum StoreCommand: Equatable, Sendable {
         case .save(_, let room, let event): room.isExact || event != nil
         case .remove(_, _, let event): event != nil
         case .load, .list, .stopped, .lookUp, .post, .resend, .giveUp, .adopt, .revoke, .amend,
-            .barrier, .migration:
+            .barrier:
             true
         }
     }
@@ -55,5 +55,4 @@ public enum StoreReply: Equatable, Sendable {
     case room(SavedRoom?)
     case rooms([RoomCode], stopped: [ServerInstance])
     case entry(SiteEntry?)
-    case exported(ExportedPage)
 }

@@ -1,3 +1,4 @@
+internal import Core
 internal import Delivery
 internal import Game
 internal import Gossip
@@ -77,13 +78,14 @@ struct StoreMachine {
     {
         let stored = try contents.header()
         let header = advance(stored, for: proposal, now: now)
+        precondition(header.time >= stored.time, "the store's clock never goes back")
         var transaction = Transaction(
             on: contents, header: header, in: proposal.view, events: events)
         var prepared = PreparedBatch(site: site)
         for each in proposal.outcomes { try transaction.record(each.outcome, of: each.key) }
         if upkeepAt <= now, !proposal.isFirst, transaction.byteCount < StoreBatch.bytesMax {
             try prune(&transaction, now: now)
-            if proposal.view.usesStore { prepared.orphanedOrders = try checkOrders() }
+            if !proposal.view.awaitsImport { prepared.orphanedOrders = try checkOrders() }
         }
         for command in proposal.commands where transaction.byteCount < StoreBatch.bytesMax {
             prepared.replies.append(try transaction.apply(command))
@@ -96,11 +98,10 @@ struct StoreMachine {
         }
         guard !proposal.isFirst else { return prepared }
         prepared.idleTime = max(0, upkeepAt - now)
-        // A request may end while the store is not in use. Its event would never be sent again.
         for each in proposal.outcomes {
             deliveries.finish(each.key, each.outcome, now: header.scheduleTime)
         }
-        if !events.isEmpty, proposal.view.usesStore {
+        if !events.isEmpty, !proposal.view.awaitsImport {
             prepared.due = try deliver(after: proposal.outcomes, now: header.scheduleTime)
             for key in transaction.posted { deliveries.add(key) }
             let changesEntries = prepared.batch?.rows.last.map { $0.key >= .entry("") } ?? false
@@ -119,7 +120,7 @@ struct StoreMachine {
         var header = stored
         if proposal.base?.stamp != proposal.position.stamp {
             clockOffset = header.time - now
-            // The clock of a recovered or newly entered store may be hours behind the former one.
+            // The clock of a recovered store may be hours behind the former one.
             deliveries.resume()
             header.scheduleLead += RetrySchedule.delays.upperBound + Self.unwrittenTimeMax
         }

@@ -60,11 +60,7 @@ struct Transaction {
         case .giveUp(let key):
             guard try event(key)?.entry.isDelivered == false else { return .refused }
             try record(.accepted, of: key)
-        case .migration(.room(let code, let room)): put(.room(code, room))
-        case .adopt(let new):
-            guard new.isImported(over: try entry(new.key)?.entry, in: view) else { break }
-            let due = new.isOrder || new.isDelivered ? nil : header.scheduleTime
-            put(.entry(new.key, StoredEntry(new, storedAt: header.time, due: due)))
+        case .adopt(let new, let isGivenUp): try adopt(new, isGivenUp: isGivenUp)
         case .revoke(var new):
             var former = try contents.revocation(of: new.user)
             if case .revocation(let changed)? = changes[.revocation(new.user)] { former = changed }
@@ -76,7 +72,7 @@ struct Transaction {
             else { return .refused }
             stored.entry.data = data
             put(.entry(key, stored))
-        case .barrier, .migration(.export): break
+        case .barrier: break
         }
         return .done
     }
@@ -145,9 +141,33 @@ struct Transaction {
         return true
     }
 
+    /// Only the node that sent an event has recorded that it gave up. So while the files of a cluster are
+    /// imported, that state wins: the site may have settled the match by hand.
+    private mutating func adopt(_ new: SiteEntry, isGivenUp: Bool) throws(StoreFailure) {
+        let stored = try entry(new.key)
+        if new.isImported(over: stored?.entry, in: view) {
+            let isDue = !new.isOrder && !new.isDelivered && !isGivenUp
+            let due = isDue ? header.scheduleTime : nil
+            put(.entry(new.key, StoredEntry(new, storedAt: header.time, due: due)))
+        } else if isGivenUp, view.awaitsImport, var stored, stored.stage == .scheduled,
+            !new.contradicts(stored.entry)
+        {
+            stored.due = nil
+            put(.entry(new.key, stored))
+        }
+    }
+
     // MARK: Rows
 
     private mutating func put(_ row: StoreRow) {
+        if case .entry(let key, let stored?) = row {
+            precondition(stored.entry.key == key, "an entry is stored under its own key")
+            invariant(stored.due == nil || !stored.entry.isOrder, "an order is never sent")
+            invariant(stored.storedAt <= header.time, "no entry is from the store's future")
+            invariant(
+                !stored.entry.isOrder || (try? entry(key))?.entry.isResult != true,
+                "an order never replaces a result")
+        }
         changes[row.key] = row
         byteCount += row.byteCount
     }
@@ -191,14 +211,14 @@ extension SiteEntry {
         time + UInt64(StoredEntry.keptTime / 1_000) - 86_400 < seconds
     }
 
-    /// While the ledgers are in use, their rule decides between two entries. Afterwards an entry from
-    /// elsewhere can only add to the store.
+    /// Of two results in the files of one cluster, the delivered one wins. Once the store is in use, an
+    /// entry from elsewhere can only add to it.
     fileprivate func isImported(over stored: SiteEntry?, in view: View) -> Bool {
         guard let stored else { return true }
         if hasUnknownResult { return false }
         if stored.hasUnknownResult { return isResult && webhookID == stored.webhookID }
         return replaces(stored)
-            && (!view.usesStore || webhookID == stored.webhookID && !contradicts(stored))
+            && (view.awaitsImport || webhookID == stored.webhookID && !contradicts(stored))
     }
 }
 

@@ -18,7 +18,6 @@ public struct StoreNode {
     private var site = SiteStatus()
     private var linked: Set<NodeID> = []
     private var stop = StoreStop.running
-    private var migration = MigrationVote()
     /// Nil if the store is on the disks of its replicas.
     private var database: DatabaseWatch?
 
@@ -67,10 +66,7 @@ public struct StoreNode {
         } while !turn.loopback.isEmpty
         database?.advance(in: view, &turn)
         stop.advance(in: view, primary, in: &turn)
-        if let view, view.isMigrating, let isComplete = migration.advance(in: view, &turn) {
-            primary?.target.requestView(endingMigration: isComplete, in: &turn)
-        }
-        if let primary, primary.isServing {
+        if let primary, primary.isServing, !primary.view.awaitsImport {
             var state = PrimaryState()
             (state.isStopping, state.isFull) = (stop.isLast, site.isFull)
             state.isFlushed = turn.links.isFlushed(primary.view)
@@ -102,7 +98,6 @@ public struct StoreNode {
                 turn.effects.append(.answered(number, nil))
             }
             turn.links.beginView()
-            migration = MigrationVote()
             let first = list.replicas.first.map {
                 ServerInstance(id: $0.node, instance: $0.instance)
             }
@@ -179,8 +174,7 @@ public struct StoreNode {
                 if let message = try? ReplicaMessage(from: &reader) {
                     handle(message, from: peer, on: link)
                 }
-            case .migration(let step): if batch.view == turn.view { migration.steps[server] = step }
-            case .primary, .reply, .check: break
+            case .primary, .reply, .check, .leaving: break
             }
         }
         advance(to: now)
@@ -223,6 +217,13 @@ public struct StoreNode {
                 turn.effects.append(.answered(number, nil))
             }
         }
+        advance(to: now)
+    }
+
+    /// Asks for the view that puts the store in use. Call it when all of the import has committed in this view.
+    public mutating func endImport(in number: UInt64, now: Milliseconds) {
+        guard number == turn.view, primary?.isServing == true else { return }
+        primary?.target.requestView(endingImport: true, in: &turn)
         advance(to: now)
     }
 

@@ -24,7 +24,7 @@ enum StoreStop: Equatable {
         guard self != .running, self != .over else { return }
         // Without a server, no message reaches another disk. Until a running replica is known to have
         // every commit, any disk may be the one that shows a rollback, or that a recovery continues from.
-        guard let view, view.usesStore, let list = view.store,
+        guard let view, let list = view.store,
             list.replica(turn.own.id) != nil
                 || !list.replicas.contains(where: turn.roster.isCurrent),
             !turn.roster.servers(in: view).isEmpty

@@ -37,5 +37,5 @@ protocol CommitTarget {
     /// - Parameter isLate: whether the round has taken too long.
     mutating func review(isLate: Bool, in turn: inout StoreTurn)
     /// Asks for a view with the same replicas.
-    mutating func requestView(endingMigration: Bool, in turn: inout StoreTurn)
+    mutating func requestView(endingImport: Bool, in turn: inout StoreTurn)
 }

@@ -101,6 +101,8 @@ struct Primary {
             (dueAt, notBefore) = (.min, turn.now + Self.retryAfter)
             return phase = target.batch == nil ? .settling : .idle
         }
+        precondition(prepared.replies.count <= requests.count, "each reply has a command")
+        if let batch = prepared.batch { requireSequence(of: batch) }
         dueAt = min(dueAt, turn.now + prepared.idleTime)
         requeue(requests.dropFirst(prepared.replies.count), in: turn)
         if prepared.batch != nil || !prepared.replies.isEmpty {
@@ -111,6 +113,17 @@ struct Primary {
         (phase, since) = (
             .committing(Array(zip(requests, prepared.replies)), outcomes: outcomes), turn.now
         )
+    }
+
+    /// Stops the node before any disk gets a batch that would fork the store's history.
+    private func requireSequence(of batch: StoreBatch) {
+        precondition(
+            batch.position.number == (batch.base?.number ?? 0) + 1,
+            "a batch's number follows its base")
+        precondition(batch.position.view == view.number, "a primary writes only in its own view")
+        precondition(
+            target.batch == nil || target.batch?.position == batch.base,
+            "a batch builds on the primary's latest one")
     }
 
     private mutating func requeue(_ requests: some Collection<Request>, in turn: StoreTurn) {
@@ -127,8 +140,9 @@ struct Primary {
         {
             prepare([], [], after: base.position, in: &turn)
         }
-        if case .resigning = phase { return target.requestView(endingMigration: false, in: &turn) }
+        if case .resigning = phase { return target.requestView(endingImport: false, in: &turn) }
         if case .committing(let replies, let outcomes) = phase, target.missing.isEmpty {
+            invariant(outcomes <= turn.outcomes.count, "an outcome stays until it has committed")
             for (request, reply) in replies { turn.reply(reply, to: request) }
             turn.outcomes.removeFirst(outcomes)
             if !isEstablished { requestReview() }
@@ -157,6 +171,8 @@ struct Primary {
         _ requests: [Request], _ outcomes: [BatchProposal.Outcome], after base: StorePosition?,
         in turn: inout StoreTurn
     ) {
+        invariant(isEstablished || requests.isEmpty, "no command runs before the first commit")
+        invariant(target.batch == nil || isIdle, "a primary has one batch at a time")
         let position = StorePosition(
             lineage: view.lineage, view: view.number, number: (base?.number ?? 0) + 1,
             stamp: turn.stamp)

@@ -81,8 +81,16 @@ struct ReplicaChoice {
                 next.replicas = rest
             }
         }
-        return next == list || next.replicas.count > StoreView.replicasMax || synced.isEmpty
-            ? nil : next
+        guard next != list, next.replicas.count <= StoreView.replicasMax, !synced.isEmpty else {
+            return nil
+        }
+        precondition(
+            next.replicas.allSatisfy { list.replica($0.node) != nil || synced[$0.node] != nil },
+            "a disk is listed only when it has the latest batch")
+        precondition(
+            next.replicas.count >= min(list.replicas.count, minimum),
+            "a removal leaves the disks that a commit needs")
+        return next
     }
 }
 

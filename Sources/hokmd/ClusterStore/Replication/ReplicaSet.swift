@@ -225,12 +225,12 @@ struct ReplicaSet: CommitTarget {
         if next != list { request(next, in: &turn) }
     }
 
-    mutating func requestView(endingMigration: Bool, in turn: inout StoreTurn) {
-        request(list, endsMigration: endingMigration, in: &turn)
+    mutating func requestView(endingImport: Bool, in turn: inout StoreTurn) {
+        request(list, endsImport: endingImport, in: &turn)
     }
 
     private mutating func request(
-        _ next: StoreView, endsMigration: Bool = false, in turn: inout StoreTurn
+        _ next: StoreView, endsImport: Bool = false, in turn: inout StoreTurn
     ) {
         guard requested == nil, turn.seesMajority else { return }
         requested = next
@@ -243,8 +243,11 @@ struct ReplicaSet: CommitTarget {
         if batch != nil, numbers.count == next.replicas.count, let number = numbers.min() {
             request.floor = StoreView.Floor(view: view.number, number: number)
         }
+        invariant(
+            request.floor == StoreView.Floor() || request.floor >= list.floor,
+            "a primary never asks for a lower floor")
         request.learners = batch == nil ? [] : choice.desired.filter { next.replica($0) == nil }
-        request.endsMigration = endsMigration
+        request.endsImport = endsImport
         turn.effects.append(.request(request))
     }
 }

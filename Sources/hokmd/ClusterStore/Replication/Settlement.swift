@@ -62,7 +62,17 @@ struct Settlement {
 
     /// The node with the newest disk, of equal ones the first; nil if the primary has to wait.
     func newest(after waited: Milliseconds) -> NodeID? {
-        guard awaited(after: waited).isEmpty else { return nil }
+        guard awaited(after: waited).isEmpty, let chosen = choose() else { return nil }
+        precondition(answers[chosen] != nil, "the store continues from a disk that has answered")
+        precondition(
+            proof == .founding || position(of: chosen) != nil,
+            "the store continues from a disk that has the floor")
+        invariant(
+            isIntact(chosen) || intact.isEmpty, "a damaged disk never wins over an intact replica")
+        return chosen
+    }
+
+    private func choose() -> NodeID? {
         let listed = list.replicas.map(\.node)
         let all = listed + unlisted.filter(roster.isPresent)
         switch proof {

@@ -92,15 +92,7 @@ public struct StoreDisk {
             return .read(ReplicaUpdate(expected: other, step: try step(for: other, to: position)))
         case .prepare(let proposal):
             guard position == proposal.base else { return .moved }
-            var prepared = try machine.prepare(proposal, now: now)
-            for case (let index, .migration(.export(let cursor))) in zip(
-                prepared.replies.indices, proposal.commands)
-            {
-                let step = try step(
-                    for: ReplicaProgress(draft: cursor.draft), to: position ?? proposal.position)
-                prepared.replies[index] = .exported(ExportedPage(step, after: cursor))
-            }
-            return .prepared(prepared)
+            return .prepared(try machine.prepare(proposal, now: now))
         case .database: throw StoreFailure("this node has no database")
         }
     }

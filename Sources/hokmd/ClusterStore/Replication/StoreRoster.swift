@@ -11,8 +11,6 @@ public struct StoreRoster: Equatable, Sendable {
         let isDraining: Bool
         let hasDisk: Bool
         let hasWebhook: Bool
-        /// A migration reads the log, as a disk does that catches up.
-        let needsKeepers: Bool
         /// Its region, zone and machine.
         let domains: [String]
     }
@@ -32,10 +30,9 @@ public struct StoreRoster: Equatable, Sendable {
     ) {
         nodes[id] = Node(
             instance: instance, status: status, lineage: metadata.lineage,
-            isServer: metadata.modes.contains(.server) && metadata.capabilities.contains(.store),
+            isServer: metadata.modes.contains(.server) && metadata.canLink,
             isDraining: metadata.state == .draining,
             hasDisk: metadata.hasStoreDisk, hasWebhook: metadata.deliversResults,
-            needsKeepers: metadata.needsKeepers,
             domains: [
                 metadata.region, metadata.location.name,
                 FailureDomain.machine.name(of: metadata) ?? "\(id)",

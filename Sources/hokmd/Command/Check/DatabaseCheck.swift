@@ -17,7 +17,7 @@ struct DatabaseCheck {
             return [finding(.ok, "not needed: this node has no state-dir, or is a launched server")]
         }
         // A running node's mark would overtake a state that was read before it.
-        let stored = StoredFormat(folder: folder)
+        let stored = StoredState(folder: folder)
         let expectation = stored.view.map { DatabaseExpectation(in: $0, mark: stored.databaseMark) }
         let trial: PostgresTrial
         do { trial = try PostgresTrial(url) } catch {

@@ -81,18 +81,18 @@ struct WebhooksCommand: ParsableCommand {
         var table = TextTable(
             ["NODE", "ROLE", "SITE"], numbers: ["UNDELIVERED", "OLDEST", "STORED"],
             then: ["PROBLEM"])
-        for keeper in report.keepers {
+        for replica in report.keepers {
             table.rows.append([
-                .init(keeper.node), .init(keeper.role), .init(keeper.site ?? "-"),
-                .init(keeper.undelivered.map { "\($0)" } ?? "-"),
-                .init(keeper.oldestUndeliveredSeconds.map(Quantities.time) ?? "-"),
-                .init(keeper.bytes.map(Quantities.bytes) ?? "-"),
-                .init(keeper.problem ?? keeper.lastFailure ?? "", .bad),
+                .init(replica.node), .init(replica.role), .init(replica.site ?? "-"),
+                .init(replica.undelivered.map { "\($0)" } ?? "-"),
+                .init(replica.oldestUndeliveredSeconds.map(Quantities.time) ?? "-"),
+                .init(replica.bytes.map(Quantities.bytes) ?? "-"),
+                .init(replica.problem ?? replica.lastFailure ?? "", .bad),
             ])
         }
-        let pauses = report.keepers.compactMap { keeper in
-            keeper.pausedSeconds.map {
-                "\(TerminalStyle.clean(keeper.node)) is paused for \(Quantities.time(seconds: $0)) by the site's "
+        let pauses = report.keepers.compactMap { replica in
+            replica.pausedSeconds.map {
+                "\(TerminalStyle.clean(replica.node)) is paused for \(Quantities.time(seconds: $0)) by the site's "
                     + "Retry-After; `hokmd webhooks test` or `resend` ends the pause"
             }
         }

@@ -1,5 +1,6 @@
 import Glibc
 import Gossip
+import Import
 import Platform
 import Scaler
 import Store
@@ -17,11 +18,12 @@ struct FormerMembership {
         for folder in [settings.stateDirectory?.text].compactMap(\.self) + folders {
             try failing(as: .failed) {
                 try FormerCluster.leave(stateDirectory: folder)
-                try SealedStore.putAside(in: folder)
+                try FormerFiles(in: folder).putRoomsAside()
                 if takesResults {
                     try ForeignFile.create(in: folder)
                 } else {
                     try DatabaseFiles(path: "\(folder)/\(ReplicaFile.name)").putAside()
+                    try FormerFiles(in: folder).putResultsAside()
                 }
                 for name in [ScalerService.stateFile, ScalerService.policyFile, RecentFile.name] {
                     try FormerFile.putAside("\(folder)/\(name)")

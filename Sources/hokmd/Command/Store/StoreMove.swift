@@ -15,7 +15,7 @@ import StoreFile
 struct StoreMove {
     private let settings: Settings
     private let keyring: Keyring
-    private let stored: StoredFormat
+    private let stored: StoredState
     private let view: View
     private let url: PostgresURL
     private let database: PostgresStore
@@ -39,12 +39,12 @@ struct StoreMove {
         guard fstat(lock.descriptor, &status) == 0, status.st_uid == geteuid() else {
             throw Failure(.failed, "run this as the user who owns \(folder)/lock")
         }
-        (self.settings, self.url, stored) = (settings, url, StoredFormat(folder: folder))
+        (self.settings, self.url, stored) = (settings, url, StoredState(folder: folder))
         keyring = try KeyFile.keyring(of: settings)
         guard let view = stored.view else {
             throw Failure(.failed, "the node of \(folder) is in no cluster")
         }
-        guard view.usesStore else {
+        guard !view.awaitsImport else {
             throw Failure(.failed, "\(folder): \(DatabaseStart.notUpgraded)")
         }
         guard view.store?.replicas.map(\.node).contains(NodeID(name: settings.nodeName)) == true

@@ -30,8 +30,9 @@ struct OperatorActions {
                 lost: lost)
         case .recoverDatabase: return try await orderStore(NodeQuery(.recoverDatabase))
         case .downgrade:
-            let folder = settings.stateDirectory?.text
-            return try await DowngradeAction(folder: folder, node: node, gossip: gossip).perform()
+            return
+                "nothing to do: release 0.4.0 reads all files of this release. To go back further, "
+                + "install 0.4.0 on all nodes, and run its hokmd downgrade"
         case .announce(let text): return announce(text)
         case .invite(let expires):
             return try await InvitationDesk(settings: settings, node: node, gossip: gossip).issue(

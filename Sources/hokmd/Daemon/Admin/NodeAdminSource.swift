@@ -29,18 +29,17 @@ struct NodeAdminSource: AdminSource {
         case .stopping: "stopping"
         case .running:
             await UnlinkedServer(gossip.snapshot, ownTotals())?.reason
-                ?? gossip.snapshot.notReadyReason ?? (awaitsStore ? "the store is starting" : nil)
+                ?? gossip.snapshot.notReadyReason ?? storeReason
         }
     }
 
-    /// Whether a new store is about to take its first order.
-    private var awaitsStore: Bool {
-        guard let view = gossip.snapshot.view, view.usesStore, let store = view.store,
-            node.uptime < Self.storeStartMax
-        else {
-            return false
-        }
-        return store.replicas.first.map { $0.state == .founding } ?? (node.store != nil)
+    /// Why the store is about to take its first order; nil if it takes orders, or none is expected.
+    private var storeReason: String? {
+        guard let view = gossip.snapshot.view else { return nil }
+        if view.awaitsImport, view.store?.replicas.isEmpty != true { return ImportReport.running }
+        guard let store = view.store, node.uptime < Self.storeStartMax else { return nil }
+        let isNew = store.replicas.first.map { $0.state == .founding } ?? (node.store != nil)
+        return isNew ? "the store is starting" : nil
     }
 
     func report(_ report: AdminReport) async throws(AdminRefusal) -> any Encodable & Sendable {
@@ -48,10 +47,8 @@ struct NodeAdminSource: AdminSource {
         case .status:
             var status = await status()
             status.survives = Survival(
-                gossip.snapshot, storing: status.storage?.keepers ?? [],
-                hasDatabase: status.storage?.database != nil)
-            let obstacle = await ownTotals()?.storage.migrationObstacle
-            status.migration = MigrationReport(gossip.snapshot, obstacle: obstacle)
+                gossip.snapshot, hasDatabase: status.storage?.database != nil)
+            status.migration = ImportReport(gossip.snapshot, node)
             return status
         case .members: return await members()
         case .rooms(let limit): return await rooms(limit: limit)
@@ -124,8 +121,9 @@ struct NodeAdminSource: AdminSource {
             families += Collectors.gateway(
                 listener.counters, connections: listener.connections)
         }
-        families += Collectors.store((try? await game.storage.totals().get()) ?? KeeperTotals())
-        families += node.ledger?.families ?? []
+        let stored = node.store?.meter.totals
+        families += Collectors.store(rooms: stored?.rooms ?? 0, bytes: stored?.bytes ?? 0)
+        families += node.store?.families ?? []
         if let database = node.store?.meter.database {
             families.append(
                 MetricFamily(

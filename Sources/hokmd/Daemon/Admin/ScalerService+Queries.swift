@@ -18,7 +18,7 @@ extension ScalerService {
         case .history, .events, .costs, .policies, .nodeHistory, .audit, .matches, .webhooks,
             .testWebhook, .resendWebhook, .giveUpWebhook, .runningMatches, .revoke, .revocations,
             .revoked, .erase, .revenue, .challenge, .backup,
-            .recoverDatabase:
+            .recoverDatabase, .formerRooms:
             await answerFromRecords(query)
         }
     }

@@ -99,28 +99,20 @@ final class AlarmWatch: Sendable {
             snapshot: snapshot, status: node.store?.status, hasDatabase: node.storeURL != nil)
         let database = node.store.map { DatabaseCauses(name: node.name, meter: $0.meter).all } ?? []
         if let cause = store.ofCluster { cluster.append(cause) }
-        let stalled = snapshot.view?.usesStore == true ? store.ofNode.map { [$0] } ?? [] : []
-        let migration = MigrationReport(snapshot, obstacle: totals?.storage.migrationObstacle)
-        if let cause = migration?.cause { cluster.append(cause) }
-        let storage = StorageCauses(
-            snapshot: snapshot, keeper: node.keeperTotals.withLock { $0 },
-            rooms: storesRooms ? totals?.storage : nil)
-        let ledger = node.ledger?.resultTotals
-        let results =
-            ResultCauses(
-                name: node.name, ledger: ledger, waitedFor: totals?.storage.resultsWaitedFor ?? 0
-            ).all
-            + ResultCauses(name: node.name, ledger: node.game?.storage.passiveFaults, waitedFor: 0)
-            .all
-        // Gossip, the store and the ledger may find the same fault of the disk.
-        // A loss of results matters more than one of rooms.
-        let lostResults = results.filter { $0.alarm.name == AlarmKind.storeDiscarded.rawValue }
-        for cause in database + stalled + lostResults + storage.all + results
+        let stalled = store.ofNode.map { [$0] } ?? []
+        if let cause = ImportReport(snapshot, node)?.cause { cluster.append(cause) }
+        let expectsStore = storesRooms && snapshot.view?.awaitsImport != true
+        let storage = StorageCauses(snapshot: snapshot, rooms: expectsStore ? totals?.storage : nil)
+        let stored = node.store?.meter.totals
+        let results = ResultCauses(
+            name: node.name, store: stored, waitedFor: totals?.storage.resultsWaitedFor ?? 0)
+        // Gossip and the store may find the same fault of the disk.
+        for cause in database + stalled + storage.all + results.all
         where !own.contains(where: { $0.alarm.name == cause.alarm.name }) {
             own.append(cause)
         }
-        let senders = snapshot.ledgers.filter(\.metadata.deliversResults).map(\.name)
-        if hasWebhookURL || snapshot.hasWebhook, snapshot.view != nil, senders.isEmpty,
+        let senders = snapshot.presentReplicas.filter(\.metadata.deliversResults).map(\.name)
+        if hasWebhookURL || snapshot.hasWebhook, snapshot.view?.store != nil, senders.isEmpty,
             store.ofCluster == nil
         {
             // Gossip tells the other nodes only of a webhook-url on a node with a disk.
@@ -139,7 +131,7 @@ final class AlarmWatch: Sendable {
         // Without another sender, the events wait for this node's disk. A node that stops loses
         // sight of the cluster.
         let isSender =
-            (ledger?.isSender == true || (ledger?.failure != nil && senders == [node.name]))
+            (stored?.isSender == true || (stored?.failure != nil && senders == [node.name]))
             && snapshot.own.state != .draining
         let others = causesElsewhere(snapshot)
         let alarms = trackers.withLock { [own, cluster] trackers in

@@ -2,23 +2,23 @@ import Admin
 import Delivery
 import Game
 
-/// Finds the problems of this node with storing results and with posting events to the site.
+/// Finds the problems of this node with its store, and with posting events to the site.
 struct ResultCauses {
     let name: String
     /// Nil without a state directory.
-    let ledger: LedgerTotals?
-    /// The longest time for which a room of this node has waited for the ledgers.
+    let store: StoreTotals?
+    /// The longest time for which a room of this node has waited for the store.
     let waitedFor: Milliseconds
     var now = ContinuousClock.now
 
-    /// Servers wait this long for a ledger.
-    private static let slowTurnMin = Duration.seconds(1)
+    /// The cause is over at once, so the alarm stays for long enough to be noticed.
+    private static let discardShownFor = Duration.seconds(600)
 
     static let withoutSender = AlarmTracker.Cause.advising(
-        .webhookWithoutSender, "A webhook-url is set, but on none of the keepers that run.")
+        .webhookWithoutSender, "A webhook-url is set, but on none of the replicas that run.")
 
     var all: [AlarmTracker.Cause] {
-        var causes = ledger.map(causes(of:)) ?? []
+        var causes = store.map(causes(of:)) ?? []
         if waitedFor > 0 {
             causes.append(
                 cause(
@@ -30,57 +30,61 @@ struct ResultCauses {
         return causes
     }
 
-    private func causes(of ledger: LedgerTotals) -> [AlarmTracker.Cause] {
-        let results = "The results in \(ledger.folder) on \(name)"
+    private func causes(of store: StoreTotals) -> [AlarmTracker.Cause] {
+        let results = "The results in \(store.folder) on \(name)"
+        let place = "The store in \(store.folder) on \(name)"
         var causes: [AlarmTracker.Cause] = []
-        if ledger.isSender, let backlog = ledger.backlog {
+        if store.isSender, let backlog = store.backlog {
             causes.append(
                 cause(
                     .webhookFailing,
                     "The site lacks \(Quantities.counted(backlog.count, "event")), the oldest for "
                         + Quantities.time(seconds: backlog.ageSeconds)
-                        + (ledger.lastDeliveryFailure.map { ": \($0)." } ?? "."),
-                    todo: ledger.pausedSeconds != nil
+                        + (store.lastDeliveryFailure.map { ": \($0)." } ?? "."),
+                    todo: store.pausedSeconds != nil
                         ? "The site has asked for a pause, which `hokmd webhooks resend` ends."
                         : backlog.isRetried
                             ? nil : "It is no longer retried: run `hokmd webhooks resend`.",
                     age: .seconds(backlog.ageSeconds)))
         }
-        if let reason = ledger.secretProblem {
+        if let reason = store.secretProblem {
             causes.append(
                 cause(.webhookSecretRefused, "The last valid secrets stay in use: \(reason)."))
         }
-        if let reason = ledger.failure {
+        if let failure = store.failure {
+            let remedy = failure.kind == .full ? "Free space on that disk" : "Remove the cause"
             causes.append(
                 cause(
-                    .storeNotWritable, "\(results) cannot be written: \(reason).",
-                    todo: "Remove the cause. The node then continues by itself."))
+                    .storeNotWritable, "\(place) cannot be written: \(failure.reason).",
+                    todo: "\(remedy). The node then continues by itself."))
         }
-        if let reason = ledger.discarded, let time = ledger.discardedAt,
-            now - time < StorageCauses.discardShownFor
+        if let reason = store.discarded, let time = store.discardedAt,
+            now - time < Self.discardShownFor
         {
             causes.append(
                 cause(
-                    .storeDiscarded, "\(results) may be incomplete: \(reason).",
+                    .storeDiscarded, "\(place) may be incomplete: \(reason).",
                     todo:
                         "Check the disk, and compare with the site. Only results that no other node has are lost."
                 ))
         }
-        if let time = ledger.busySince.map({ now - $0 }), time > Self.slowTurnMin {
+        if let time = store.slowWrite ?? store.busySince.map({ now - $0 }),
+            time > StoreMeter.slowWriteMin
+        {
             causes.append(
-                cause(.diskSlow, "\(results) take \(Int(time / .milliseconds(1))) ms for a write."))
+                cause(.diskSlow, "\(place) takes \(Int(time / .milliseconds(1))) ms for a write."))
         }
-        if ledger.isFull {
+        if store.isFull {
             causes.append(
                 cause(
                     .resultsTooLarge,
                     "\(results) fill results-size and wait for the webhook, so orders are refused.")
             )
-        } else if ledger.isTooLarge {
+        } else if store.isTooLarge {
             causes.append(
                 cause(
                     .resultsTooLarge,
-                    "\(results) take \(Quantities.bytes(ledger.bytes)), more than results-size, "
+                    "\(results) take \(Quantities.bytes(store.bytes)), more than results-size, "
                         + "and none of them may be deleted yet."))
         }
         return causes

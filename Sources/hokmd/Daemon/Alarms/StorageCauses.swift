@@ -3,24 +3,20 @@ internal import Core
 import Gossip
 import Rooms
 
-/// Finds the problems of this node's store, and those with storing and restoring its rooms.
+/// Finds the problems with storing and restoring the rooms of this node.
 struct StorageCauses {
     let snapshot: ClusterSnapshot
-    let keeper: KeeperTotals
     /// Nil if this node runs no rooms, or has `durability: off`.
     let rooms: StorageStatus?
 
-    /// The cause is over at once, so the alarm stays for long enough to be noticed.
-    static let discardShownFor = Duration.seconds(600)
     /// More names would push the advice out of an alarm that is sent to other nodes.
     private static let namesMax = 6
 
     var all: [AlarmTracker.Cause] {
-        [notWritable, slow, discarded, notStored, notRestored, leaseOver].compactMap { $0 }
+        [notStored, notRestored, leaseOver].compactMap { $0 }
     }
 
     private var name: String { snapshot.own.name }
-    private var store: String { "The store in \(keeper.folder ?? "") on \(name)" }
 
     private func cause(_ kind: AlarmKind, _ summary: String) -> AlarmTracker.Cause {
         .advising(kind, summary, about: [name])
@@ -32,34 +28,16 @@ struct StorageCauses {
             + (names.count > Self.namesMax ? " and \(names.count - Self.namesMax) more" : "")
     }
 
-    private var notWritable: AlarmTracker.Cause? {
-        keeper.failure.map { cause(.storeNotWritable, "\(store) cannot be written: \($0).") }
-    }
-
-    private var slow: AlarmTracker.Cause? {
-        keeper.slowWrite.map {
-            cause(.diskSlow, "\(store) takes \(Int($0 / .milliseconds(1))) ms for a write.")
-        }
-    }
-
-    private var discarded: AlarmTracker.Cause? {
-        guard let reason = keeper.discarded, keeper.discardedAge < Self.discardShownFor
-        else { return nil }
-        let outcome =
-            keeper.salvagedRooms == 0
-            ? "was not loaded, and starts empty"
-            : "has lost data, and continues with \(Quantities.counted(keeper.salvagedRooms, "room"))"
-        return cause(.storeDiscarded, "\(store) \(outcome): \(reason).")
-    }
-
     private var notStored: AlarmTracker.Cause? {
-        guard let rooms, rooms.keepers.isEmpty, snapshot.own.state != .draining else { return nil }
-        let disks = snapshot.members.filter { $0.canStoreRooms && !snapshot.isOfOtherCluster($0) }
+        guard let rooms, rooms.replicas.isEmpty, snapshot.own.state != .draining else { return nil }
+        let disks = snapshot.members.filter {
+            $0.metadata.hasStoreDisk && !snapshot.isOfOtherCluster($0)
+        }
         let unreached = disks.filter {
-            rooms.unlinkedKeepers.contains($0.id) || !$0.status.isPresent
+            rooms.unlinkedReplicas.contains($0.id) || !$0.status.isPresent
         }
         let reasons = [
-            ("slow or failing disk", rooms.lateKeepers), ("out of reach", unreached.map(\.id)),
+            ("slow or failing disk", rooms.lateReplicas), ("out of reach", unreached.map(\.id)),
         ].filter { !$1.isEmpty }.map { "\(names($1)): \($0)" }
         guard !reasons.isEmpty else { return nil }
         return cause(
@@ -87,11 +65,4 @@ struct StorageCauses {
 extension StorageStatus {
     /// The servers whose end would let stored rooms continue.
     var awaitedServers: [NodeID] { heldRooms > 0 ? unprovenServers : [] }
-}
-
-extension ClusterMember {
-    var canStoreRooms: Bool {
-        metadata.canLink && metadata.disk != 0
-            && !VoterID(node: id, disk: metadata.disk).isVolatile
-    }
 }

@@ -18,7 +18,7 @@ final class DatabaseBackend: StoreBackend {
     private static let measureInterval = Duration.milliseconds(900)
 
     init(_ store: PostgresStore, events: Set<WebhookEvent>, meter: StoreMeter) {
-        (self.store, self.meter, mark) = (store, meter, MarkFile(in: meter.results.folder))
+        (self.store, self.meter, mark) = (store, meter, MarkFile(in: meter.totals.folder))
         worker = DatabaseWorker(store, events: events)
     }
 
@@ -40,7 +40,7 @@ final class DatabaseBackend: StoreBackend {
         mark.record(worker.mark)
         // After an objection too, the operator may correct the URL or bring another host back.
         if result.failure != nil, worker.failure != nil { store.session.close() }
-        meter.update { $0.failure = worker.failure?.reason }
+        meter.update { $0.failure = worker.failure }
         return result
     }
 

@@ -13,9 +13,9 @@ struct DatabaseCauses {
         guard let address = meter.database?.address else {
             return meter.hasLeftDatabase ? left : []
         }
-        let totals = meter.results
+        let totals = meter.totals
         var causes: [AlarmTracker.Cause] = []
-        if let reason = totals.failure {
+        if let reason = totals.failure?.reason {
             let todo = DatabaseObjection(rawValue: reason)?.remedy
             causes.append(
                 .advising(
@@ -24,7 +24,7 @@ struct DatabaseCauses {
                         ?? "Remove the cause at \(address). The node then continues by itself.",
                     about: [name]))
         }
-        let time = max(totals.busySince.map { .now - $0 } ?? .zero, meter.rooms.slowWrite ?? .zero)
+        let time = max(totals.busySince.map { .now - $0 } ?? .zero, totals.slowWrite ?? .zero)
         if time > StoreMeter.slowWriteMin {
             causes.append(
                 .advising(
@@ -51,7 +51,7 @@ extension DatabaseObjection {
     var remedy: String {
         let recover = "or go on with it by `hokmd recover --database`."
         return switch self {
-        case .keepers: "Remove store-url-file until all nodes are upgraded."
+        case .notImported: "Remove store-url-file until the import has ended."
         case .otherCluster: "Name another database in store-url-file, \(recover)"
         case .empty: "Correct store-url-file, run `hokmd store import`, \(recover)"
         case .rolledBack: "Bring back the server that has them, \(recover)"

@@ -23,13 +23,13 @@ struct DatabaseStart {
     static let notMoved =
         "stop all nodes, and run hokmd store import on the one that stops last"
     static let notUpgraded =
-        "it has the files of release 0.3.0; upgrade all nodes without store-url-file first"
+        "it has the files of release 0.3.0; start all nodes once without store-url-file, so that they import these"
 
     func run(with url: PostgresURL?, log: Logger) throws(Failure) {
-        let stored = StoredFormat(folder: folder)
+        let stored = StoredState(folder: folder)
         let view = stored.view
         guard let url else { return try requireExport(stored, in: view) }
-        guard view?.usesStore != false else { throw refusal(Self.notUpgraded) }
+        guard view?.awaitsImport != true else { throw refusal(Self.notUpgraded) }
         guard stored.hasStoreFile else { return }
         guard let position = try filePosition() else { return stored.putStoreAside(log: log) }
         let moved: StorePosition?
@@ -68,7 +68,7 @@ struct DatabaseStart {
     }
 
     /// With further replicas, another one may have the exported file. If none has, the store waits.
-    private func requireExport(_ stored: StoredFormat, in view: View?) throws(Failure) {
+    private func requireExport(_ stored: StoredState, in view: View?) throws(Failure) {
         guard stored.databaseMark != nil, !stored.hasStoreFile,
             view?.store?.replicas.map(\.node) == [NodeID(name: settings.nodeName)]
         else { return }

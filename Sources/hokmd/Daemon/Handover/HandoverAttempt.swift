@@ -13,7 +13,6 @@ struct HandoverAttempt: Sendable {
     private let players: PlayersRuntime
     private let timeout: TimeAmount
     private var version = ""
-    private var format = HandoverFormat.tagged
     private var moved = 0
     /// The longest time for which sockets were suspended.
     private var pause = TimeAmount.zero
@@ -46,13 +45,13 @@ struct HandoverAttempt: Sendable {
         var step = "start"
         do {
             let hello = try HandoverHello(await channel.receive(.hello, by: deadline))
-            format = try hello.format(after: HandoverHello(parts.settings))
+            try hello.requireFit(after: HandoverHello(parts.settings))
             version = hello.version
             step = "links to the servers"
             suspension = await parts.gossip.suspend()
             guard let suspension else { throw Failure(.failed, "this process is stopping") }
             let node = NodeInheritance(
-                format: format, players: await players.inheritance(), gossip: suspension.inheritance
+                players: await players.inheritance(), gossip: suspension.inheritance
             )
             try await channel.send(node.message, by: deadline)
             try await channel.receive(.linked, by: deadline)
@@ -115,7 +114,7 @@ struct HandoverAttempt: Sendable {
         do {
             for first in stride(from: 0, to: saved.count, by: HandoverChannel.descriptorsMax) {
                 let message = HandoverMessage(
-                    players: saved[first...].prefix(HandoverChannel.descriptorsMax), format: format)
+                    players: saved[first...].prefix(HandoverChannel.descriptorsMax))
                 defer { message.wipe() }
                 try await channel.send(message, by: deadline)
             }

@@ -1,11 +1,13 @@
 internal import Core
-import Gateway
 
 /// The first message of a new process. Its layout never changes, so that any two releases can find
 /// out whether they have a format in common.
 struct HandoverHello: Equatable {
+    /// The format of the further messages. Its parts have tags and lengths, so a later release can add to them.
+    static let format = 2
+
     /// The formats that the new process reads.
-    var formats = HandoverFormat.release03.rawValue...HandoverFormat.tagged.rawValue
+    var formats = Self.format...Self.format
     var version = Hokmd.version
     /// The values of the options on which the inherited identity, files and sockets depend.
     var options: [String: String]
@@ -22,9 +24,9 @@ struct HandoverHello: Equatable {
         }
     }
 
-    /// Returns the format for the sender, or throws if it can't take over from a process with `old`.
-    func format(after old: HandoverHello) throws(Failure) -> HandoverFormat {
-        guard let format = HandoverFormat.allCases.last(where: { formats ~= $0.rawValue }) else {
+    /// Throws if the sender can't take over from a process with `old`.
+    func requireFit(after old: HandoverHello) throws(Failure) {
+        guard formats.contains(Self.format) else {
             throw Failure(
                 .failed,
                 "version \(version) does not read handover format \(old.formats.upperBound) of version \(old.version), so it needs a restart"
@@ -34,7 +36,6 @@ struct HandoverHello: Equatable {
         guard changed.isEmpty else {
             throw Failure(.failed, "a change of \(changed.joined(separator: ", ")) needs a restart")
         }
-        return format
     }
 }
 

@@ -16,13 +16,12 @@ struct NodeInheritance: Equatable, Sendable {
         var servers: Set<NodeID>
     }
 
-    var format: HandoverFormat
     var players: Players
     var gossip: GossipInheritance
 
     var message: HandoverMessage {
         HandoverMessage(.node, descriptors: players.listeners + gossip.descriptors) { writer in
-            writer.count(format.rawValue)
+            writer.count(HandoverHello.format)
             writer.count(players.listeners.count)
             writer.varint(players.linkInstance)
             writer.byte(players.generation)
@@ -36,9 +35,9 @@ struct NodeInheritance: Equatable, Sendable {
 extension NodeInheritance {
     init(_ message: HandoverMessage) throws(Failure) {
         self = try message.decode { reader in
-            let format = HandoverFormat(rawValue: try reader.count(max: .max))
+            let format = try reader.count(max: .max)
             let loops = try reader.count(max: message.descriptors.count)
-            guard let format, loops > 0 else { throw WireError.badValue }
+            guard format == HandoverHello.format, loops > 0 else { throw WireError.badValue }
             var players = Players(
                 listeners: Array(message.descriptors[..<loops]), linkInstance: try reader.varint(),
                 generation: try reader.byte(), servers: [])
@@ -47,7 +46,7 @@ extension NodeInheritance {
             }
             let gossip = try GossipInheritance(
                 from: &reader, descriptors: Array(message.descriptors[loops...]))
-            return NodeInheritance(format: format, players: players, gossip: gossip)
+            return NodeInheritance(players: players, gossip: gossip)
         }
     }
 }

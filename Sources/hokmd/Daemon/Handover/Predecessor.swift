@@ -35,7 +35,7 @@ struct Predecessor: Sendable {
 
     /// Takes over the admin port and the players. If it throws, this process is not the node.
     func takeOver(_ parts: BalancerParts, with inherited: NodeInheritance) async throws {
-        let (servers, format) = (inherited.players.servers, inherited.format)
+        let servers = inherited.players.servers
         let players = await parts.players()
         while true {
             let gone = parts.gossip.snapshot.members.filter { !$0.status.isPresent }.map(\.id)
@@ -46,7 +46,7 @@ struct Predecessor: Sendable {
         try await channel.send(HandoverMessage(.linked))
         try await parts.admin.open(adopting: channel.receive(.admin).descriptors.first)
         try await channel.send(HandoverMessage(.ready))
-        var count = try await receivePlayers(players.listener, format, log: parts.log)
+        var count = try await receivePlayers(players.listener, log: parts.log)
         parts.gossip.beginVoting()
         players.listener.startAccepting()
         // This process is the node now, whatever becomes of the old one.
@@ -54,7 +54,7 @@ struct Predecessor: Sendable {
         await parts.node.store?.open(within: .zero)
         parts.supervisor?.becomeMain()
         try? await channel.send(HandoverMessage(.running))
-        while let more = try? await receivePlayers(players.listener, format, log: parts.log) {
+        while let more = try? await receivePlayers(players.listener, log: parts.log) {
             count += more
         }
         channel.end()
@@ -62,7 +62,7 @@ struct Predecessor: Sendable {
     }
 
     /// Receives players, and touches their sockets only after the old process has given them up.
-    private func receivePlayers(_ listener: PlayerListener, _ format: HandoverFormat, log: Logger)
+    private func receivePlayers(_ listener: PlayerListener, log: Logger)
         async throws -> Int
     {
         var count = 0
@@ -71,7 +71,7 @@ struct Predecessor: Sendable {
                 let message = try await channel.receive(.players, .offer)
                 guard message.kind == .players else { break }
                 defer { message.wipe() }
-                try await listener.adopt(message.players(format: format), log: log)
+                try await listener.adopt(message.players(), log: log)
                 count += message.descriptors.count
             }
             try await channel.send(HandoverMessage(.accept))

@@ -50,11 +50,7 @@ final class NodeSampler {
                 eventLoop: loop)
         }.get()
         return loop.scheduleRepeatedAsyncTask(initialDelay: .zero, delay: interval) { _ in
-            let keeper = node.game?.storage.totals() ?? loop.makeSucceededFuture(KeeperTotals())
-            return sampler.value.rooms(on: loop).and(keeper).map { rooms, keeper in
-                node.keeperTotals.withLock { $0 = keeper }
-                sampler.value.measure(rooms)
-            }
+            sampler.value.rooms(on: loop).map { sampler.value.measure($0) }
         }
     }
 
@@ -125,12 +121,13 @@ final class NodeSampler {
         figures.pausedPlayers = rooms?.pausedPlayers ?? 0
         figures.connectionsMax = listener == nil ? 0 : connectionsMax
         figures.awaitedServers = rooms?.storage.awaitedServers ?? []
-        let (keeper, writeP99) = (
-            node.keeperTotals.withLock { $0 }, writeTimes.add(node.counted.storeWrites.counts)
-        )
-        if keeper.isInUse {
+        let writeP99 = writeTimes.add(node.counted.storeWrites.counts)
+        if let store = node.store?.meter.totals, store.isListed {
+            // The store does not record which rooms run. In these cases any may wait to be restored.
+            let view = gossip.snapshot.view
+            let mayWait = view?.servers.isEmpty == true || view?.store?.departed.isEmpty == false
             figures.store = NodeFigures.Store(
-                rooms: keeper.rooms, orphans: keeper.orphans, bytes: keeper.bytes,
+                rooms: store.rooms, orphans: mayWait ? store.rooms : 0, bytes: store.bytes,
                 writeP99Seconds: writeP99 == 0 ? nil : writeP99)
         }
         window.add(

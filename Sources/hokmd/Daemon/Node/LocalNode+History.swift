@@ -20,7 +20,7 @@ extension LocalNode {
             .changeRollout, .audit, .matches, .webhooks, .testWebhook, .resendWebhook,
             .giveUpWebhook, .runningMatches, .revoke, .revocations, .revoked, .erase, .revenue,
             .challenge, .policyEdition, .backup,
-            .recoverDatabase:
+            .recoverDatabase, .formerRooms:
             return .refused(.unavailable, "only a scaler has this information")
         }
     }

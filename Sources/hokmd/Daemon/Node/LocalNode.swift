@@ -17,7 +17,9 @@ final class LocalNode: Sendable {
         var rooms: RoomsService?
         /// Nil if the node has no player port.
         var players: PlayersRuntime?
-        var storage: NodeStorage
+        /// Both are nil without a state directory.
+        var store: StoreService?
+        var importer: Importer?
 
         var listener: PlayerListener? { players?.listener }
     }
@@ -30,8 +32,6 @@ final class LocalNode: Sendable {
     }
 
     let name: String
-    /// What the start has lost in a repair of the store's file.
-    let storeLoss: String?
     /// Nil with the built-in store.
     let storeURL: PostgresURL?
     let metrics: MetricsRegistry
@@ -55,8 +55,6 @@ final class LocalNode: Sendable {
     let invitations = Mutex(InvitationBook())
     let history = Mutex(LocalHistory())
     let revenue = Mutex<RevenueMeter?>(nil)
-    /// At most a second old.
-    let keeperTotals = Mutex(KeeperTotals())
     /// Why the latest content of a reloaded file was refused, by the alarm that reports it.
     let fileProblems = Mutex<[AlarmKind: String]>([:])
     /// The options that a reload has found changed, and that need a restart.
@@ -64,8 +62,9 @@ final class LocalNode: Sendable {
     /// See `NodeFigures.settings`.
     let settingDigests = Mutex<[UInt32]>([])
 
-    init(name: String, storeLoss: String? = nil, storeURL: PostgresURL? = nil) {
-        (self.name, self.storeLoss, self.storeURL) = (name, storeLoss, storeURL)
+    init(name: String, storeURL: PostgresURL? = nil) {
+        self.name = name
+        self.storeURL = storeURL
         metrics = MetricsRegistry()
         counted = NodeMetrics(metrics)
         siteEvents = SiteEvents(node: name)
@@ -82,8 +81,7 @@ final class LocalNode: Sendable {
         }
     }
 
-    var ledger: (any ResultStore)? { game?.storage.results }
-    var store: StoreService? { game?.storage.store }
+    var store: StoreService? { game?.store }
 
     /// The address of the admin port; nil until it listens.
     var admin: HostPort? {

@@ -14,7 +14,7 @@ struct MachineFile {
     /// The name under which a node last ran here; nil in a clone.
     var storedName: String? {
         guard let name = (try? StateOwner(of: folder))?.name else { return nil }
-        return isOriginal || SealedStore.isMoved(folder) ? name : nil
+        return isOriginal || MoveMarker(in: folder).exists ? name : nil
     }
 
     /// Call this when the node has claimed the directory. A full disk does not prevent the start.

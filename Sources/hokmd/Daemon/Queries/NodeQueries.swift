@@ -21,12 +21,7 @@ struct NodeQueries: Sendable {
         let all = snapshot.present.filter {
             $0.modes.contains(.scaler) && !snapshot.isOfOtherCluster($0)
         }
-        let sorted = ScalerRank.sorted(all) { ($0.id, $0.metadata.scalerRank) }
-        // Beside release 0.3.0, this node may lack a rank that the scalers have.
-        guard all.contains(where: { $0.metadata.scalerRank == nil }),
-            let acting = sorted.first(where: { node.reports.status(of: $0.id)?.scaler != nil })
-        else { return sorted }
-        return [acting] + sorted.filter { $0.id != acting.id }
+        return ScalerRank.sorted(all) { ($0.id, $0.metadata.scalerRank) }
     }
 
     /// - Parameter name: the node to ask; nil for a query about the whole cluster.
@@ -96,11 +91,14 @@ struct NodeQueries: Sendable {
             return await revenue(in: query.parameters["field"] ?? "")
         case .query(let query) where query.topic == .costs:
             return await addingRevenue(to: node.scaler?.answer(query) ?? starting)
+        case .query(let query) where query.topic == .formerRooms:
+            return node.game?.importer?.files.rooms(for: query)
+                ?? .refused(.unavailable, "\(node.name) is starting")
         case .query(let query) where query.isForStore:
             return await StoreQueries(queries: self).answerHere(query)
         case .query(let query): return await node.scaler?.answer(query) ?? starting
         case .post(let event): return await StoreQueries(queries: self).storeHere(event)
-        case .adopt(let page): return await ForeignResults.storeHere(page, self)
+        case .adopt(let page): return await FileExport.storeHere(page, self)
         case .match(let bytes): return await answerHere(match: bytes)
         case .record(let events):
             guard let scaler = node.scaler else { return starting }

@@ -7,16 +7,16 @@ import Scaler
 import StoreFile
 import Synchronization
 
-/// Sums an amount in the `ref` of a ledger's results of the last seven days.
+/// Sums an amount in the `ref` of the store's results of the last seven days.
 ///
-/// The ledger has each result once, so the sum needs no state of its own. The meter only caches it
+/// The store has each result once, so the sum needs no state of its own. The meter only caches it
 /// for each minute, and reads a minute again when its number of entries has changed.
 struct RevenueMeter: Sendable {
     let field: String
     private var minutes: [Int64: (entries: Int64, totals: ResultTotals)] = [:]
 
     private static let weekSeconds: Int64 = 7 * 86_400
-    /// The ledger's thread also stores results, so each query is short.
+    /// The store's thread also stores results, so each query is short.
     private static let secondsPerQuery: Int64 = 3_600
     private static let resultsPerQuery = 200
     /// Larger amounts are no money, and their sum could overflow.
@@ -28,7 +28,7 @@ struct RevenueMeter: Sendable {
     ///
     /// - Parameter now: in seconds since 1970.
     mutating func totals(
-        in ledger: any ResultStore, now: Int64, until deadline: ContinuousClock.Instant
+        in store: some StoreReading, now: Int64, until deadline: ContinuousClock.Instant
     )
         async throws -> ResultTotals?
     {
@@ -36,13 +36,13 @@ struct RevenueMeter: Sendable {
         minutes = minutes.filter { $0.key >= first }
         var sum = ResultTotals()
         for start in stride(from: first * 60, through: now, by: Int(Self.secondsPerQuery)) {
-            let counts = try await ledger.read { storage throws(StoreFailure) in
+            let counts = try await store.read { storage throws(StoreFailure) in
                 try storage.eventCounts(in: start..<start + Self.secondsPerQuery)
             }
             for (minute, count) in counts {
                 if minutes[minute]?.entries != count {
                     guard .now < deadline else { return nil }
-                    minutes[minute] = (count, try await totals(of: minute, in: ledger))
+                    minutes[minute] = (count, try await totals(of: minute, in: store))
                 }
                 sum.add(minutes[minute]?.totals ?? ResultTotals())
             }
@@ -50,18 +50,18 @@ struct RevenueMeter: Sendable {
         return sum
     }
 
-    private func totals(of minute: Int64, in ledger: any ResultStore) async throws
+    private func totals(of minute: Int64, in store: some StoreReading) async throws
         -> ResultTotals
     {
-        var (sum, position) = (ResultTotals(), StoredLedger.Position(time: UInt64(minute * 60)))
+        var (sum, position) = (ResultTotals(), EventPosition(time: UInt64(minute * 60)))
         while true {
-            let page = try await ledger.read { [position] storage throws(StoreFailure) in
+            let page = try await store.read { [position] storage throws(StoreFailure) in
                 try storage.results(after: position, limit: Self.resultsPerQuery)
             }
             let results = page.prefix { $0.time / 60 == minute }
             for result in results { sum.add(totals(ofResult: result.data)) }
             guard results.count == Self.resultsPerQuery, let last = results.last else { return sum }
-            position = StoredLedger.Position(time: last.time, key: last.key)
+            position = EventPosition(time: last.time, key: last.key)
         }
     }
 
@@ -94,24 +94,24 @@ extension NodeQueries {
             NodeQuery(.revenue, ["field": field]), ContinuousClock.now + Self.revenueTimeMax
         )
         var totals: ResultTotals?
-        for ledger in gossip.snapshot.ledgers where totals == nil && .now < end {
-            totals = try? await ResultTotals(json: ask(ledger, query, within: end - .now).json)
+        for replica in gossip.snapshot.presentReplicas where totals == nil && .now < end {
+            totals = try? await ResultTotals(json: ask(replica, query, within: end - .now).json)
         }
         costs.replaceEstimate(by: totals)
         return .json(costs.encodedJSON)
     }
 
-    /// Answers for the ledger of this node.
+    /// Answers for the store of this node.
     func revenue(in field: String) async -> NodeAnswer {
         let unknown = NodeAnswer.refused(.unavailable, "\(node.name) has not counted all results")
-        guard let ledger = node.ledger, ledger.resultTotals.isCurrent else { return unknown }
+        guard let store = node.store, store.meter.totals.isListed else { return unknown }
         var meter =
             node.revenue.withLock { $0?.field == field ? $0 : nil } ?? RevenueMeter(field: field)
         let totals: ResultTotals?
         do {
-            totals = try await ledger.committed {
+            totals = try await store.committed {
                 try await meter.totals(
-                    in: ledger, now: SystemClock.seconds, until: .now + Self.countingTimeMax)
+                    in: store, now: SystemClock.seconds, until: .now + Self.countingTimeMax)
             }
         } catch { return unknown }
         node.revenue.withLock { [meter] in $0 = meter }

@@ -8,8 +8,8 @@ import NIOCore
 import Platform
 import Scaler
 
-/// Takes this node's events `scaling` and `alarm` to a ledger, and repeats each until one has it.
-/// The ledger decides whether the site wants it.
+/// Takes this node's events `scaling` and `alarm` to the store, and repeats each until it is stored.
+/// The primary decides whether the site wants it.
 final class SiteEvents: Sendable {
     private struct ScalingData: Encodable {
         let action: String
@@ -81,9 +81,10 @@ final class SiteEvents: Sendable {
 
     /// Returns false if the event must be sent again.
     private func post(_ event: [UInt8], _ queries: NodeQueries) async -> Bool {
-        for ledger in queries.gossip.snapshot.ledgers where ledger.metadata.deliversResults {
+        for replica in queries.gossip.snapshot.presentReplicas
+        where replica.metadata.deliversResults {
             switch try? await queries.send(
-                .post(event), to: ledger, within: QueryLimits.answerTimeMax)
+                .post(event), to: replica, within: QueryLimits.answerTimeMax)
             {
             case nil, .refused(.unavailable, _): continue
             case .json, .refused: return true

@@ -12,7 +12,7 @@ import YAML
 
 /// The answer to `GET /v1/webhooks`.
 struct WebhooksReport: Codable {
-    struct Keeper: Codable {
+    struct Replica: Codable {
         var node: String
         /// `sender`, `standby`, `copying`, `failing` or `unknown`.
         var role: String
@@ -30,14 +30,14 @@ struct WebhooksReport: Codable {
         var problem: String?
     }
 
-    /// The highest number among the keepers; nil if none has reported one.
+    /// The highest number among the replicas; nil if none has reported one.
     var undelivered: Int?
-    var keepers: [Keeper]
+    var keepers: [Replica]
 }
 
-/// Answers the queries of admin ports with the ledger of this node.
+/// Answers the queries of admin ports with the store of this node.
 struct StoreAnswers {
-    let ledger: any ResultStore
+    let store: StoreService
     let node: String
     let loop: any EventLoop
 
@@ -48,7 +48,7 @@ struct StoreAnswers {
     func answer(_ query: NodeQuery) async -> NodeAnswer {
         do {
             if query.topic == .webhooks { return .json(report.encodedJSON) }
-            let actions = WebhookActions(ledger: ledger, node: node, loop: loop)
+            let actions = WebhookActions(store: store, node: node, loop: loop)
             if query.topic == .testWebhook { return try await actions.test() }
             if query.topic == .resendWebhook { return try await actions.resend(query.parameters) }
             if query.topic == .giveUpWebhook {
@@ -56,18 +56,18 @@ struct StoreAnswers {
                 return try await actions.giveUp(query.parameters)
             }
             if query.topic == .backup {
-                let page = try await BackupPage(of: store(), after: query.parameters["cursor"])
+                let page = try await BackupPage(of: store, after: query.parameters["cursor"])
                 return .json(page.encodedJSON)
             }
             if query.topic == .recoverDatabase {
-                guard let done = try await store().recoverDatabase() else {
+                guard let done = try await store.recoverDatabase() else {
                     return .refused(
                         .conflict, "the store refuses no database, so it needs no recovery")
                 }
                 return .json(["done": done].encodedJSON)
             }
-            if query.needsStore, query.topic != .matches {
-                return try await UserActions(store: try store()).answer(query)
+            if [.revoke, .revocations, .erase].contains(query.topic) {
+                return try await UserActions(store: store).answer(query)
             }
             guard query.topic == .matches else { return .refused(.unsupported, "no such query") }
             return try await matches(query.parameters)
@@ -79,17 +79,17 @@ struct StoreAnswers {
         }
     }
 
-    private var report: WebhooksReport.Keeper {
-        let (totals, site) = (ledger.resultTotals, ledger.site?.address)
+    private var report: WebhooksReport.Replica {
+        let (totals, site) = (store.meter.totals, store.site?.address)
         let role =
-            totals.isSender && site != nil ? "sender" : totals.isCurrent ? "standby" : "copying"
-        return WebhooksReport.Keeper(
+            totals.isSender && site != nil ? "sender" : totals.isListed ? "standby" : "copying"
+        return WebhooksReport.Replica(
             node: node, role: totals.failure == nil ? role : "failing", site: site,
             undelivered: site.map { _ in totals.backlog?.count ?? 0 },
             oldestUndeliveredSeconds: totals.backlog?.ageSeconds,
             lastFailure: totals.lastDeliveryFailure, pausedSeconds: totals.pausedSeconds,
             bytes: totals.bytes, bytesMax: totals.bytesMax,
-            problem: totals.failure ?? totals.secretProblem
+            problem: totals.failure?.reason ?? totals.secretProblem
                 ?? (totals.isFull ? "results-size is used up, so orders are refused" : nil))
     }
 
@@ -101,11 +101,11 @@ struct StoreAnswers {
         let count = min(try Self.limit(parameters), Self.pageEntriesMax)
         let results = try await current().committed {
             guard let user = parameters["user"] else {
-                return try await ledger.read { file throws(StoreFailure) in
+                return try await store.read { file throws(StoreFailure) in
                     try file.results(after: start, limit: count + 1)
                 }
             }
-            return try await store().readStore { reader throws(StoreFailure) in
+            return try await store.read { reader throws(StoreFailure) in
                 try reader.events(of: user, after: start, resultsOnly: true, limit: count + 1).map(
                     \.entry)
             }
@@ -135,25 +135,20 @@ struct StoreAnswers {
         return limit
     }
 
-    private func store() throws(AdminRefusal) -> StoreService {
-        guard let store = ledger as? StoreService else { throw StoreQueries.noStore }
-        return store
-    }
-
-    /// A ledger that can't write, or still copies from the others, would leave results out.
-    func current() throws(AdminRefusal) -> any ResultStore {
-        if let reason = ledger.resultTotals.failure {
+    /// A disk that can't write, or still catches up, would leave results out.
+    func current() throws(AdminRefusal) -> StoreService {
+        if let reason = store.meter.totals.failure?.reason {
             throw AdminRefusal(.unavailable, "\(node): \(reason)")
         }
-        guard ledger.resultTotals.isCurrent else {
+        guard store.meter.totals.isListed else {
             throw AdminRefusal(.unavailable, "\(node) is still copying the results")
         }
-        return ledger
+        return store
     }
 
     /// The place of the time that a parameter names; the beginning without that parameter.
     static func position(_ parameters: [String: String], _ name: String) throws(AdminRefusal)
-        -> StoredLedger.Position
+        -> EventPosition
     {
         guard let text = parameters[name] else { return .init(time: 0) }
         guard let since = Moment(text: text) else {
@@ -164,7 +159,7 @@ struct StoreAnswers {
         return .init(time: UInt64(clamping: since.milliseconds / 1_000))
     }
 
-    private static func position(cursor: String) throws(AdminRefusal) -> StoredLedger.Position {
+    private static func position(cursor: String) throws(AdminRefusal) -> EventPosition {
         let parts = cursor.split(separator: ".", maxSplits: 1)
         guard parts.count == 2, let time = UInt32(parts[0]) else {
             throw AdminRefusal(.invalid, "cursor must be that of an earlier answer")

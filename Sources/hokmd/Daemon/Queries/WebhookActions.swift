@@ -4,22 +4,23 @@ import JSON
 import Link
 import NIOCore
 import Platform
+import StoreFile
 import YAML
 
-/// Carries out the commands `hokmd webhooks test`, `resend` and `give-up` with the ledger of this node.
+/// Carries out the commands `hokmd webhooks test`, `resend` and `give-up` with the store of this node.
 struct WebhookActions {
-    let ledger: any ResultStore
+    let store: StoreService
     let node: String
     let loop: any EventLoop
 
-    /// Players wait for the ledger, so it must not work on one commit for long.
+    /// Players wait for the store, so it must not work on one commit for long.
     private static let eventsPerCommit = 500
     /// Both leave time for the answer to arrive.
     private static let changeTimeMax = Duration.seconds(2)
     private static let testTimeMax: Int64 = 4
 
     func test() async throws -> NodeAnswer {
-        guard let webhook = ledger.site?.sender else { throw StoreFailure("no webhook-url") }
+        guard let webhook = store.site?.sender else { throw StoreFailure("no webhook-url") }
         struct Test: Encodable {
             let type = "test"
             let timestamp = SiteEntry.text(seconds: UInt64(clamping: SystemClock.seconds))
@@ -35,7 +36,7 @@ struct WebhookActions {
                 .failed(reason: "no response within \(Self.testTimeMax) s", retryAfter: nil))
         }
         if let reason = try await outcome.futureResult.get().failure { throw StoreFailure(reason) }
-        ledger.resumeDeliveries()
+        store.resumeDeliveries()
         return done("accepted")
     }
 
@@ -43,20 +44,20 @@ struct WebhookActions {
     func resend(_ parameters: [String: String]) async throws -> NodeAnswer {
         let start = try StoreAnswers.position(parameters, "since")
         guard parameters.count < 2 else { throw Self.ambiguous }
-        guard ledger.resultTotals.isSender else { throw StoreFailure("not the sender") }
+        guard store.meter.totals.isSender else { throw StoreFailure("not the sender") }
         if let id = parameters["id"] {
-            let isFound = try await ledger.committed {
-                try await ledger.read { file throws(StoreFailure) in try file.hasResult(id) }
+            let isFound = try await store.committed {
+                try await store.read { file throws(StoreFailure) in try file.hasResult(id) }
             }
             guard isFound else { return .refused(.notFound, "there is no result of \(quoted(id))") }
-            try await ledger.resend([id], isFirst: true)
-            ledger.resumeDeliveries()
+            try await store.resend([id], isFirst: true)
+            store.resumeDeliveries()
             return done("\(node) sends the result of \(id) again")
         }
         let (count, rest) = try await change(from: start, undeliveredOnly: parameters.isEmpty) {
-            try await ledger.resend($0, isFirst: false)
+            try await store.resend($0, isFirst: false)
         }
-        ledger.resumeDeliveries()
+        store.resumeDeliveries()
         let advice = rest.map { "; for the rest use --since \(SiteEntry.text(seconds: $0))" }
         return done("\(node) sends \(Quantities.counted(count, "event")) again\(advice ?? "")")
     }
@@ -65,14 +66,14 @@ struct WebhookActions {
         let end = try StoreAnswers.position(parameters, "before").time
         guard parameters.count == 1 else { throw Self.ambiguous }
         if let id = parameters["id"] {
-            return try await ledger.giveUp([id]) > 0
+            return try await store.giveUp([id]) > 0
                 ? done("the result of \(id) is given up")
                 : .refused(.notFound, "there is no undelivered result of \(quoted(id))")
         }
         let (count, rest) = try await change(
             from: .init(time: 0), before: end, undeliveredOnly: true
         ) {
-            _ = try await ledger.giveUp($0)
+            _ = try await store.giveUp($0)
         }
         let advice = rest == nil ? "" : "; repeat the command for the rest"
         return done("\(node) has given up \(Quantities.counted(count, "event"))\(advice)")
@@ -86,14 +87,14 @@ struct WebhookActions {
     ///
     /// - Returns: their number, and the time of the next event if it has not finished.
     private func change(
-        from first: StoredLedger.Position, before end: UInt64 = .max, undeliveredOnly: Bool,
+        from first: EventPosition, before end: UInt64 = .max, undeliveredOnly: Bool,
         _ body: ([String]) async throws -> Void
     ) async throws -> (count: Int, rest: UInt64?) {
         var (start, count) = (first, 0)
         let deadline = ContinuousClock.now + Self.changeTimeMax
         repeat {
-            let events = try await ledger.committed {
-                try await ledger.read { [start] file throws(StoreFailure) in
+            let events = try await store.committed {
+                try await store.read { [start] file throws(StoreFailure) in
                     try file.events(
                         after: start, undeliveredOnly: undeliveredOnly, limit: Self.eventsPerCommit)
                 }

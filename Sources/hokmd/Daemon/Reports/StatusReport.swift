@@ -24,7 +24,7 @@ struct StatusReport: Codable {
         var paused: Int
     }
 
-    /// The rooms on disks. Every keeper has all rooms, so the figures are maxima and no sums.
+    /// The rooms on disks. Every replica has all rooms, so the figures are maxima and no sums.
     struct Storage: Codable {
         var rooms: Int
         var keepers: [String]
@@ -146,8 +146,8 @@ struct StatusReport: Codable {
     var storage: Storage?
     /// Nil without a quorum.
     var survives: Survival?
-    /// Nil while the cluster stays with the store.
-    var migration: MigrationReport?
+    /// Nil unless files of release 0.3.0 are being imported.
+    var migration: ImportReport?
     /// Nil until a balancer has reported.
     var balancers: BalancerDemand?
 
@@ -180,11 +180,11 @@ struct StatusReport: Codable {
                 currency: $0.currency.isEmpty ? nil : $0.currency, today: $0.today,
                 forecast: $0.forecast, budget: $0.budget)
         }
-        let keepers = reading.statuses.filter { $0.status.figures?.store != nil }
+        let replicas = reading.statuses.filter { $0.status.figures?.store != nil }
         let stores = reading.figures.compactMap(\.store)
         guard !stores.isEmpty else { return }
         storage = Storage(
-            rooms: stores.map(\.rooms).max() ?? 0, keepers: keepers.map(\.member.name),
+            rooms: stores.map(\.rooms).max() ?? 0, keepers: replicas.map(\.member.name),
             bytes: stores.map(\.bytes).max() ?? 0,
             writeP99Seconds: stores.compactMap(\.writeP99Seconds).max(),
             restoredToday: today[.roomsRestored], dealtAnewToday: today[.roomsDealtAnew],

@@ -1,6 +1,5 @@
 import Core
 import Gossip
-import Rooms
 
 /// The single losses after which a cluster's games continue without an operator, and those after
 /// which they don't. It is the field `survives` of the status.
@@ -39,17 +38,10 @@ struct Survival: Codable, Equatable {
     private static let namedMax = 3
 
     /// Returns nil without a quorum.
-    ///
-    /// - Parameter storing: the names of the nodes that report a store. A former keeper does too.
-    init?(_ snapshot: ClusterSnapshot, storing: [String], hasDatabase: Bool = false) {
+    init?(_ snapshot: ClusterSnapshot, hasDatabase: Bool = false) {
         guard let view = snapshot.view, snapshot.seesMajority else { return nil }
-        let disks =
-            view.usesStore
-            ? snapshot.replicaNames
-            : KeeperRoster(snapshot.members).keepers(in: view).map(snapshot.name).filter(
-                storing.contains)
         let cluster = Dependencies(
-            view: view, nodes: snapshot.participants, keepers: disks, hasDatabase: hasDatabase)
+            view: view, nodes: snapshot.participants, hasDatabase: hasDatabase)
         judge("node", in: cluster, by: \.name)
         for domain in FailureDomain.allCases {
             judge(domain.rawValue, in: cluster) { domain.name(of: $0.metadata) }
@@ -101,7 +93,7 @@ private struct Dependencies {
     private let disks: [NodeID]
     private let hasDatabase: Bool
 
-    init(view: View, nodes: [ClusterMember], keepers: [String], hasDatabase: Bool) {
+    init(view: View, nodes: [ClusterMember], hasDatabase: Bool) {
         self.hasDatabase = hasDatabase
         (self.view, self.placement, self.nodes) = (view, Rendezvous(view), nodes)
         voters = nodes.map { VoterID(node: $0.id, disk: $0.metadata.disk) }
@@ -110,7 +102,7 @@ private struct Dependencies {
         servers = staying.map(\.id).filter { view.server($0) != nil }
         balancers = staying.filter { $0.modes.contains(.balancer) || $0.playerAddress != nil }
             .map(\.id)
-        disks = nodes.filter { keepers.contains($0.name) }.map(\.id)
+        disks = view.store?.replicas.map(\.node).filter(nodes.map(\.id).contains) ?? []
     }
 
     func needs(lostWith lost: Set<NodeID>) -> [Survival.Need] {
@@ -130,7 +122,7 @@ private struct Dependencies {
 
     /// An unlisted disk counts, because it takes the place of a lost one.
     private func lacksReplicas(without lost: Set<NodeID>) -> Bool {
-        guard view.usesStore, let store = view.store, disks.contains(where: lost.contains) else {
+        guard let store = view.store, disks.contains(where: lost.contains) else {
             return false
         }
         let left = nodes.filter { $0.metadata.hasStoreDisk && !lost.contains($0.id) }

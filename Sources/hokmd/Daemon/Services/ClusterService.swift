@@ -12,6 +12,8 @@ struct ClusterService: Service {
     /// Whether this node runs rooms. If it does, the rooms service reports when the node is ready;
     /// otherwise this service does.
     let hasRooms: Bool
+    /// Whether the node's state directory had a view at the start.
+    let wasMember: Bool
 
     /// How long a stop waits for a view without this node. The rest of the stop time is for
     /// `GameService`, which stops earlier, and for the message that the node leaves.
@@ -24,8 +26,15 @@ struct ClusterService: Service {
             else { return }
             gossip.update { if $0.state == .joining { $0.state = .ready } }
         }
+        let refusal = gossip.subscribe { [wasMember] update in
+            guard let older = update.snapshot.unmigratedMember(wasMember: wasMember) else { return }
+            gossip.fail(.notMigrated(node: older.name, release: older.metadata.version))
+        }
         let failure = await cancelWhenGracefulShutdown { await gossip.failures.first { _ in true } }
         readiness.cancel()
+        refusal.cancel()
+        // The other nodes would otherwise wait for this one before they migrate.
+        if case .notMigrated = failure { _ = await gossip.leave(drainTime: Self.drainTime) }
         if let failure { throw failure }
         guard !node.isReplaced else { return }
         let missing = await gossip.leave(drainTime: Self.drainTime)
@@ -33,6 +42,19 @@ struct ClusterService: Service {
             log.info("left")
         } else {
             log.warning("left", metadata: ["unacknowledged": "\(missing.joined(separator: ","))"])
+        }
+    }
+}
+
+extension ClusterSnapshot {
+    /// A member of an earlier release that still uses the files which this node would have imported.
+    ///
+    /// A new node has no link to a release before 0.4.0, and reports that itself. A former member must not stay
+    /// beside one: it could get the last votes, although its files are no longer written.
+    fileprivate func unmigratedMember(wasMember: Bool) -> ClusterMember? {
+        guard view?.awaitsImport == true else { return nil }
+        return participants.first {
+            !$0.metadata.capabilities.contains(.importer) && (wasMember || $0.metadata.canLink)
         }
     }
 }

@@ -16,6 +16,7 @@ struct GameService: Service {
     let log: Logger
     let gossip: GossipService
     let keyring: Keyring
+    let storeStart: StoreStart
     var inheritance: NodeInheritance.Players?
 
     /// How long the start waits for the node's final instance number. Other members may remember a
@@ -26,6 +27,8 @@ struct GameService: Service {
     private static let leavingTime = Duration.seconds(1)
     /// The time to close the store if the rooms and the players have used up the stop time.
     private static let closingMin = Duration.milliseconds(300)
+    /// The part of the stop time that an import leaves for the rooms and the store.
+    private static let afterImportMin = Duration.seconds(10)
 
     func run() async throws {
         guard let tokens = keyring.seatTokens else {
@@ -36,10 +39,16 @@ struct GameService: Service {
         let loop = SocketLoop()
         node.loops.add(loop)
         defer { node.loops.remove(loop) }
-        let storage = try await NodeStorage(
-            settings, node: node, keyring: keyring, gossip: gossip, loop: loop, log: log)
+        let store = try await makeStore(on: loop)
+        let importer = store.map {
+            Importer(
+                $0, found: storeStart.formerRooms, NodeQueries(node: node, gossip: gossip), log: log
+            )
+        }
         // In a handover the old process has the store until this one has taken over.
-        if inheritance == nil { await storage.open() }
+        if inheritance == nil { await store?.open() }
+        let importing = Task { await importer?.run() }
+        defer { importing.cancel() }
         let posting = Task { await node.siteEvents.run(NodeQueries(node: node, gossip: gossip)) }
         defer { posting.cancel() }
         let following = Task { await node.revocations.run(NodeQueries(node: node, gossip: gossip)) }
@@ -54,26 +63,39 @@ struct GameService: Service {
             }
             if let rooms {
                 await node.revocations.attach(rooms.service)
-                await storage.attach(rooms.service)
+                await store?.attach(rooms.service)
             }
             players = try await startPlayers(rooms, tokens)
             let redirect = try await startRedirect(to: players)
             node.markRunning(
-                LocalNode.Game(rooms: rooms?.service, players: players, storage: storage))
+                LocalNode.Game(
+                    rooms: rooms?.service, players: players, store: store, importer: importer))
             try? await gracefulShutdown()
             node.markStopping()
             await redirect?.stop()
             // The task is cancelled if the node has failed, for example because it is fenced. No
             // view would take its rooms, and it must not go on serving them.
-            await stop(players, rooms, storage, isOrderly: !Task.isCancelled)
+            await stop(players, rooms, store, isOrderly: !Task.isCancelled)
         } catch {
-            await stop(players, rooms, storage, isOrderly: false)
+            await stop(players, rooms, store, isOrderly: false)
             throw error
         }
     }
 
+    /// Nil without a state directory.
+    private func makeStore(on loop: SocketLoop) async throws -> StoreService? {
+        guard let folder = settings.stateDirectory?.text else { return nil }
+        let disk = try StoreThread(
+            folder: folder, database: node.storeURL, settings, keyring: keyring, log: log
+        ) { [counted = node.counted] in counted.storeWrites.record($0) }
+        disk.meter.record(loss: storeStart.loss)
+        return try await StoreService(
+            disk, identity: settings.linkIdentity(.store, of: gossip), keyring: keyring,
+            gossip: gossip, loop: loop, log: log)
+    }
+
     private func stop(
-        _ players: PlayersRuntime?, _ rooms: RoomsRuntime?, _ storage: NodeStorage,
+        _ players: PlayersRuntime?, _ rooms: RoomsRuntime?, _ store: StoreService?,
         isOrderly: Bool
     ) async {
         let hasStore = gossip.snapshot.view?.store != nil
@@ -81,7 +103,11 @@ struct GameService: Service {
         let end = ContinuousClock.now + timeMax - Self.leavingTime
         var timeLeft: Duration { max(Self.closingMin, end - .now) }
         let isReplaced = node.isReplaced
-        if isReplaced { await storage.stop(within: timeLeft, flushes: false) }
+        if isReplaced { await store?.stop(within: timeLeft) }
+        // The files go first: the links of a balancer end with its players.
+        if isOrderly, !isReplaced {
+            await node.game?.importer?.drain(within: timeLeft - Self.afterImportMin)
+        }
         // Rooms that no server takes over stop first, so that no timer plays for their players.
         let parksFirst = isOrderly ? await rooms?.mustParkFirst ?? false : false
         if parksFirst { await rooms?.park(within: timeLeft) }
@@ -90,10 +116,10 @@ struct GameService: Service {
             await rooms?.drain(within: settings.roomsDrainTime)
             await rooms?.park(within: timeLeft)
         }
-        if isOrderly { await node.store?.drain(within: timeLeft - Self.closingMin) }
+        if isOrderly { await store?.drain(within: timeLeft - Self.closingMin) }
         await rooms?.stop()
         guard !isReplaced else { return }
-        await storage.stop(within: isOrderly ? timeLeft : Self.closingMin, flushes: isOrderly)
+        await store?.stop(within: isOrderly ? timeLeft : Self.closingMin)
     }
 
     private func startRedirect(to players: PlayersRuntime?) async throws -> RedirectServer? {

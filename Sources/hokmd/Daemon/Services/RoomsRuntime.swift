@@ -16,7 +16,7 @@ struct RoomsRuntime {
     private let gossip: GossipService
     private let log: Logger
 
-    /// How long a stopping server waits for its keepers.
+    /// How long a stopping server waits for the store.
     private static let parkTimeMax = Duration.seconds(3)
 
     static func start(
@@ -53,11 +53,11 @@ struct RoomsRuntime {
         }
     }
 
-    /// Whether only keepers can take the rooms.
+    /// Whether only the store can take the rooms.
     var mustParkFirst: Bool {
         get async {
             guard !gossip.snapshot.hasOtherServer else { return false }
-            return (try? await service.totals().get())?.storage.keepers.isEmpty == false
+            return (try? await service.totals().get())?.storage.replicas.isEmpty == false
         }
     }
 
@@ -70,7 +70,7 @@ struct RoomsRuntime {
             metadata: ["rooms-left": isEmpty ? "0" : "some"])
     }
 
-    /// Stops the remaining rooms and leaves them with the keepers.
+    /// Stops the remaining rooms and leaves them in the store.
     func park(within time: Duration) async {
         await service.park(within: min(time, Self.parkTimeMax))
     }

@@ -3,6 +3,14 @@ import Core
 import Delivery
 import Logging
 
+/// Where a node posts events, and which ones.
+struct SiteWebhook: Sendable {
+    let sender: WebhookSender
+    /// The address, as far as it is not secret.
+    let address: String
+    let events: Set<WebhookEvent>
+}
+
 extension Settings {
     /// Whether this node can post events to the site.
     var deliversResults: Bool { site.webhookURL != nil && stateDirectory != nil }
@@ -37,9 +45,9 @@ extension Settings {
     }
 }
 
-extension ResultStore {
+extension StoreService {
     var families: [MetricFamily] {
-        let totals = resultTotals
+        let totals = meter.totals
         let storage = [
             MetricFamily(
                 "hokmd_results_bytes", .gauge, "The size of this node's stored results.",

@@ -25,7 +25,7 @@ struct BackupPage: Codable {
         // Rooms are left out: in a restored cluster, one that has ended since would end again.
         let start = try cursor.map(Self.key) ?? .room(.max)
         let (page, total) = try await store.committed {
-            try await store.readStore { reader throws(StoreFailure) in
+            try await store.read { reader throws(StoreFailure) in
                 (try reader.rows(after: start, bytesMax: Self.bytesMax), try reader.usage().entries)
             }
         }

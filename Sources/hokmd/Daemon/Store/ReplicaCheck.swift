@@ -47,7 +47,7 @@ struct ReplicaCheck {
             if access(markerPath, F_OK) == 0 {
                 try file.discardRooms(because: "an operator has discarded the rooms of \(name)")
                 unlink(markerPath)
-            } else if file.isCopy, !SealedStore.isMoved(folder) {
+            } else if file.isCopy, !MoveMarker(in: folder).exists {
                 try file.discardRooms(because: StoreProblem.copy.description(for: name))
             }
         } catch {

@@ -50,10 +50,10 @@ final class FileBackend: StoreBackend {
         let result = disk.run(job, now: now)
         if job.isWrite { hasWriteFailed = result.failure != nil }
         if result.failure != nil || !hasWriteFailed {
-            meter.update { $0.failure = result.failure?.reason }
+            meter.update { $0.failure = result.failure }
         }
         if job.isWrite, !hasWriteFailed, meter.hasLeftDatabase {
-            MarkFile(in: meter.results.folder).remove()
+            MarkFile(in: meter.totals.folder).remove()
             meter.hasLeftDatabase = false
         }
         return result

@@ -26,8 +26,7 @@ final class StoreLoop: LocalStore {
     private let log: Logger
     private var node: StoreNode
     private var phase = Phase.new
-    /// `number` counts the files that were put aside.
-    private var file = (isOpen: false, number: 0)
+    private var isFileOpen = false
     private var cluster: ClusterUpdate?
     /// The servers to which the store needs links.
     private var servers: Set<NodeID> = []
@@ -39,48 +38,26 @@ final class StoreLoop: LocalStore {
 
     init(hub: LinkHub, disk: StoreThread, gossip: GossipService, log: Logger) {
         (self.hub, self.disk, self.gossip, self.log) = (hub, disk, gossip, log)
-        node = Self.newNode(gossip.snapshot.own, on: disk)
+        let own = gossip.snapshot.own
+        node = StoreNode(
+            ServerInstance(id: own.id, instance: own.instance), stamp: .random(in: 1 ... .max))
+        if disk.meter.database != nil { node.useDatabase(mark: disk.formerMark) }
         // Gossip gets no hints: the other links of this node and of the server give enough.
         hub.onEvent = { [unowned self] in handle($0) }
         hub.onFrame = { [unowned self] type, payload, link, _ in receive(type, payload, on: link) }
     }
 
-    private static func newNode(_ own: ClusterMember, on disk: StoreThread) -> StoreNode {
-        var node = StoreNode(
-            ServerInstance(id: own.id, instance: own.instance), stamp: .random(in: 1 ... .max))
-        if disk.meter.database != nil { node.useDatabase(mark: disk.formerMark) }
-        return node
-    }
-
     private var loop: SocketLoop { hub.eventLoop }
     private var bound: NIOLoopBound<StoreLoop> { NIOLoopBound(self, eventLoop: loop) }
-
-    var totals: KeeperTotals {
-        var totals = disk.meter.rooms
-        // The store does not record which rooms run. In these cases any may wait to be restored.
-        if let view = cluster?.snapshot.view, view.servers.isEmpty || view.store?.departed != [] {
-            totals.orphans = totals.rooms
-        }
-        return totals
-    }
 
     // MARK: Start and stop
 
     /// The node takes part at once, so that a primary whose disk hangs can name another one.
     func open(hasFile: Bool, _ opened: EventLoopPromise<Void>) {
         guard case .new = phase else { return opened.succeed() }
-        file.isOpen = hasFile || gossip.snapshot.view?.store != nil
-        if file.isOpen { disk.open { opened.succeed() } } else { opened.succeed() }
+        isFileOpen = hasFile || gossip.snapshot.view?.store != nil
+        if isFileOpen { disk.open { opened.succeed() } } else { opened.succeed() }
         phase = .running(gossip.subscribe(on: loop) { [bound] in bound.value.handle($0) })
-    }
-
-    /// Starts again without data, because the cluster has gone back to the keepers.
-    private func putFileAside() {
-        (file, node) = ((false, file.number + 1), Self.newNode(gossip.snapshot.own, on: disk))
-        disk.close { [meter = disk.meter, log] in
-            StoredFormat(folder: meter.results.folder).putStoreAside(log: log)
-            meter.update { $0.failure = nil }
-        }
     }
 
     func drain(_ promise: EventLoopPromise<Void>) {
@@ -93,10 +70,7 @@ final class StoreLoop: LocalStore {
     /// The last replicas stay listed, and the store continues when they return.
     private func logDrain() {
         let snapshot = gossip.snapshot
-        let successors = snapshot.participants.filter {
-            $0.metadata.hasStoreDisk && $0.state != .draining && $0.id != snapshot.own.id
-        }
-        guard snapshot.replicas.contains(snapshot.own.id), !successors.isEmpty else { return }
+        guard snapshot.replicas.contains(snapshot.own.id), !snapshot.heirs.isEmpty else { return }
         log.error(
             "replica leaves without a successor",
             metadata: [
@@ -114,7 +88,7 @@ final class StoreLoop: LocalStore {
         timer?.task.cancel()
         disk.meter.record(StoreStatus())
         let unlinked = hub.stop()
-        guard file.isOpen else { return unlinked.cascade(to: promise) }
+        guard isFileOpen else { return unlinked.cascade(to: promise) }
         disk.close { unlinked.cascade(to: promise) }
     }
 
@@ -130,6 +104,8 @@ final class StoreLoop: LocalStore {
         }
         run { $0.submit(numbered, now: $1) }
     }
+
+    func endImport(in view: UInt64) { run { $0.endImport(in: view, now: $1) } }
 
     func attach(_ rooms: RoomsService) {
         local = (rooms, nil)
@@ -187,8 +163,8 @@ final class StoreLoop: LocalStore {
             hub.use(update.keyring)
             disk.use(update.keyring)
         }
-        if !file.isOpen, snapshot.view?.store != nil {
-            file.isOpen = true
+        if !isFileOpen, snapshot.view?.store != nil {
+            isFileOpen = true
             disk.open {}
             disk.use(update.keyring)
         }
@@ -205,10 +181,6 @@ final class StoreLoop: LocalStore {
         for case .dismissed(let id) in update.events { run { $0.dismiss(id, now: $1) } }
         hub.keepLinks(to: snapshot, except: snapshot.own.id, only: servers)
         updateLocalLink()
-        if file.isOpen, let view = snapshot.view, view.store == nil {
-            disk.retireFileSoon(unlessOf: view.lineage)
-            putFileAside()
-        }
     }
 
     // MARK: Effects
@@ -229,11 +201,8 @@ final class StoreLoop: LocalStore {
             if let (rooms, linked) = local, linked != nil { rooms.receive(fromStore: batch) }
         case .send(let batch, let link): hub.send(.store, batch, on: link)
         case .run(let job):
-            disk.run(job) { [bound, number = file.number] result in
-                bound.eventLoop.execute {
-                    guard bound.value.file.number == number else { return }
-                    bound.value.run { $0.finished(result, now: $1) }
-                }
+            disk.run(job) { [bound] result in
+                bound.eventLoop.execute { bound.value.run { $0.finished(result, now: $1) } }
             }
         case .deliver(let entry): deliver(entry)
         case .request(let request): gossip.request(request)
@@ -266,9 +235,16 @@ final class StoreLoop: LocalStore {
 }
 
 extension ClusterSnapshot {
-    /// The store's replicas, present or not, with the primary first; none while the keepers are in use.
-    var replicas: [NodeID] {
-        view?.usesStore == true ? view?.store?.replicas.map(\.node) ?? [] : []
+    /// The store's replicas, present or not, with the primary first.
+    var replicas: [NodeID] { view?.store?.replicas.map(\.node) ?? [] }
+
+    var presentReplicas: [ClusterMember] {
+        replicas.compactMap { self[$0] }.filter(\.status.isPresent)
+    }
+
+    /// The other disks that stay, and so can take over this node's data.
+    var heirs: [ClusterMember] {
+        participants.filter { $0.metadata.hasStoreDisk && $0.state != .draining && $0.id != own.id }
     }
     var replicaNames: [String] { replicas.map(name) }
 

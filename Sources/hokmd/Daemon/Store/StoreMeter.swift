@@ -3,7 +3,6 @@ internal import Core
 import Delivery
 import Link
 import Logging
-import Rooms
 import Sockets
 import StoreFile
 import Synchronization
@@ -12,8 +11,7 @@ import Synchronization
 final class StoreMeter: Sendable {
     private struct State {
         var status = StoreStatus()
-        var results: LedgerTotals
-        var rooms = 0
+        var results: StoreTotals
         var database: NodeFigures.Database?
         var hasLeftDatabase = false
         var slowWrite: (time: Duration, at: ContinuousClock.Instant)?
@@ -31,7 +29,7 @@ final class StoreMeter: Sendable {
     private static let slowWriteShownFor = Duration.seconds(15)
 
     init(
-        _ totals: LedgerTotals, hasWebhook: Bool, log: Logger,
+        _ totals: StoreTotals, hasWebhook: Bool, log: Logger,
         observeWrite: @escaping @Sendable (Duration) -> Void
     ) {
         state = Mutex(State(results: totals))
@@ -55,9 +53,13 @@ final class StoreMeter: Sendable {
         set { state.withLock { $0.hasLeftDatabase = newValue } }
     }
 
-    var results: LedgerTotals {
+    var totals: StoreTotals {
         var (totals, status) = (state.withLock { $0.results }, status)
-        (totals.isCurrent, totals.isSender) = (status.isListed, status.isPrimary)
+        totals.isListed = status.isListed
+        totals.isSender = status.isPrimary
+        if let slow = state.withLock({ $0.slowWrite }), .now - slow.at < Self.slowWriteShownFor {
+            totals.slowWrite = slow.time
+        }
         totals.pruned = status.site.pruned
         // The rows of an unlisted disk are outdated, and so is a former primary's state of the site.
         if !status.isListed { (totals.backlog, totals.isTooLarge) = (nil, false) }
@@ -65,19 +67,6 @@ final class StoreMeter: Sendable {
         (totals.isFull, totals.pausedSeconds) = (status.site.isFull, status.site.pausedSeconds)
         totals.lastDeliveryFailure = status.site.lastFailure
         return totals
-    }
-
-    var rooms: KeeperTotals {
-        state.withLock { state in
-            var totals = KeeperTotals()
-            (totals.folder, totals.isInUse) = (state.results.folder, state.status.isListed)
-            (totals.rooms, totals.bytes) = (state.rooms, state.results.bytes)
-            totals.failure = state.results.failure
-            if let slow = state.slowWrite, .now - slow.at < Self.slowWriteShownFor {
-                totals.slowWrite = slow.time
-            }
-            return totals
-        }
     }
 
     func record(_ status: StoreStatus) {
@@ -111,7 +100,7 @@ final class StoreMeter: Sendable {
     func measure(_ store: any StoreReader, bytes: Int) {
         let usage = try? store.usage()
         let backlog = !hasWebhook || usage?.undelivered == 0 ? nil : try? store.backlog()
-        if let usage { state.withLock { $0.rooms = usage.rooms } }
+        if let usage { state.withLock { $0.results.rooms = usage.rooms } }
         update {
             ($0.bytes, $0.backlog) = (bytes, backlog)
             $0.isTooLarge = usage?.excessBytes ?? 0 > 0 && bytes > $0.bytesMax
@@ -119,7 +108,7 @@ final class StoreMeter: Sendable {
     }
 
     /// - Parameter change: it must not block.
-    func update(_ change: (inout LedgerTotals) -> Void) {
+    func update(_ change: (inout StoreTotals) -> Void) {
         let (before, after) = state.withLock { state in
             let before = state.results
             change(&state.results)
@@ -130,7 +119,7 @@ final class StoreMeter: Sendable {
             log.error("stored rooms discarded", metadata: ["reason": "\(reason)"])
             log.error("stored results discarded", metadata: ["reason": "\(reason)"])
         }
-        if let reason = after.failure, reason != before.failure {
+        if let reason = after.failure?.reason, reason != before.failure?.reason {
             log.error("store not written", metadata: ["reason": "\(reason)"])
             log.error("results not written", metadata: ["reason": "\(reason)"])
         } else if after.failure == nil, before.failure != nil {

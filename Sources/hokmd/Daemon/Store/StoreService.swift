@@ -9,17 +9,26 @@ import Sockets
 import StoreFile
 import Synchronization
 
+/// Runs queries on the rows of a node's store.
+protocol StoreReading: Sendable {
+    func read<Value: Sendable>(
+        _ body: @escaping @Sendable (any StoreReader) throws(StoreFailure) -> Value
+    ) async throws -> Value
+}
+
 /// Runs the store of a node with a state directory on one event loop: that of its rooms, if it has
 /// some.
-final class StoreService: ResultStore {
+final class StoreService: StoreReading {
     private let state: NIOLoopBound<StoreLoop>
-    private let disk: StoreThread
+    let disk: StoreThread
     private let drainTimedOut = Atomic(false)
 
     /// It leaves time for the refusal to reach the node that has asked.
     private static let answerTimeMax = TimeAmount.seconds(3)
+    /// How long the start waits for the file. A node whose disk hangs starts without it.
+    private static let loadingMax = Duration.seconds(5)
     /// A disk that takes longer to close its file hangs.
-    static let closingTimeMax = Duration.seconds(2)
+    private static let closingTimeMax = Duration.seconds(2)
     private static let notServing = StoreFailure("the store is changing its primary or replicas")
 
     init(
@@ -40,16 +49,11 @@ final class StoreService: ResultStore {
     var site: SiteWebhook? { disk.site }
     var meter: StoreMeter { disk.meter }
     var status: StoreStatus { disk.meter.status }
-    var resultTotals: LedgerTotals { disk.meter.results }
-
-    func totals() -> EventLoopFuture<KeeperTotals> {
-        state.eventLoop.submit { self.state.value.totals }
-    }
 
     // MARK: Start and stop
 
-    func open(within time: Duration) async {
-        let hasFile = StoredFormat(folder: resultTotals.folder).hasStoreFile
+    func open(within time: Duration = loadingMax) async {
+        let hasFile = StoredState(folder: meter.totals.folder).hasStoreFile
         try? await wait(TimeAmount(time)) { $0.open(hasFile: hasFile, $1) }
     }
 
@@ -73,13 +77,8 @@ final class StoreService: ResultStore {
 
     // MARK: Results
 
+    /// Runs `body` on the disk's thread. Outside `committed`, it may see an uncommitted batch.
     func read<Value: Sendable>(
-        _ body: @escaping @Sendable (any ResultReader) throws(StoreFailure) -> Value
-    ) async throws -> Value {
-        try await readStore { reader throws(StoreFailure) in try body(reader) }
-    }
-
-    func readStore<Value: Sendable>(
         _ body: @escaping @Sendable (any StoreReader) throws(StoreFailure) -> Value
     ) async throws -> Value {
         try await perform { backend throws(StoreFailure) in try body(backend.reader) }
@@ -99,6 +98,8 @@ final class StoreService: ResultStore {
         try await wait(orFail: disk.hanging) { [disk] in disk.perform(body, into: $1) }
     }
 
+    /// Returns only if all that `reads` has seen is committed, and it has missed no earlier commit.
+    ///
     /// The primary's disk may be one batch ahead. That batch has committed before the barrier, unless
     /// the view has changed.
     func committed<Value>(_ reads: () async throws -> Value) async throws -> Value {
@@ -110,15 +111,22 @@ final class StoreService: ResultStore {
 
     func post(_ event: SiteEntry) async throws { try await submit([.post(event)]) }
 
+    /// - Parameter isFirst: whether the events go before the backlog.
     func resend(_ keys: [String], isFirst: Bool) async throws {
         try await submit(keys.map { .resend($0, isFirst: isFirst) })
     }
 
+    /// - Returns: how many of the events were undelivered.
     func giveUp(_ keys: [String]) async throws -> Int {
         try await submit(keys.map { .giveUp($0) }).count { $0 == .done }
     }
 
+    /// Ends a pause that the site has asked for.
     func resumeDeliveries() { disk.resumeDeliveries() }
+
+    func endImport(in view: UInt64) {
+        state.eventLoop.execute { self.state.value.endImport(in: view) }
+    }
 
     /// Throws unless this node serves in one view, which is `view` if given, until the last answer.
     @discardableResult

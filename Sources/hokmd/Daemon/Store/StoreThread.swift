@@ -39,9 +39,9 @@ final class StoreThread: Sendable {
         let sizeMax = settings.site.resultsSize.bytes
         (timeScale, self.log) = (settings.timeScale, log)
         meter = StoreMeter(
-            LedgerTotals(folder: folder, bytesMax: sizeMax), hasWebhook: site != nil, log: log,
+            StoreTotals(folder: folder, bytesMax: sizeMax), hasWebhook: site != nil, log: log,
             observeWrite: observeWrite)
-        formerMark = StoredFormat(folder: folder).databaseMark
+        formerMark = StoredState(folder: folder).databaseMark
         meter.hasLeftDatabase = database == nil && formerMark != nil
         if let database { meter.record(NodeFigures.Database(address: database.description)) }
         makeBackend = { [meter, events = site?.events ?? []] in
@@ -75,7 +75,7 @@ final class StoreThread: Sendable {
                     let time = Int((.now - start) / .milliseconds(1))
                     log.info(
                         "store opened", metadata: ["rooms": "\(rooms)", "milliseconds": "\(time)"])
-                } catch { meter.update { $0.failure = error.reason } }
+                } catch { meter.update { $0.failure = error } }
             }
             timer.schedule(deadline: .now() + 1, repeating: 1)
             completion()
@@ -86,7 +86,7 @@ final class StoreThread: Sendable {
         queue.async { [self] in
             timer.schedule(deadline: .distantFuture)
             state.withLock { $0.take()?.close() }
-            log.info("store closed", metadata: ["rooms": "\(meter.rooms.rooms)"])
+            log.info("store closed", metadata: ["rooms": "\(meter.totals.rooms)"])
             completion()
         }
     }
@@ -105,7 +105,7 @@ final class StoreThread: Sendable {
         into promise: EventLoopPromise<Value>
     ) {
         // Queries would pile up behind a disk that hangs.
-        if let since = meter.results.busySince, .now - since > StoreMeter.slowWriteMin {
+        if let since = meter.totals.busySince, .now - since > StoreMeter.slowWriteMin {
             return promise.fail(hanging)
         }
         submit { backend in promise.completeWith(Result { try body(backend) }) }
@@ -113,17 +113,12 @@ final class StoreThread: Sendable {
 
     func use(_ keyring: Keyring) { submit { $0.use(keyring) } }
 
-    /// Keeps the file of another cluster for `ForeignResults`.
-    func retireFileSoon(unlessOf lineage: UInt64) {
-        submit { _ = $0.retireFile(unlessOf: lineage) }
-    }
-
     /// The paths of all `ForeignFile`s; nil while `store.db` may still be that of another cluster. It blocks.
     func foreignFiles(of lineage: UInt64) -> [String]? {
         queue.sync {
             var isRetired = false
             work { isRetired = $0.retireFile(unlessOf: lineage) }
-            return isRetired ? try? ForeignFile.paths(in: meter.results.folder) : nil
+            return isRetired ? try? ForeignFile.paths(in: meter.totals.folder) : nil
         }
     }
 

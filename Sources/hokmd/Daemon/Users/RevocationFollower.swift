@@ -57,10 +57,8 @@ final class RevocationFollower: Sendable {
             {
                 end = .now + Self.loadingMax
             }
-            var isComplete =
-                snapshot.view != nil
-                && (snapshot.view?.usesStore != true || snapshot.replicas.isEmpty)
-            if !isComplete, let primary = snapshot.ledgers.first {
+            var isComplete = snapshot.view?.store?.replicas.isEmpty == true
+            if !isComplete, let primary = snapshot.presentReplicas.first {
                 // The clock of a recovered store may be behind.
                 if exchange(&source, with: primary.instance) != primary.instance {
                     last.storedAt = -1

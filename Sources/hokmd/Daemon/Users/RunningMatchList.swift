@@ -53,9 +53,6 @@ struct RunningMatchList {
         let moving = AdminRefusal(.unavailable, "rooms are moving to other servers")
         guard let view = snapshot.view else { throw moving }
         let servers = view.servers.compactMap { snapshot[$0.id] }
-        guard servers.allSatisfy({ $0.metadata.capabilities.contains(.store) }) else {
-            throw AdminRefusal(.unsupported, "servers of release 0.3.0 can't list their matches")
-        }
         var query = query
         query.parameters["view"] = "\(view.number)"
         var pages: [RunningMatches] = []

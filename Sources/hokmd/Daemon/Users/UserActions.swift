@@ -35,7 +35,7 @@ struct UserActions {
         guard store.status.servingView != nil else {
             throw StoreFailure("the store does not serve")
         }
-        let page = try await store.readStore { reader throws(StoreFailure) in
+        let page = try await store.read { reader throws(StoreFailure) in
             try reader.revocations(after: revocation, limit: Self.revocationsPerPage)
         }
         return .json(page.encodedJSON)
@@ -43,10 +43,10 @@ struct UserActions {
 
     private func erase(_ parameters: [String: String]) async throws -> Erased {
         let user = parameters["user"] ?? ""
-        let start = StoredLedger.Position(
+        let start = EventPosition(
             time: parameters["time"].flatMap { UInt64($0) } ?? 0, key: parameters["key"] ?? "")
         let events = try await store.committed {
-            try await store.readStore { reader throws(StoreFailure) in
+            try await store.read { reader throws(StoreFailure) in
                 try reader.events(
                     of: user, after: start, resultsOnly: false, limit: Self.eventsPerStep)
             }

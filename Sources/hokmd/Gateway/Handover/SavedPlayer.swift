@@ -31,13 +31,13 @@ package struct SavedPlayer: Sendable {
             + unfinishedFrames.count
     }
 
-    package func encode(into writer: inout WireWriter, format: HandoverFormat) {
+    package func encode(into writer: inout WireWriter) {
         socket.encode(into: &writer)
         writer.flags([address != nil, session != nil, isInOthersRoom])
         address?.encode(into: &writer)
         writer.count(Int(nextPing.nanoseconds))
         writer.bytes(unfinishedFrames)
-        session?.encode(into: &writer, format: format)
+        session?.encode(into: &writer)
         switch usage {
         case .outside: writer.byte(Usage.outside.rawValue)
         case .asking(let request, let since):
@@ -51,7 +51,7 @@ package struct SavedPlayer: Sendable {
 }
 
 extension SavedPlayer {
-    package init(from reader: inout WireReader, descriptor: CInt, format: HandoverFormat)
+    package init(from reader: inout WireReader, descriptor: CInt)
         throws(WireError)
     {
         socket = try SocketState(descriptor: descriptor, from: &reader)
@@ -59,7 +59,7 @@ extension SavedPlayer {
         address = flags[0] ? try Address(from: &reader) : nil
         nextPing = Instant(nanoseconds: Int64(try reader.count(max: .max)))
         unfinishedFrames = try reader.bytes(max: reader.remaining)
-        session = flags[1] ? try SavedSession(from: &reader, format: format) : nil
+        session = flags[1] ? try SavedSession(from: &reader) : nil
         isInOthersRoom = flags[2]
         guard let kind = Usage(rawValue: try reader.byte()) else { throw .badValue }
         guard kind != .outside else { return }

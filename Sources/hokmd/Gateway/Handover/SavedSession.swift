@@ -25,22 +25,17 @@ extension SavedSession {
 
     private enum Kind: UInt8 { case outside, queued, room }
 
-    func encode(into writer: inout WireWriter, format: HandoverFormat) {
+    func encode(into writer: inout WireWriter) {
         writer.fixed(id.rawValue)
-        guard format == .tagged else { return writeForRelease03(to: &writer) }
         writer.count(Part.allCases.count)
         for part in Part.allCases {
             writer.byte(part.rawValue)
-            writer.run { write(part, to: &$0, format: format) }
+            writer.run { write(part, to: &$0) }
         }
     }
 
-    init(from reader: inout WireReader, format: HandoverFormat) throws(WireError) {
+    init(from reader: inout WireReader) throws(WireError) {
         id = SessionID(try reader.fixed())
-        guard format == .tagged else {
-            try readFromRelease03(&reader)
-            return
-        }
         for _ in 0..<(try reader.count(max: reader.remaining)) {
             let (tag, bytes) = (try reader.byte(), try reader.bytes(max: reader.remaining))
             var fields = WireReader(bytes.span.bytes)
@@ -48,10 +43,10 @@ extension SavedSession {
         }
     }
 
-    func write(_ part: Part, to writer: inout WireWriter, format: HandoverFormat) {
+    private func write(_ part: Part, to writer: inout WireWriter) {
         switch (part, place) {
         case (.profile, _):
-            (format == .tagged ? profile : profile.forRelease03).encode(into: &writer)
+            profile.encode(into: &writer)
         case (.signedName, _): writer.text(signedName ?? "")
         case (.place, .outside): writer.byte(Kind.outside.rawValue)
         case (.place, .queued(let name, let position)):
@@ -60,11 +55,11 @@ extension SavedSession {
             writer.count(position)
         case (.place, .room(let membership)):
             writer.byte(Kind.room.rawValue)
-            membership.encode(into: &writer, format: format)
+            membership.encode(into: &writer)
         }
     }
 
-    mutating func read(_ part: Part, from reader: inout WireReader) throws(WireError) {
+    private mutating func read(_ part: Part, from reader: inout WireReader) throws(WireError) {
         switch part {
         case .profile: profile = try ClientProfile(from: &reader)
         case .signedName:
@@ -86,7 +81,7 @@ extension SavedSession {
 
 // A membership is stored as the frames with which it rejoins its room.
 extension RoomMembership {
-    fileprivate func encode(into writer: inout WireWriter, format: HandoverFormat) {
+    fileprivate func encode(into writer: inout WireWriter) {
         let rejoin = Rejoin(viewer: viewer, roomInstance: roomInstance, version: version)
         GatewayFrame.attach(session, id: nil, room, .rejoin(rejoin), ClientProfile()).write(
             to: &writer)
@@ -95,7 +90,7 @@ extension RoomMembership {
         for held in pending.inputs {
             let frame = GatewayFrame.input(
                 session, id: held.id, room, index: held.index, held.input)
-            (format == .tagged ? frame : frame.forRelease03).write(to: &writer)
+            frame.write(to: &writer)
         }
         writer.varint(pending.nextIndex)
     }

@@ -105,7 +105,7 @@ public final class GatewayLinks: ServerPort {
         hub.informGossip(event, to: gossip)
         guard let sessions else { return }
         switch event {
-        case .up(let link): sessions.linkUp(link.node, link.peer.capabilities)
+        case .up(let link): sessions.linkUp(link.node)
         case .incompatible, .broken: break
         case .down(let link, _): sessions.linkDown(link.node)
         }

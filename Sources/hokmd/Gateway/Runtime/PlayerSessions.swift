@@ -179,8 +179,8 @@ extension PlayerSessions {
         performEffects()
     }
 
-    public func linkUp(_ node: NodeID, _ capabilities: Capabilities = .ours) {
-        gateway.linkUp(node, capabilities, now: loop.now)
+    public func linkUp(_ node: NodeID) {
+        gateway.linkUp(node, now: loop.now)
         performEffects()
     }
 

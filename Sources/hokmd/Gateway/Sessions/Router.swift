@@ -20,8 +20,6 @@ public struct Router {
     /// If not empty, new rooms go to these servers in turn, whatever their load and role. Synthetic
     /// matches use this to check servers that get no players yet.
     public var pinnedServers: [NodeID] = []
-    /// The reachable servers without `Capabilities.taggedRequests`.
-    private(set) var olderServers: Set<NodeID> = []
     var gate = NewcomerGate()
     private var pinnedRoomCount = 0
     private var placement = RoomPlacement()
@@ -49,15 +47,9 @@ public struct Router {
         return true
     }
 
-    public mutating func linkUp(_ node: NodeID, _ capabilities: Capabilities = .ours) {
-        reachable.insert(node)
-        if !capabilities.contains(.taggedRequests) { olderServers.insert(node) }
-    }
+    public mutating func linkUp(_ node: NodeID) { reachable.insert(node) }
 
-    public mutating func linkDown(_ node: NodeID) {
-        reachable.remove(node)
-        olderServers.remove(node)
-    }
+    public mutating func linkDown(_ node: NodeID) { reachable.remove(node) }
 
     public func isReachable(_ node: NodeID) -> Bool { reachable.contains(node) }
 

@@ -34,9 +34,6 @@ extension SessionMachine {
             if let id = message.id { effects.append(.send(ServerMessage.ok(re: id, version: 0))) }
         case .ping:
             effects.append(.send(ServerMessage.pong(re: message.id, time: wallClock)))
-        case .input(.table(let request))
-        where !router.olderServers.isEmpty && request.forRelease03 == nil:
-            refuse(message.id, .notSupported, effects: &effects)
         case .input(let input):
             submit(input, id: message.id, effects: &effects)
         case .create, .join, .quick, .resume, .watch:
@@ -76,9 +73,6 @@ extension SessionMachine {
             (room, attach) = (claim.room, .resume(claim, version: version))
         case .quick(let name):
             let settings = profile.user?.poolSettings ?? PoolSettings()
-            guard settings == PoolSettings() || router.olderServers.isEmpty else {
-                return refuse(message.id, .notSupported, effects: &effects)
-            }
             guard settings.options.houseRules.isStandard || profile.level > 1 else {
                 return refuse(message.id, .needsLevel2, effects: &effects)
             }

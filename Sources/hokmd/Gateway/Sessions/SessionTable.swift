@@ -168,9 +168,11 @@ extension SessionTable {
             switch effect {
             case .toServer(let node, let frame):
                 if case .attach(_, _, let room, _, _) = frame { withdrawals.attaches(id, to: room) }
-                send(frame, to: node)
+                outgoing.append(frame, for: node)
             case .withdraw(let room):
-                if let (node, frame) = withdrawals.add(id, room, router) { send(frame, to: node) }
+                if let (node, frame) = withdrawals.add(id, room, router) {
+                    outgoing.append(frame, for: node)
+                }
             default: effects.append(.session(id, effect))
             }
         }
@@ -184,10 +186,6 @@ extension SessionTable {
         return echoes.values[index].newWakeTime()
     }
 
-    private mutating func send(_ frame: GatewayFrame, to node: NodeID) {
-        guard router.olderServers.contains(node) else { return outgoing.append(frame, for: node) }
-        outgoing.append(frame.forRelease03, for: node)
-    }
 }
 
 // MARK: - Servers
@@ -225,12 +223,11 @@ extension SessionTable {
         finish(id)
     }
 
-    public mutating func linkUp(_ node: NodeID, _ capabilities: Capabilities = .ours, now: Instant)
-    {
+    public mutating func linkUp(_ node: NodeID, now: Instant) {
         // If a new link replaces one whose end was not reported, frames on the old link may be
         // lost.
         if router.isReachable(node) { linkDown(node, now: now) }
-        router.linkUp(node, capabilities)
+        router.linkUp(node)
         reroute(now: now)
     }
 
@@ -257,7 +254,7 @@ extension SessionTable {
     private mutating func reroute(isNewView: Bool = false, now: Instant) {
         // This comes first, because one of the sessions may ask for a seat in the same room again.
         withdrawals.expire(now: now)
-        for (node, frame) in withdrawals.sendDue(router) { send(frame, to: node) }
+        for (node, frame) in withdrawals.sendDue(router) { outgoing.append(frame, for: node) }
         var affected: [SessionID] = []
         var index = sessions.startIndex
         while index != sessions.endIndex {

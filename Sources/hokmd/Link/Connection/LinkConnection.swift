@@ -42,7 +42,7 @@ final class LinkConnection {
         self.id = id
         self.hub = hub
         machine = LinkMachine(
-            role: role, hello: hub.hello(as: role), timing: hub.timing, limits: hub.limits)
+            role: role, hello: hub.hello, timing: hub.timing, limits: hub.limits)
         reader = FrameReader(payloadBytesMax: hub.limits.frameBytesMax)
     }
 

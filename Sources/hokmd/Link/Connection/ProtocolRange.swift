@@ -9,8 +9,8 @@ public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
     }
 
     /// The versions that this build supports: its own and those of the minor release before it.
-    /// Version 3 exists so that a node can refuse `OutdatedPeers`. Features have `Capabilities`.
-    public static let ours = ProtocolRange(2...3)
+    /// Each minor release adds one, so that the next but one can refuse it. Features have `Capabilities`.
+    public static let ours = ProtocolRange(3...4)
 
     /// Returns the newest version that both nodes support.
     public func common(with other: ProtocolRange) -> UInt16? {
@@ -19,7 +19,6 @@ public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
     }
 
     var versions: ClosedRange<UInt16> { oldest...newest }
-    var onlyNewest: ProtocolRange { ProtocolRange(newest...newest) }
 
     public var description: String { "\(oldest)-\(newest)" }
 }

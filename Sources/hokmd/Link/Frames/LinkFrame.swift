@@ -55,12 +55,7 @@ extension FrameType {
     public static let weight = FrameType(rawValue: 22)
     /// Between any two nodes: a `QueryFrame`.
     static let query = FrameType(rawValue: 23)
-    /// From a server to a keeper: a batch of `FeedFrame`.
-    public static let feed = FrameType(rawValue: 24)
-    /// From a keeper to a server: a batch of `KeeperFrame`.
-    public static let keeper = FrameType(rawValue: 25)
-    /// Between a server and a ledger: a batch of `LedgerFrame`.
-    public static let ledger = FrameType(rawValue: 26)
+    // Earlier releases have used 24 to 26.
     /// From the lobby's server to the others: a `LoadDigest`.
     public static let loads = FrameType(rawValue: 27)
     /// Between a server and a node with a disk: a batch of `StoreFrame`.

@@ -33,7 +33,6 @@ public final class LinkHub {
     private var connections: [LinkID: LinkConnection] = [:]
     /// The servers whose links are quiet.
     private var quietPeers: Set<ServerInstance> = []
-    private var outdated = OutdatedPeers()
     private(set) var tls: LinkTLS
     private let sockets: LinkSockets
     /// Keeps its memory from one batch to the next.
@@ -126,12 +125,6 @@ extension LinkHub {
         eventLoop.preconditionInEventLoop()
         if !keepsInstance { adoptNewerInstance(snapshot.own.instance) }
         log.names = snapshot.members.reduce(into: [:]) { $0[$1.id] = $1.name }
-        outdated.update(from: snapshot)
-        // A peer's hello may have arrived before the record that names its release.
-        for link in outdated.instances.isEmpty ? [] : links {
-            let refusal = outdated.refusal(of: link.peer, ours: identity.protocols)
-            if let refusal { connections[link.id]?.end(refusal) }
-        }
         for member in snapshot.members where member.id != excluded {
             let address = wanted?.contains(member.id) == false ? nil : member.linkAddress
             perform(
@@ -226,7 +219,6 @@ extension LinkHub {
     ///
     /// - Returns: the reason to refuse the peer, or `nil`.
     func admit(_ peer: Hello, on id: LinkID) -> LinkEnding? {
-        if let refusal = outdated.refusal(of: peer, ours: identity.protocols) { return refusal }
         switch registry.admission(of: LinkEndpoint(peer), on: id) {
         case .refused(let ending): return ending
         case .admitted(let effects):
@@ -359,9 +351,9 @@ extension LinkHub {
     /// The monotonic clock.
     var now: Instant { timeScale.instant(eventLoop.now) }
 
-    func hello(as role: LinkMachine.Role) -> Hello {
+    var hello: Hello {
         Hello(
-            protocols: outdated.offer(identity.protocols, as: role), cluster: identity.cluster,
+            protocols: identity.protocols, cluster: identity.cluster,
             name: identity.name, instance: registry.instance, view: view, purpose: identity.purpose,
             loop: identity.loop)
     }

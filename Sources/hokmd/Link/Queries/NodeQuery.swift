@@ -19,15 +19,15 @@ package struct NodeQuery: Hashable, Sendable {
         case changeRollout = 9
         /// An entry of a launched server for a scaler's audit log.
         case audit = 10
-        /// A page of the ended matches, from a ledger.
+        /// A page of the ended matches, from the store's primary.
         case matches = 11
-        /// The state of the deliveries to the site, from a ledger.
+        /// The state of the deliveries to the site, from a replica.
         case webhooks = 12
         /// Sends a test event to the site.
         case testWebhook = 13
         /// Sends stored events to the site again.
         case resendWebhook = 14
-        /// The sum of an amount in the `ref` of recent results, from a ledger.
+        /// The sum of an amount in the `ref` of recent results, from the store's primary.
         case revenue = 15
         /// The answer to an ACME challenge, from the balancer whose client has written it.
         case challenge = 16
@@ -49,6 +49,8 @@ package struct NodeQuery: Hashable, Sendable {
         case backup = 24
         /// Has the store's primary go on with a database that it has refused.
         case recoverDatabase = 25
+        /// A part of the rooms that a node has in the files of release 0.3.0, for the store's primary.
+        case formerRooms = 26
     }
 
     package var topic: Topic
@@ -63,13 +65,9 @@ package struct NodeQuery: Hashable, Sendable {
     package var isLive: Bool { topic == .history && parameters["range"] == "live" }
 
     package var isForStore: Bool {
-        [.matches, .webhooks, .testWebhook, .resendWebhook, .giveUpWebhook, .revenue].contains(
-            topic) || needsStore
-    }
-
-    /// Whether only the store can answer, and no ledger of release 0.3.0.
-    package var needsStore: Bool {
-        [.revoke, .revocations, .erase, .backup, .recoverDatabase].contains(topic)
-            || topic == .matches && parameters["user"] != nil
+        [
+            .matches, .webhooks, .testWebhook, .resendWebhook, .giveUpWebhook, .revenue, .revoke,
+            .revocations, .erase, .backup, .recoverDatabase,
+        ].contains(topic)
     }
 }

@@ -7,9 +7,9 @@ package enum NodeRequest: Equatable, Sendable {
     case record([NodeEvent])
     /// An encoded `MatchRequest` for the receiver's server.
     case match([UInt8])
-    /// An encoded event for the receiver's ledger to store and to send to the site.
+    /// An encoded event for the receiver to store and to send to the site.
     case post([UInt8])
-    /// Encoded rows of another cluster's store, for the store's primary to import.
+    /// Encoded rows of a node's former files, for the store's primary to import.
     case adopt([UInt8])
 
     /// The first bytes of the requests. A query begins with the number of its topic.

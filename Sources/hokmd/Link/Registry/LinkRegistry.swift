@@ -177,7 +177,7 @@ package struct LinkRegistry: Sendable {
         var replaced: [LinkID] = []
         for (otherID, entry) in links {
             guard let other = entry.remote, other.node == remote.node else { continue }
-            // After a handover, a balancer's gateway keeps an older number than its keeper has.
+            // After a handover, a balancer's gateway keeps an older number than its store has.
             guard
                 other.purpose == remote.purpose
                     || !other.purpose.isOfDisk && !remote.purpose.isOfDisk

@@ -41,7 +41,7 @@ public struct RoomLossMeter: Equatable, Sendable {
     private var inherited: [Amount] = []
     /// Rooms that this meter has counted, and that a server may still count too.
     private var counted = Amount(rooms: 0, at: .zero)
-    /// When a keeper last reported rooms that wait to be restored.
+    /// When a replica last reported rooms that wait to be restored.
     private var orphansSeenAt: Duration?
 
     /// How long other servers have to take the rooms over and to report that.

@@ -75,7 +75,7 @@ public struct PolicyDigest: Equatable, Sendable {
     public var milliseconds: Int64
     /// Why a newer version of the file was refused; `nil` if none was.
     public var refusal: String?
-    /// The scaler that has the file; nil if the acting one is of release 0.3.0.
+    /// The scaler that has the file; nil if the digest does not name it.
     public var node: String?
 
     public init(name: String, file: String, milliseconds: Int64, refusal: String? = nil) {

@@ -97,7 +97,7 @@ final class PostgresConnection {
             guard let result = library.getResult(handle) else { break }
             defer { library.clear(result) }
             guard LibPQ.resultOK.contains(library.resultStatus(result)) else {
-                throw library.field(.message, of: result).map(StoreFailure.init) ?? failure
+                throw library.field(.message, of: result).map { StoreFailure($0) } ?? failure
             }
             rows = (0..<library.ntuples(result)).map { row($0, of: result) }
         }

@@ -12,10 +12,6 @@ struct ClusterStatus {
     var seesMajority = true
     /// The members that do not answer. A suspected voter still counts for `seesMajority`.
     var silent: Set<NodeID> = []
-    /// The linked gateways without `Capabilities.wholeProfiles`.
-    var olderGateways: Set<GatewayID> = []
-    /// The servers without `Capabilities.tombstones`.
-    var olderServers: Set<ServerInstance> = []
     private(set) var map: ServerMap
     private(set) var history: ViewHistory
     private(set) var replicated = ReplicationState()
@@ -67,7 +63,6 @@ struct ClusterStatus {
         invariant(view.number > map.number, "view numbers rise")
         let before = map.servers
         map.learn(view)
-        olderServers.formIntersection(connected)
         // No room is taken over so long after a loss.
         lostAt = lostAt.filter { now - $0.value <= RoomSettings.newestCopyWaitMax }
         history.installed(map, after: before, now: now)
@@ -93,7 +88,7 @@ struct ClusterStatus {
     }
 
     func send(_ views: [View], to peer: ServerInstance, in turn: inout RoomsTurn) {
-        // A past view's store is of no use, and release 0.3.0 can't read it.
+        // A past view's store is of no use to the peer.
         let views = views.prefix(PeerFrame.viewsMax).map {
             View(number: $0.number, lineage: $0.lineage, servers: $0.servers, voters: $0.voters)
         }

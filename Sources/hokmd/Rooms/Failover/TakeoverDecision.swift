@@ -37,7 +37,7 @@ enum TakeoverDecision {
         }
         guard let best else {
             let unanswered = Set(takeover.needsConfirmation ? map.holders(of: code) : [])
-                .subtracting(takeover.tombstones.keys + [own]).subtracting(cluster.olderServers)
+                .subtracting(takeover.tombstones.keys + [own])
             self = !hasAllOffers ? .wait : unanswered.isEmpty ? .noCopy : .ask(unanswered)
             return
         }
@@ -54,7 +54,7 @@ enum TakeoverDecision {
         let silent = holders.filter { ($0 == own ? ownCopy : takeover.offers[$0]) == nil }
         var tombstones = takeover.tombstones
         if silent.contains(own) { tombstones[own] = ownTombstone() }
-        let unanswered = silent.subtracting(tombstones.keys).subtracting(cluster.olderServers)
+        let unanswered = silent.subtracting(tombstones.keys)
         if tombstones.values.contains(where: { $0.obsoleteThrough >= max(best.epoch, 1) }) {
             self = hasAllOffers ? .obsolete(epoch: best.epoch) : .wait
         } else if !unanswered.isEmpty {

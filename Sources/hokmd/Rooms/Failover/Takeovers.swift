@@ -6,7 +6,7 @@ internal import Link
 /// room from the newest one (docs/decisions/takeover.md).
 struct Takeovers {
     private let settings: RoomSettings
-    private let store: any RoomStore
+    private let store: StoreClient
     private(set) var pending: [RoomCode: Takeover] = [:]
     /// The takeovers that the next turns decide, the first one last.
     private var queue: [RoomCode] = []
@@ -23,7 +23,7 @@ struct Takeovers {
     /// moves.
     static let perTurnMax = 32
 
-    init(_ settings: RoomSettings, store: any RoomStore) {
+    init(_ settings: RoomSettings, store: StoreClient) {
         (self.settings, self.store) = (settings, store)
     }
 
@@ -45,7 +45,7 @@ struct Takeovers {
     /// Ends all takeovers without a result, and returns the frames that waited.
     mutating func interrupt() -> [(room: RoomCode, waiting: Takeover.WaitingFrame)] {
         var next = Takeovers(settings, store: store)
-        for (code, takeover) in pending where store.copiesEnds {
+        for (code, takeover) in pending {
             next.staleBefore[code] = takeover.possiblyStaleSince ?? staleBefore[code]
         }
         defer { self = next }
@@ -174,6 +174,7 @@ struct Takeovers {
                 formerHolders: Set(takeover.offers.keys).union(formerHolders),
                 committed: room.state.audience.revision)
             let running = ReplicatedRoom(room, replication)
+            if formerHolders.isEmpty { running.gate.restored(&running.room.state) }
             if let owner = formerHolders.first, owner != own, !map.contains(owner) {
                 running.ownerLostAt = cluster.lostAt[owner] ?? turn.now
             }
@@ -208,18 +209,13 @@ struct Takeovers {
             turn.counters.roomsTakenOver += 1
             return start(room, formerHolders: best.pair)
         }
-        let missing = MissingRoom(
-            code: code, takeover: takeover, copy: stale,
-            isOwnCopyStored: copies[code]?.storedIn != nil,
-            endedIn: rooms.ended.epoch(of: code), awaitsViews: cluster.history.awaitedUntil != nil)
-        switch store.restore(missing, by: map, in: &turn) {
+        let awaitsViews = cluster.history.awaitedUntil != nil
+        switch store.restore(code, mayFindCopy: stale != nil && awaitsViews, by: map, in: &turn) {
         case .restored(let room): return start(room, formerHolders: [])
         case .ended(let epoch): rooms.recordEnd(of: code, epoch: epoch, in: &turn)
         case .wait: if stale == nil { return [] }
         // No server is left that could have a newer copy.
-        case .notStored
-        where stale != nil && map.view?.usesStore == true && store.hasAllRooms(in: map)
-            && !missing.awaitsViews:
+        case .notStored where stale != nil && store.hasAllRooms && !awaitsViews:
             return giveUp(code, &rooms, &copies, in: &turn)
         case .notStored: break
         }
@@ -244,7 +240,7 @@ struct Takeovers {
             cluster.draining.contains($0) || cluster.map.isDraining($0)
         }
         guard !leaving.isEmpty, cluster.history.awaitedUntil == nil else { return }
-        copies.keep(best, isStored: offers.contains { $1.isStored(by: $0) }, cluster, in: turn)
+        copies.keep(best)
         for holder in leaving.sorted() {
             pending[best.room]?.offers[holder] = nil
             turn.send(.drop(best.room, epoch: best.epoch), to: holder)

@@ -6,7 +6,7 @@ internal import PlayerProtocol
 /// Lets sessions into the rooms of this server, opens new rooms, and answers for missing ones.
 struct Reception {
     private let settings: RoomSettings
-    private let store: any RoomStore
+    private let store: StoreClient
     private let newSecret: @Sendable () -> Seed
     var overload = OverloadGate()
     /// The instance numbers of the rooms that `roomsVanished` has counted.
@@ -15,8 +15,7 @@ struct Reception {
     /// More rooms than two servers hold.
     private static let vanishedMax = 16_384
 
-    init(_ settings: RoomSettings, store: any RoomStore, newSecret: @escaping @Sendable () -> Seed)
-    {
+    init(_ settings: RoomSettings, store: StoreClient, newSecret: @escaping @Sendable () -> Seed) {
         (self.settings, self.store, self.newSecret) = (settings, store, newSecret)
     }
 
@@ -166,7 +165,7 @@ struct Reception {
         _ code: RoomCode, _ ended: EndedRooms, _ cluster: ClusterStatus, now: Milliseconds
     ) -> Bool {
         guard cluster.canConfirmAbsence(code), !store.mayHave(code) else { return true }
-        return ended.epoch(of: code) == nil && !store.hasAllRooms(in: cluster.map)
+        return ended.epoch(of: code) == nil && !store.hasAllRooms
             && cluster.history.mayHaveLost(code, in: cluster, now: now)
     }
 

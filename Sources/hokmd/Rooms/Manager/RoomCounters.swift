@@ -14,7 +14,7 @@ public struct RoomCounters: Equatable, Sendable {
     public internal(set) var roomsTakenOver = 0
     /// Rooms that went to another server.
     public internal(set) var roomsGivenAway = 0
-    /// Rooms that continue from a keeper's record.
+    /// Rooms that continue from the store's record.
     public internal(set) var roomsRestored = 0
     /// Those among them whose hand was dealt anew.
     public internal(set) var roomsDealtAnew = 0

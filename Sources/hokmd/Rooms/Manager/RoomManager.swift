@@ -6,7 +6,7 @@ internal import PlayerProtocol
 
 /// All rooms of a server, as a state machine without I/O. It passes each event to the part whose job
 /// it is: `RunningRooms` runs rooms, `RoomCopies` copies them, `Takeovers` continues them from copies,
-/// and `Reception` lets sessions in. All four reach disks only through `RoomStore`.
+/// and `Reception` lets sessions in. They reach disks only through `StoreClient`.
 ///
 /// The caller ends each turn with `endTurn`, carries out `turn.effects`, and calls `continueFailover`
 /// and `runTimers` at `nextDeadline`. No frame for a player is released before the room's successors
@@ -20,7 +20,7 @@ public struct RoomManager {
     private(set) var takeovers: Takeovers
     private var reception: Reception
     private var deferred = DeferredFrames()
-    private let store: any RoomStore
+    private let store: StoreClient
     /// Whether the server has stopped its rooms for good. It then only sends tombstones, for takeovers.
     public private(set) var isParked = false
 
@@ -29,7 +29,7 @@ public struct RoomManager {
     ///   - seed: for the bots' random choices; no secret depends on it.
     ///   - newSecret: returns 32 unpredictable bytes for each new room.
     init(
-        settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance, store: any RoomStore,
+        settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance, store: StoreClient,
         wasSingleNode: Bool = false, seed: UInt64, newSecret: @escaping @Sendable () -> Game.Seed
     ) {
         (self.settings, self.store) = (settings, store)
@@ -37,7 +37,7 @@ public struct RoomManager {
         cluster = ClusterStatus(
             own: instance, replicas: settings.replicas, wasSingleNode: wasSingleNode)
         rooms = RunningRooms(store: store, seed: seed)
-        copies = RoomCopies(store: store)
+        copies = RoomCopies()
         takeovers = Takeovers(settings, store: store)
         reception = Reception(settings, store: store, newSecret: newSecret)
     }
@@ -125,8 +125,7 @@ public struct RoomManager {
                 takeovers.requireConfirmation(of: code)
                 return decideTakeover(of: code)
             }
-            var arrival = Arrival(gateway: gateway, session: session, id: id, profile: profile)
-            arrival.isFromOlderGateway = cluster.olderGateways.contains(gateway)
+            let arrival = Arrival(gateway: gateway, session: session, id: id, profile: profile)
             reception.handle(attach, of: arrival, to: code, &rooms, cluster, in: &turn)
         case .input(let session, let id, let code, let index, let input):
             guard let sender = rooms[code]?.room.state.audience.connection(gateway, session) else {
@@ -152,13 +151,8 @@ public struct RoomManager {
         }
     }
 
-    mutating func reached(_ gateway: GatewayID, _ capabilities: Capabilities) {
-        if !capabilities.contains(.wholeProfiles) { cluster.olderGateways.insert(gateway) }
-    }
-
     mutating func lost(_ gateway: GatewayID, now: Milliseconds) {
         turn.advance(to: now)
-        cluster.olderGateways.remove(gateway)
         deferred.removeAll(from: gateway)
         takeovers.removeWaiting(of: gateway)
         rooms.lose(gateway, in: &turn)
@@ -229,10 +223,9 @@ public struct RoomManager {
     }
 
     mutating func reached(
-        _ peer: ServerInstance, _ capabilities: Capabilities = .ours, now: Milliseconds
+        _ peer: ServerInstance, now: Milliseconds
     ) {
         turn.advance(to: now)
-        if !capabilities.contains(.tombstones) { cluster.olderServers.insert(peer) }
         copies.reached(peer, &rooms, cluster, in: &turn)
         cluster.connect(peer, in: &turn)
     }
@@ -263,12 +256,12 @@ public struct RoomManager {
     /// new owner. This server takes over the rooms that the view assigns to it.
     mutating func install(_ view: View, now: Milliseconds) {
         // A parked server stays listed while its node hands the store over, and must confirm its offers.
-        guard view.number > map.number, !isParked || map.view?.usesStore == true && holdsNothing
+        guard view.number > map.number, !isParked || holdsNothing
         else { return }
         turn.advance(to: now)
         let (previous, before) = (map.number, map.servers)
         cluster.install(view, now: turn.now)
-        store.installed(cluster, after: before, now: turn.now)
+        store.installed(cluster, now: turn.now)
         let interrupted = takeovers.interrupt()
         let missedNone =
             before.contains(instance) && cluster.isInView && previous + 1 == view.number
@@ -373,12 +366,8 @@ public struct RoomManager {
         if rooms[code] == nil, cluster.isOwner(of: code) { takeovers.begin(code) }
     }
 
-    /// Handles the store's answer to a room's first event.
-    mutating func posted(by running: ReplicatedRoom, isContradicted: Bool) {
-        guard !isContradicted else { return rooms.discard(running, in: &turn) }
-        running.posted(in: &turn)
-        change(running.code) { $0.state.audience.markChanged() }
-    }
+    /// Ends a room whose code or match the store has otherwise.
+    mutating func discard(_ running: ReplicatedRoom) { rooms.discard(running, in: &turn) }
 
     /// Sets how long frames wait for the event loop.
     mutating func setDelay(_ delay: Duration, now: Milliseconds) {

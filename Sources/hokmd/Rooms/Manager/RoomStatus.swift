@@ -12,7 +12,7 @@ public struct RoomStatus: Equatable, Sendable {
     public var holders: [ServerInstance]
     /// Whether a revision was committed under this epoch.
     public var isSafe: Bool
-    /// Whether this server has continued the room from a keeper's record.
+    /// Whether this server has continued the room from the store's record.
     public var wasRestored: Bool
 }
 

@@ -21,7 +21,7 @@ struct RunningRooms {
     private(set) var postponed: [ReplicatedRoom] = []
     private var generator: SplitMix64
     private let codec = CopyCodec()
-    private let store: any RoomStore
+    private let store: StoreClient
 
     /// Limits the work of one turn: bots without thinking time play a whole hand at once.
     private static let timersPerTurnMax = 1_024
@@ -29,7 +29,7 @@ struct RunningRooms {
     static let idleCopiesPerTurnMax = 64
 
     /// - Parameter seed: for the bots' random choices; no secret depends on it.
-    init(store: any RoomStore, seed: UInt64) {
+    init(store: StoreClient, seed: UInt64) {
         (self.store, generator) = (store, SplitMix64(seed: seed))
     }
 
@@ -59,7 +59,7 @@ struct RunningRooms {
         running.room.state.audience.markChanged()
         all[running.code] = running
         unreplicated.insert(running.code)
-        if store.copiesEnds { ended.forget(running.code) }
+        ended.forget(running.code)
         guard !running.room.hasEnded else { return markChanged(running) }
         running.room.begin(at: turn.now, tokens: turn.tokens)
         if let revocations = turn.revocations {
@@ -77,18 +77,15 @@ struct RunningRooms {
     ) -> HeldCopy? {
         let code = running.code
         let revision = running.room.state.audience.newestRevision
-        var copy = HeldCopy(
+        let copy = HeldCopy(
             epoch: running.replication.epoch, revision: revision,
             holders: running.replication.holders, validated: validated,
             record: running.room.record(at: turn.now))
-        copy.storedIn = running.storage.latestBatch
         turn.counters.players -= running.room.metrics().players
         turn.counters.heldSeats -= running.room.metrics().heldSeats
         turn.counters.roomsGivenAway += 1
         remove(code)
-        guard running.isSuperseded else { return copy }
-        store.remove(code, through: copy.epoch)
-        return nil
+        return running.isSuperseded ? nil : copy
     }
 
     /// Ends a room and tells its other holders to drop their copies.
@@ -104,7 +101,7 @@ struct RunningRooms {
         dropCopies(of: running, in: &turn)
     }
 
-    /// Ends a room that the ledgers contradict. Its players see nothing more of it.
+    /// Ends a room that the store contradicts. Its players see nothing more of it.
     mutating func discard(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
         running.sendSessionsAway(in: &turn)
         _ = stop(running, validated: 0, in: &turn)
@@ -143,7 +140,6 @@ struct RunningRooms {
     /// Remembers the end of a room, which may have run on another server.
     mutating func recordEnd(of code: RoomCode, epoch: UInt64, in turn: inout RoomsTurn) {
         ended.add(code, epoch: epoch, at: turn.now)
-        store.remove(code, through: epoch)
     }
 
     private mutating func remove(_ code: RoomCode) {
@@ -154,6 +150,7 @@ struct RunningRooms {
         abandoned.remove(code)
         unreplicated.remove(code)
         timers.forget(code)
+        store.stopped(code)
     }
 
     // MARK: Changes
@@ -197,13 +194,11 @@ struct RunningRooms {
             running.matches.record(
                 isStart: after.isInMatch, in: running.room.state.audience.revision + 1)
         }
-        if running.room.hasEnded, store.copiesEnds {
-            (running.room.state.duty, running.room.state.needsCheckpoint) = (.remove, true)
+        if running.room.hasEnded {
+            running.gate.ended(&running.room.state)
             abandoned.remove(running.code)
             running.room.state.audience.markChanged()
             markChanged(running)
-        } else if running.room.hasEnded {
-            end(running, in: &turn)
         } else {
             markChanged(running)
             timers.schedule(running.code, at: running.nextDeadline)
@@ -297,7 +292,7 @@ struct RunningRooms {
             guard !running.hasStopped else { continue }
             running.room.state.audience.closeRevision()
             store.save(running, in: &turn)
-            running.replicate(compressedBy: codec, store: store, in: &turn)
+            running.replicate(compressedBy: codec, in: &turn)
             if running.replication.isSafe, !unreplicated.isEmpty { unreplicated.remove(code) }
             gauges.replace(&running.gauges, by: RoomGauges(of: running))
             running.plannedDeadline = running.nextDeadline

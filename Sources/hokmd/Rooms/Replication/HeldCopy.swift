@@ -11,8 +11,6 @@ struct HeldCopy {
     /// The number of the latest view in which this server knows that they still held it.
     var validated: UInt64
     var record: [UInt8]
-    /// The batch in which this server last sent the room to the keepers, if it answers for its record.
-    var storedIn: UInt64?
 }
 
 extension HeldCopy {
@@ -27,9 +25,4 @@ extension HeldCopy {
             room: room, epoch: epoch, revision: revision, pair: holders, validated: validated,
             record: record)
     }
-}
-
-extension RoomOffer {
-    /// A copy is stored by the room's former owner, or by a server that got it from one that drained.
-    func isStored(by server: ServerInstance) -> Bool { !pair.dropFirst().contains(server) }
 }

@@ -9,9 +9,8 @@ final class ReplicatedRoom {
     let code: RoomCode
     var room: Room
     var replication: RoomReplication
-    // These never call back into this class, and checks for that would cost each move time.
-    @exclusivity(unchecked) var storage = RoomStorage()
-    @exclusivity(unchecked) var saves = RoomSaves()
+    // It never calls back into this class, and checks for that would cost each move time.
+    @exclusivity(unchecked) var gate = StoreGate()
     /// Whether the room has ended or left this server.
     var hasStopped = false
     /// Whether the players were told that the room is paused.
@@ -28,10 +27,6 @@ final class ReplicatedRoom {
     /// What this room adds to `RunningRooms.gauges`.
     var gauges = RoomGauges()
     var matches = MatchTally()
-    /// Whether the room's first event for the ledgers is on its way.
-    var isPosting = false
-    /// Since when the players have waited for the ledgers.
-    private(set) var heldSince: Milliseconds?
 
     init(_ room: Room, _ replication: RoomReplication) {
         (code, self.room, self.replication) = (room.state.code, room, replication)
@@ -39,7 +34,7 @@ final class ReplicatedRoom {
 
     /// Since when the game has been paused because a copy, a record or a result is unacknowledged.
     var pendingSince: Milliseconds? {
-        replication.pendingSince ?? storage.pendingSince ?? saves.pendingSince ?? heldSince
+        replication.pendingSince ?? gate.closedSince
     }
 
     /// The next time at which the room needs attention.
@@ -54,8 +49,7 @@ final class ReplicatedRoom {
 
     /// Whether the successors and the store have all that they need.
     var isSettled: Bool {
-        replication.isSafe && replication.pendingSince == nil && saves.unstored == nil
-            && !storage.isPaused
+        replication.isSafe && replication.pendingSince == nil && !gate.isStoreBehind
     }
 
     /// The record of the committed revision; nil if the room has changed since and has no successor.
@@ -79,7 +73,7 @@ final class ReplicatedRoom {
 
     /// Sends the newest state to the successors that lack it, and releases the frames of every
     /// state that all successors hold.
-    func replicate(compressedBy codec: CopyCodec, store: any RoomStore, in turn: inout RoomsTurn) {
+    func replicate(compressedBy codec: CopyCodec, in turn: inout RoomsTurn) {
         let now = turn.now
         if let pause = replication.commitWithoutSuccessor(room.state.audience.revision, now: now) {
             if isPauseAnnounced { turn.effects.append(.committed(after: pause, endsPause: true)) }
@@ -100,23 +94,14 @@ final class ReplicatedRoom {
                         base: base?.revision, byteCount: sent.record.count,
                         compressed: compressed)), to: target)
         }
-        releaseCommitted(store: store, in: &turn)
+        releaseCommitted(in: &turn)
     }
 
     /// Releases the frames of committed states. Once a state is committed under this epoch, the
     /// former holders are told to drop their copies.
-    private func releaseCommitted(store: any RoomStore, in turn: inout RoomsTurn) {
+    private func releaseCommitted(in turn: inout RoomsTurn) {
         invariant(replication.committed <= room.state.audience.revision, "a commit has a state")
-        var released = min(replication.committed, min(storage.released, saves.released))
-        if let first = room.state.site?.unstored.first?.revision {
-            if first <= released, replication.isSafe, !isPosting {
-                isPosting = true
-                store.post(from: self)
-            }
-            if let held = room.state.site?.heldRevision {
-                (released, heldSince) = (min(released, held - 1), heldSince ?? turn.now)
-            }
-        }
+        let released = min(replication.committed, gate.lastVisible)
         room.state.audience.release(through: released, into: &turn.effects)
         matches.commit(through: replication.committed, into: &turn.counters)
         guard replication.isSafe else { return }
@@ -124,9 +109,7 @@ final class ReplicatedRoom {
             ownerLostAt = nil
             turn.effects.append(.failedOver(after: turn.now - lost))
         }
-        guard !replication.formerHolders.isEmpty, storage.hasStoredEpoch else {
-            return
-        }
+        guard !replication.formerHolders.isEmpty else { return }
         for holder in replication.takeFormerHolders().sorted() {
             turn.send(.drop(code, epoch: replication.epoch), to: holder)
         }
@@ -141,15 +124,6 @@ final class ReplicatedRoom {
         endPause(after: pause, in: &turn)
     }
 
-    /// Handles the ledgers' acknowledgement of the room's first event.
-    func posted(in turn: inout RoomsTurn) {
-        invariant(isPosting && !hasStopped, "the store answers each event once")
-        room.state.site?.unstored.removeFirst()
-        isPosting = false
-        guard room.state.site?.heldRevision == nil, let since = heldSince.take() else { return }
-        endWaitForDisks(after: turn.now - since, in: &turn)
-    }
-
     /// Tells the players that the room is paused once a copy has been unacknowledged for long
     /// enough.
     func announceLongPause(in turn: inout RoomsTurn) {
@@ -161,8 +135,8 @@ final class ReplicatedRoom {
         announcePause(true, in: &turn)
     }
 
-    /// The keepers have the room's record, or the ledgers its order or result.
-    func endWaitForDisks(after pause: Milliseconds, in turn: inout RoomsTurn) {
+    /// Call this when the `gate` shows players further revisions.
+    func endWaitForStore(after pause: Milliseconds, in turn: inout RoomsTurn) {
         if isPauseAnnounced, pendingSince == nil {
             turn.effects.append(.committed(after: pause, endsPause: true))
         }

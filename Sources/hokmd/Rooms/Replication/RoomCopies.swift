@@ -5,15 +5,12 @@ internal import Link
 /// Keeps each room on the servers that the view names. It holds the copies of rooms that other servers
 /// run or will run, and gives the rooms of this server their successors.
 struct RoomCopies {
-    private let store: any RoomStore
     private var held: [RoomCode: HeldCopy] = [:]
     /// The epochs of rooms that other servers are known to have continued under a newer one.
     private(set) var superseded = EndedRooms()
 
     /// The longest time that a frame takes to arrive.
     private static let deliveryMax: Milliseconds = 5_000
-
-    init(store: any RoomStore) { self.store = store }
 
     subscript(code: RoomCode) -> HeldCopy? { held[code] }
     var count: Int { held.count }
@@ -65,8 +62,6 @@ struct RoomCopies {
             superseded.add(room, epoch: epoch - 1, at: now)
         }
         guard let copy = held[room], copy.epoch <= epoch else { return }
-        // A new owner that stores nothing has not replaced the room's record.
-        if copy.epoch < epoch { store.remove(room, through: epoch - 1) }
         held[room] = nil
     }
 
@@ -81,18 +76,7 @@ struct RoomCopies {
     mutating func remove(_ room: RoomCode) { held[room] = nil }
 
     /// Keeps the copy of a server that drains.
-    ///
-    /// - Parameter isStored: only a room that had a record gets one. A successor's copy may be that of
-    ///   an ended room.
-    mutating func keep(
-        _ offer: RoomOffer, isStored: Bool, _ cluster: ClusterStatus, in turn: RoomsTurn
-    ) {
-        var copy = HeldCopy(offer)
-        if isStored || held[offer.room]?.storedIn != nil {
-            store.save(&copy, of: offer.room, cluster, in: turn)
-        }
-        held[offer.room] = copy
-    }
+    mutating func keep(_ offer: RoomOffer) { held[offer.room] = HeldCopy(offer) }
 
     // MARK: A new view
 

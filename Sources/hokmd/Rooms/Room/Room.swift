@@ -88,7 +88,7 @@ struct Room {
     }
 
     /// Ends the room: all sessions receive a notice and their sockets close. If the site is owed a
-    /// result, the room first waits until the ledgers have it.
+    /// result, the room first waits until the store has it.
     mutating func end(_ notice: String) {
         guard !owesSite() else { return Results.close(.abandoned, in: &state) }
         state.audience.dismiss(ServerMessage.notice(notice)) { _ in true }
@@ -227,7 +227,7 @@ struct Room {
         hasEnded = !owesSite()
     }
 
-    /// Whether a match has no result yet, or the ledgers lack an event.
+    /// Whether a match has no result yet, or the store lacks an event.
     mutating func owesSite() -> Bool {
         state.site?.sheet != nil || state.site?.unstored.isEmpty == false
     }

@@ -1,5 +1,4 @@
 internal import Core
-internal import Delivery
 internal import Game
 internal import Gossip
 internal import Link
@@ -12,8 +11,6 @@ internal import Sockets
 /// effects. Confined to that loop.
 final class RoomsLoop {
     let hub: LinkHub
-    /// The keeper of this process.
-    weak var keeper: KeeperLoop?
     weak var store: (any LocalStore)?
     private var server: RoomServer
     private let gossip: GossipService
@@ -34,7 +31,6 @@ final class RoomsLoop {
     /// The counters when restored rooms were last logged.
     private var logged = RoomCounters()
     private var brokenRule: String?
-    private var loggedObstacle: String?
     private var decoder = ServerLinkDecoder()
     private var overloads = LogThrottle(interval: .seconds(60))
     private var reportedNames = LogThrottle(interval: .seconds(60))
@@ -92,12 +88,12 @@ final class RoomsLoop {
 
     private func logParking() {
         let (rooms, storage) = (server.manager.copyCount, server.storageStatus)
-        let keepers = storage.keepers.map(gossip.snapshot.name(of:)).joined(separator: ",")
+        let names = storage.replicas.map(gossip.snapshot.name(of:)).joined(separator: ",")
         guard rooms > 0, server.manager.isParked else { return }
-        if !keepers.isEmpty, server.hasParked {
-            logger.info("rooms saved", metadata: ["rooms": "\(rooms)", "keepers": "\(keepers)"])
-        } else if !(storage.keepers + storage.lateKeepers + storage.unlinkedKeepers).isEmpty {
-            logger.warning("rooms not saved by every keeper", metadata: ["rooms": "\(rooms)"])
+        if !names.isEmpty, server.hasParked {
+            logger.info("rooms saved", metadata: ["rooms": "\(rooms)", "keepers": "\(names)"])
+        } else if !(storage.replicas + storage.lateReplicas + storage.unlinkedReplicas).isEmpty {
+            logger.warning("rooms not saved", metadata: ["rooms": "\(rooms)"])
         }
     }
 
@@ -144,8 +140,8 @@ final class RoomsLoop {
         run { server, _ in server.receive(frames, from: gateway) }
     }
 
-    func localLink(_ purpose: LinkPurpose, isUp: Bool) {
-        let link = ServerLink(id: .local, peer: instance, purpose: purpose, direction: .accepted)
+    func localStoreLink(isUp: Bool) {
+        let link = ServerLink(id: .local, peer: instance, purpose: .store, direction: .accepted)
         run { isUp ? $0.linkUp(link, now: $1) : $0.linkDown(link, now: $1) }
     }
 
@@ -197,6 +193,8 @@ final class RoomsLoop {
         var views: [View] = []
         for case .installed(let view) in update.events { views.append(view) }
         if let view = snapshot.view { views.append(view) }
+        // In a view without a store, the server would deny the rooms that are still to be imported.
+        views.removeAll { $0.store == nil }
         let draining = snapshot.present.filter { $0.state == .draining }
             .map { ServerInstance(id: $0.id, instance: $0.instance) }
         let regions = snapshot.members.reduce(into: [:]) { $0[$1.id] = $1.region }
@@ -207,10 +205,9 @@ final class RoomsLoop {
         run {
             $0.updateCluster(
                 views: views, draining: Set(draining), seesMajority: snapshot.seesMajority,
-                regions: regions, balancers: balancers, roster: KeeperRoster(snapshot.members),
+                regions: regions, balancers: balancers, roster: ServerRoster(snapshot.members),
                 now: $1)
         }
-        keeper?.updateLocalLink()
         store?.updateLocalLink()
     }
 
@@ -242,11 +239,6 @@ final class RoomsLoop {
         loop.pacer.players = server.manager.counters.players
         run { $0.reportLoad(now: $1) }
         logRestoredRooms()
-        let isMigrating = server.manager.map.view?.isMigrating == true
-        let obstacle = isMigrating ? server.storageStatus.migrationObstacle : nil
-        if exchange(&loggedObstacle, with: obstacle) != obstacle, let obstacle {
-            logger.info("migration waits", metadata: ["reason": "\(obstacle)"])
-        }
         if server.manager.isOverloaded,
             overloads.admit("", now: .origin.advanced(by: .milliseconds(clock.now))) != nil
         {
@@ -304,12 +296,8 @@ final class RoomsLoop {
         case .sendToGateway(let batch, .link(let link)): hub.send(.rooms, batch, on: link)
         case .sendToGateway(_, .disconnected): break
         case .sendToPeer(let batch, _, let link): hub.send(.peers, batch, on: link)
-        case .sendToKeeper(let batch, .local): keeper?.receive(batch, on: .local)
-        case .sendToKeeper(let batch, let link): hub.send(.feed, batch, on: link)
         case .sendToStore(let batch, .local): store?.receive(batch, on: .local)
         case .sendToStore(let batch, let link): hub.send(.store, batch, on: link)
-        case .sendToLedger(let batch, .local): keeper?.receive(batch, on: .local)
-        case .sendToLedger(let batch, let link): hub.send(.ledger, batch, on: link)
         case .answer(let ticket, let answer):
             matchWaiters?.removeValue(forKey: ticket)?.resume(returning: answer)
         case .send(let type, let payload, let link): hub.send(type, payload.span.bytes, on: link)

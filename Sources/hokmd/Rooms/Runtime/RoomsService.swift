@@ -124,7 +124,7 @@ public final class RoomsService: RoomsPort {
         return (try? await promise.futureResult.get()) ?? false
     }
 
-    /// Stops all rooms for good, and waits at most this long until the keepers have stored them.
+    /// Stops all rooms for good, and waits at most this long until the store has them.
     public func park(within time: Duration) async {
         try? await loop.flatSubmit { self.state.value.park(within: TimeAmount(time)) }.get()
     }

@@ -6,10 +6,7 @@ internal import Link
 
 /// Builds the load reports of a server, and exchanges reports with other nodes.
 struct LoadReporter {
-    /// With the capacity that other nodes are told.
-    private var settings: RoomSettings
-    /// Nil if that capacity never changes.
-    private var shares: EqualShares?
+    private let settings: RoomSettings
     /// The scaler multiplies `weight` by it: 0 for a server whose release it rolls back.
     var weightFactor: UInt32 = 1
     /// Nil until the server is given a role.
@@ -25,22 +22,12 @@ struct LoadReporter {
 
     init(settings: RoomSettings) {
         self.settings = settings
-        if settings.isCapacityDerived, settings.capacity > EqualShares.capacity {
-            shares = EqualShares()
-        }
         role = settings.startsOnStandby ? .standby : nil
     }
 
     var capacity: Int { settings.capacity }
     /// Whether the server's state or weight may change after it has joined.
-    var mayAnnounceAgain: Bool { role != nil || shares != nil }
-
-    /// Returns whether the capacity has changed.
-    mutating func updateCapacity(from manager: borrowing RoomManager) -> Bool {
-        shares?.update(from: manager)
-        let new = shares?.applies == true ? EqualShares.capacity : manager.settings.capacity
-        return exchange(&settings.capacity, with: new) != new
-    }
+    var mayAnnounceAgain: Bool { role != nil }
 
     /// Returns whether the role has changed.
     mutating func assign(_ new: ServerRole) -> Bool {
@@ -86,7 +73,7 @@ struct LoadReporter {
             effects.append(.sendToLocalScaler(message))
             sendToScalers(.scaler, encoded, except: link, effects: &effects)
         case .weight(let factor): weightFactor = factor
-        case .sessions, .peers, .keeper, .ledger, .store, .role, .unknown:
+        case .sessions, .peers, .store, .role, .unknown:
             preconditionFailure("this message is no report")
         }
     }

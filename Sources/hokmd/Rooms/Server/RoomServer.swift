@@ -15,7 +15,7 @@ public import PlayerProtocol
 /// for each receiver become one batch.
 public struct RoomServer {
     public private(set) var manager: RoomManager
-    private let store: MigratingStore
+    private let store: StoreClient
     private var desk: SiteDesk
     var reporter: LoadReporter
     private var lobby: LobbyService
@@ -33,7 +33,7 @@ public struct RoomServer {
         wasSingleNode: Bool = false, using random: inout some RandomNumberGenerator,
         newSecret: @escaping @Sendable () -> Game.Seed
     ) {
-        store = MigratingStore(settings)
+        store = StoreClient(settings)
         desk = SiteDesk(store: store)
         reporter = LoadReporter(settings: settings)
         lobby = LobbyService(on: instance.id, seed: random.next())
@@ -99,7 +99,6 @@ public struct RoomServer {
         guard number > instance.instance else { return }
         effects.append(.adoptedInstance(number, rooms: manager.roomCount))
         manager.adoptNewerInstance(ServerInstance(id: instance.id, instance: number), now: now)
-        store.instanceChanged()
         finishTurn(now)
     }
 
@@ -114,7 +113,7 @@ public struct RoomServer {
     public mutating func updateCluster(
         views: [View], draining: Set<ServerInstance>, seesMajority: Bool,
         regions: [NodeID: String] = [:], balancers: Set<NodeID>? = [],
-        roster: KeeperRoster = KeeperRoster(), now: Milliseconds
+        roster: ServerRoster = ServerRoster(), now: Milliseconds
     ) {
         store.update(roster, in: manager.map.view)
         (self.balancers, gateways.regions) = (balancers, regions)
@@ -175,18 +174,17 @@ public struct RoomServer {
     public mutating func linkUp(_ link: ServerLink, now: Milliseconds) {
         switch link.purpose {
         case .gateway:
-            manager.reached(GatewayID(link: link.id), link.capabilities)
             register(GatewayID(link: link.id), on: link.peer.id)
             announceIfReady()
         case .scaler: reporter.addScaler(link.id)
-        case .keeper, .store:
-            store.linkUp(link, at: instance)
+        case .formerStore: break
+        case .store:
+            store.linkUp(link.id, from: link.peer.id)
             finishTurn(now)
         default:
             if let replaced = peers.connectedServer(link.peer.id) { lost(replaced, now: now) }
             guard let earlyBatches = peers.add(link) else { return }
-            manager.reached(link.peer, link.capabilities, now: now)
-            updateCapacity()
+            manager.reached(link.peer, now: now)
             manager.announceVacancies()
             finishTurn(now)
             announceIfReady()
@@ -198,8 +196,9 @@ public struct RoomServer {
         switch link.purpose {
         case .gateway: unregister(GatewayID(link: link.id))
         case .scaler: reporter.removeScaler(link.id)
-        case .keeper, .store:
-            store.linkDown(link)
+        case .formerStore: break
+        case .store:
+            store.linkDown(link.id)
             finishTurn(now)
         default: if let peer = peers.remove(link) { lost(peer, now: now) }
         }
@@ -222,9 +221,9 @@ public struct RoomServer {
                     .closeLink(link, reason: "too many frames before both links were up"))
             case (.kept, _)?, nil: break
             }
-        case .keeper, .ledger, .store:
+        case .store(let batch):
             manager.turn.advance(to: now)
-            store.receive(message, on: link, from: node, &manager)
+            store.receive(batch, on: link, &manager)
             desk.handleAnswers(&manager)
             finishTurn(now)
         case .load, .loads, .nodeReport, .scaler, .weight:
@@ -313,8 +312,6 @@ public struct RoomServer {
                 lobby.receive(frame, from: gateway, region: region, load: seatLoad, now: now))
         case .echo(let session, _, let isBinary, let payload):
             gateways.send(.echoed(session, isBinary: isBinary, payload), to: gateway)
-        case .input(_, _, _, _, .table):
-            manager.receive(frame.fromRelease03, from: gateway, view: view, now: now)
         case .attach, .input, .detach, .withdraw:
             manager.receive(frame, from: gateway, view: view, now: now)
         }
@@ -373,7 +370,6 @@ public struct RoomServer {
         if owner == instance.id {
             gateways.send(lobby.receive(frame, from: owner, load: seatLoad))
         } else if let peer = peers.connectedServer(owner) {
-            if case .poolMatch = frame, manager.cluster.olderServers.contains(peer) { return }
             peers.send(frame, to: peer)
         }
     }
@@ -382,13 +378,8 @@ public struct RoomServer {
 
     public var load: NodeReport.Load { reporter.load(of: manager, lobby: lobby) }
 
-    private mutating func updateCapacity() {
-        if reporter.updateCapacity(from: manager), !isJoining { effects.append(.ready) }
-    }
-
     /// Sends this server's load to all gateways, servers and scalers that are linked to it.
     public mutating func reportLoad(now: Milliseconds) {
-        updateCapacity()
         let load = load
         effects.append(.storeLoad(load, of: instance.id))
         reporter.report(

@@ -1,6 +1,5 @@
 public import ClusterStore
 public import Core
-public import Delivery
 public import Game
 public import Gossip
 public import Link
@@ -21,8 +20,6 @@ public enum RoomServerEffect: Equatable, Sendable {
 
     case sendToGateway(FrameBatch<RoomFrame>, GatewayRoute)
     case sendToPeer(FrameBatch<PeerFrame>, ServerInstance, on: LinkID)
-    case sendToKeeper(FrameBatch<FeedFrame>, on: LinkID)
-    case sendToLedger(FrameBatch<LedgerFrame>, on: LinkID)
     case sendToStore(FrameBatch<StoreFrame>, on: LinkID)
     /// Answers the `MatchRequest` with this ticket.
     indirect case answer(ticket: UInt64, MatchAnswer)

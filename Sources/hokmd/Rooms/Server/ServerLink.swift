@@ -1,4 +1,3 @@
-internal import Gossip
 public import Link
 
 /// An established link between a server and a gateway, a scaler or another server.
@@ -7,7 +6,6 @@ public struct ServerLink: Equatable, Sendable {
     public let peer: ServerInstance
     public let purpose: LinkPurpose
     public let direction: NodeLink.Direction
-    var capabilities = Capabilities.ours
 
     public init(
         id: LinkID, peer: ServerInstance, purpose: LinkPurpose, direction: NodeLink.Direction
@@ -22,6 +20,5 @@ public struct ServerLink: Equatable, Sendable {
         self.init(
             id: link.id, peer: ServerInstance(id: link.node, instance: link.peer.instance),
             purpose: link.peer.purpose, direction: link.direction)
-        capabilities = link.peer.capabilities
     }
 }

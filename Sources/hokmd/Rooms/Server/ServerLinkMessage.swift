@@ -1,6 +1,5 @@
 public import ClusterStore
 public import Core
-public import Delivery
 public import Link
 
 /// A decoded frame that a server received on a link.
@@ -10,8 +9,6 @@ public import Link
 public enum ServerLinkMessage: Sendable {
     case sessions(FrameBatch<GatewayFrame>)
     case peers(FrameBatch<PeerFrame>)
-    case keeper(FrameBatch<KeeperFrame>)
-    case ledger(FrameBatch<LedgerFrame>)
     case store(FrameBatch<StoreFrame>)
     indirect case load(NodeReport.Load)
     case loads(LoadDigest)
@@ -19,15 +16,13 @@ public enum ServerLinkMessage: Sendable {
     indirect case scaler(ScalerMessage, encoded: [UInt8])
     case weight(factor: UInt32)
     case role(ServerRole)
-    /// A frame of a newer version, which is ignored.
+    /// A frame of another release, which is ignored.
     case unknown
 
     public init(_ type: FrameType, decoding bytes: RawSpan) throws(WireError) {
         switch type {
         case .sessions: self = .sessions(try FrameBatch(decoding: bytes))
         case .peers: self = .peers(try FrameBatch(decoding: bytes))
-        case .keeper: self = .keeper(try FrameBatch(decoding: bytes))
-        case .ledger: self = .ledger(try FrameBatch(decoding: bytes))
         case .store: self = .store(try FrameBatch(decoding: bytes))
         case .load: self = .load(try NodeReport.Load(decoding: bytes))
         case .loads: self = .loads(try LoadDigest(decoding: bytes))
@@ -46,8 +41,6 @@ public enum ServerLinkMessage: Sendable {
         switch self {
         case .sessions(let batch): batch.view
         case .peers(let batch): batch.view
-        case .keeper(let batch): batch.view
-        case .ledger(let batch): batch.view
         case .store(let batch): batch.view
         case .load, .loads, .nodeReport, .scaler, .weight, .role, .unknown: 0
         }

@@ -95,7 +95,7 @@ public enum MatchJSON {
         return data?["reason"]?.string == MatchEnding.Reason.cancelled.rawValue
     }
 
-    /// The ledgers' entry for an event of a room.
+    /// The store's entry for an event of a room.
     static func entry(for event: SiteEvent, in room: borrowing RoomState) -> SiteEntry {
         let (placed, code) = (room.site?.placed, room.code)
         let ref = placed?.order.ref ?? []

@@ -79,7 +79,7 @@ public struct MatchRequest: Equatable, Sendable {
 
 /// A server's answer to a `MatchRequest`. The texts are one line for people.
 public enum MatchAnswer: Equatable, Sendable {
-    /// The match as JSON. It is new, and the ledgers have its order.
+    /// The match as JSON. It is new, and the store has its order.
     case created([UInt8])
     /// The match as JSON.
     case found([UInt8])
@@ -94,7 +94,7 @@ public enum MatchAnswer: Equatable, Sendable {
     case refused(String)
 }
 
-// MARK: Encoding, for links, records and ledgers
+// MARK: Encoding, for links, records and the store
 
 extension MatchOrder {
     func write(to writer: inout WireWriter) {

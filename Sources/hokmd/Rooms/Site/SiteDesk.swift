@@ -5,9 +5,9 @@ internal import DequeModule
 internal import Game
 internal import Gossip
 
-/// Answers the site's requests for the room codes of this server (docs/decisions/results.md).
+/// Answers the site's requests for the room codes of this server (docs/decisions/store.md).
 struct SiteDesk {
-    /// A request of the site, or a ledger's check of an order.
+    /// A request of the site, or the store's check of an order.
     private struct Query {
         let request: MatchRequest
         /// Nil for a check, which has no answer.
@@ -18,7 +18,7 @@ struct SiteDesk {
         var hasOpenedRoom = false
     }
 
-    private let store: any RoomStore
+    private let store: StoreClient
     private var queries: [UInt64: Query] = [:]
     private var lastQuery: UInt64 = 0
     /// The numbers of the queries that wait until the store has a room's order or result.
@@ -34,7 +34,7 @@ struct SiteDesk {
     /// Several seconds of the requests that a server can answer.
     private static let queriesMax = 8_192
 
-    init(store: any RoomStore) { self.store = store }
+    init(store: StoreClient) { self.store = store }
 
     mutating func endTurn(
         isStoreIdle: Bool, now: Milliseconds, effects: inout Deque<RoomServerEffect>
@@ -52,32 +52,30 @@ struct SiteDesk {
         let moved = waiting.filter { manager.rooms[$0.key] == nil }
         for code in moved.keys { waiting[code] = nil }
         for number in (Array(late.keys) + moved.values.joined()).sorted() {
-            answer(remove(number), .unavailable("the room or its ledgers do not answer"))
+            answer(remove(number), .unavailable("the room or the store does not answer"))
         }
-        store.review(now: manager.turn.now) { queries[$0] != nil }
+        store.dropLookUps { queries[$0] != nil }
         handleAnswers(&manager)
     }
 
     mutating func handleAnswers(_ manager: inout RoomManager) {
-        while let next = store.popAnswer(now: manager.turn.now) {
+        while let next = store.popAnswer() {
             switch next {
             case .check(let id, let room):
                 var request = MatchRequest(id: id, .get, lineage: 0)
                 request.room = room
                 if manager.rooms[room] == nil { handle(request, ticket: nil, &manager) }
-            case .found(let entry, let number, let view):
+            case .found(let entry, let number):
                 guard var query = remove(number) else { continue }
-                let isBehind = view > manager.map.number
-                if query.absentIn != manager.map.number || isBehind { query.absentIn = nil }
-                // Behind a cut, the voters without a disk and any one ledger can be a quorum.
-                if entry == nil, !manager.cluster.seesMajority || isBehind {
+                if query.absentIn != manager.map.number { query.absentIn = nil }
+                // Behind a cut, the server may share an old view with a former primary.
+                if entry == nil, !manager.cluster.seesMajority {
                     answer(query, .unavailable("this server's view of the cluster may be old"))
                 } else {
                     decide(query, stored: entry, &manager)
                 }
-            case .posted(let running, let isContradicted):
-                manager.posted(by: running, isContradicted: isContradicted)
-                for number in waiting.removeValue(forKey: running.code) ?? [] {
+            case .decided(let code):
+                for number in waiting.removeValue(forKey: code) ?? [] {
                     if let query = remove(number) { begin(query, &manager) }
                 }
             }
@@ -87,7 +85,7 @@ struct SiteDesk {
     mutating func handle(_ request: MatchRequest, ticket: UInt64?, _ manager: inout RoomManager) {
         let query = Query(request: request, ticket: ticket, since: manager.turn.now)
         guard queries.count < Self.queriesMax else {
-            return answer(query, .refused("too many requests wait for the ledgers"))
+            return answer(query, .refused("too many requests wait for the store"))
         }
         begin(query, &manager)
     }
@@ -100,7 +98,7 @@ struct SiteDesk {
 
     private mutating func remove(_ number: UInt64) -> Query? { queries.removeValue(forKey: number) }
 
-    /// Answers from the match's room if it is here and has no result, and otherwise asks the ledgers.
+    /// Answers from the match's room if it is here and has no result, and otherwise asks the store.
     private mutating func begin(_ query: Query, _ manager: inout RoomManager) {
         var query = query
         let code = query.request.room
@@ -140,7 +138,7 @@ struct SiteDesk {
         waiting[query.request.room, default: []].append(add(query))
     }
 
-    /// Continues with what the ledgers have for the match.
+    /// Continues with what the store has for the match.
     private mutating func decide(_ query: Query, stored: SiteEntry?, _ manager: inout RoomManager) {
         let (request, code) = (query.request, query.request.room)
         if case .order(let order) = request.action, let stored, stored.digest != order.digest {
@@ -159,7 +157,7 @@ struct SiteDesk {
         // Another request may have opened the room meanwhile.
         if let site = manager.rooms[code]?.room.state.site, site.placed?.id == request.id {
             guard site.sheet == nil, site.heldRevision == nil else { return begin(query, &manager) }
-            return answer(query, .unavailable("the ledgers that have the result do not answer"))
+            return answer(query, .unavailable("the store does not have the result yet"))
         }
         if let stored { return endIfLost(stored, for: query, &manager) }
         guard case .order(let order) = request.action else { return answer(query, .notFound) }
@@ -222,8 +220,8 @@ struct SiteDesk {
     }
 }
 
-/// The orders for which this server has found neither a room nor a result. A ledger that is
-/// restarting may be the only one with the result, so they don't count as lost at once.
+/// The orders for which this server has found neither a room nor a result. A server behind a
+/// cut may still have the room, so they don't count as lost at once.
 private struct MissingOrders {
     private var seen: [String: (first: Milliseconds, latest: Milliseconds)] = [:]
     private var sweptAt: Milliseconds = 0

@@ -3,7 +3,7 @@ internal import Core
 internal import Delivery
 internal import Game
 
-/// Decides when the rooms of a server go to the store, and when their players wait for it.
+/// Applies a server's durability to the `StoreGate` of each room, and turns what they release into commands.
 struct RoomSaver {
     struct Policy: Equatable {
         /// Whether the cluster has a disk.
@@ -18,9 +18,7 @@ struct RoomSaver {
 
     struct Save {
         let running: ReplicatedRoom
-        let revision: UInt64
-        let isExact: Bool
-        let hasEvent: Bool
+        let content: StoreGate.Save
     }
 
     let durability: Durability
@@ -38,46 +36,20 @@ struct RoomSaver {
     mutating func update(
         _ running: ReplicatedRoom, isListed: @autoclosure () -> Bool?, in turn: inout RoomsTurn
     ) {
-        guard policy.isActive else { return }
-        var isDue = exchange(&running.room.state.needsCheckpoint, with: false)
-        let hasEnded = running.room.hasEnded
-        if running.saves.revision == nil {
-            let isNew = running.replication.committed == 0
-            running.saves.begin(isNew: isNew, isOwed: running.room.state.duty != .nothing)
-            isDue = isDue || isNew || isListed() == (durability == .off)
+        if policy.isActive, !running.gate.hasSeenRoom, isListed() == (durability == .off) {
+            running.gate.requireRecord()
         }
-        let hasEvent = running.room.state.site?.unstored.isEmpty == false
-        let wantsExact = wantsExact(running)
-        if hasEnded || durability == .off, !running.saves.mayBeStored, !hasEvent {
-            running.saves.stored(.max, asExact: false)
-            running.saves.update(to: running.room.state.audience.revision, isNeeded: false)
-        } else {
-            isDue =
-                isDue || running.saves.needsOtherKind(wantsExact: wantsExact)
-                || hasEvent && running.saves.unstored == nil
-            // The successors' copy must show that this revision is owed.
-            if isDue, running.saves.revision ?? 0 == running.room.state.audience.revision {
-                running.room.state.audience.markChanged()
-                running.room.state.audience.closeRevision()
-            }
-            running.saves.update(
-                to: running.room.state.audience.revision,
-                isNeeded: isDue || wantsExact || policy.isLeaseOver)
-        }
-        if !hasEnded { running.room.state.duty = running.saves.isOwed ? .save : .nothing }
-        if running.saves.unstored != nil {
-            // The successor that has just gone may have lacked some revisions.
-            if !running.replication.hasSuccessor {
-                running.saves.include(from: running.replication.committed + 1)
-            }
+        let demand = StoreGate.Demand(
+            storesRoom: durability != .off, isExact: wantsExact(running),
+            needsEachRevision: policy.isLeaseOver, playsOn: playsOn(running))
+        let wait = running.gate.update(
+            &running.room.state, running.replication, demand: policy.isActive ? demand : nil,
+            now: turn.now)
+        if running.gate.isStoreBehind {
             unstored[running.code] = running
             changed.append(running)
         }
-        if running.saves.unstored != nil, !playsOn(running) {
-            running.saves.pendingSince = running.saves.pendingSince ?? turn.now
-        } else if let since = running.saves.pendingSince.take() {
-            running.endWaitForDisks(after: turn.now - since, in: &turn)
-        }
+        if let wait { running.endWaitForStore(after: wait, in: &turn) }
     }
 
     private func playsOn(_ running: ReplicatedRoom) -> Bool {
@@ -93,38 +65,31 @@ struct RoomSaver {
 
     /// Has all unstored rooms sent again, in a new session.
     mutating func startOver() {
-        unstored = unstored.filter { !$1.hasStopped && $1.saves.unstored != nil }
+        unstored = unstored.filter { $1.gate.isStoreBehind }
         changed = unstored.values.sorted { $0.code.number < $1.code.number }
-        for running in changed { running.saves.isSending = false }
+        for running in changed { running.gate.forgetCommand() }
     }
 
     /// Returns the next command of this turn.
     mutating func popSave(in turn: borrowing RoomsTurn) -> (StoreCommand, Save)? {
         while let running = changed.popLast() {
-            let (revision, hasEnded) = (running.replication.committed, running.room.hasEnded)
-            guard let needed = running.saves.unstored, !running.saves.isSending,
-                !running.hasStopped,
-                running.replication.isSafe,
-                revision >= (hasEnded ? needed.upperBound : needed.lowerBound)
+            guard !running.hasStopped, running.replication.isSafe,
+                let content = running.gate.nextSave(
+                    of: running.room.state, committed: running.replication.committed,
+                    isExact: wantsExact(running))
             else { continue }
-            let event = running.room.state.site?.unstored.first.flatMap {
-                $0.revision <= revision
-                    ? MatchJSON.entry(for: $0.event, in: running.room.state) : nil
-            }
-            let save = Save(
-                running: running, revision: revision, isExact: wantsExact(running),
-                hasEvent: event != nil)
+            let event = content.event.flatMap { MatchJSON.entry(for: $0, in: running.room.state) }
             let (code, instance) = (running.code, running.room.state.instance)
-            if hasEnded || durability == .off {
-                running.saves.sent(asExact: false)
-                return (.remove(code, instance: instance, event), save)
+            var command = StoreCommand.remove(code, instance: instance, event)
+            if !running.room.hasEnded, durability != .off {
+                guard let record = running.committedRecord(at: turn.now) else { continue }
+                let room = SavedRoom(
+                    instance: instance, revision: content.revision, isExact: content.isExact,
+                    savedAt: turn.tokens.latest, record: record)
+                command = .save(code, room, event)
             }
-            guard let record = running.committedRecord(at: turn.now) else { continue }
-            running.saves.sent(asExact: save.isExact)
-            let room = SavedRoom(
-                instance: instance, revision: revision, isExact: save.isExact,
-                savedAt: turn.tokens.latest, record: record)
-            return (.save(code, room, event), save)
+            running.gate.sent(content)
+            return (command, Save(running: running, content: content))
         }
         return nil
     }
@@ -134,15 +99,14 @@ struct RoomSaver {
 
     mutating func stored(_ save: Save, in turn: inout RoomsTurn) {
         let running = save.running
-        running.saves.stored(save.revision, asExact: save.isExact)
-        if running.saves.unstored == nil { forget(running.code) }
-        guard let since = running.saves.pendingSince else { return }
-        running.saves.pendingSince = running.saves.unstored == nil ? nil : turn.now
+        let wait = running.gate.stored(save.content, &running.room.state, now: turn.now)
+        if !running.gate.isStoreBehind { forget(running.code) }
+        guard let wait else { return }
         // The disk takes the place of the successor, whose acknowledgement is measured otherwise.
         if !running.replication.hasSuccessor, !running.isPauseAnnounced {
-            turn.effects.append(.committed(after: turn.now - since, endsPause: false))
+            turn.effects.append(.committed(after: wait, endsPause: false))
         }
-        running.endWaitForDisks(after: turn.now - since, in: &turn)
+        running.endWaitForStore(after: wait, in: &turn)
     }
 
     mutating func forget(_ code: RoomCode) { unstored[code] = nil }

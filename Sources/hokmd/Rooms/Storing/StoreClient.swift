@@ -8,7 +8,7 @@ internal import Link
 
 /// A server's side of the store (docs/decisions/store.md). Its rooms, orders and results go there,
 /// and a room comes back if no server has a sure copy.
-final class StoreClient: RoomStore {
+final class StoreClient {
     private enum Purpose {
         case save(RoomSaver.Save)
         case list
@@ -16,7 +16,6 @@ final class StoreClient: RoomStore {
         case lookUp(query: UInt64)
         case removal
         case stop
-        case migration
     }
 
     private enum Stop: Equatable {
@@ -45,8 +44,6 @@ final class StoreClient: RoomStore {
     private var needsReview = false
     private var hasReplicas = false
     private var hasWebhook = false
-    /// The replies to the commands of a migration, in their order.
-    var migrationReplies: Deque<StoreReply> = []
 
     /// The other servers of a cluster that stops take a commit or two.
     private static let flushTimeMax: Milliseconds = 2_000
@@ -56,20 +53,19 @@ final class StoreClient: RoomStore {
     }
 
     var isIdle: Bool { lookUps.isEmpty }
-    var copiesEnds: Bool { true }
 
     func status(of manager: RoomManager) -> StorageStatus {
         var status = StorageStatus()
-        let since = saver.unstored.values.lazy.filter { !$0.hasStopped }.compactMap(\.heldSince)
-            .min()
-        status.resultsWaitedFor = since.map { manager.turn.now - $0 } ?? 0
+        for case .awaitingEvent(_, let since) in saver.unstored.values.lazy.map(\.gate.state) {
+            status.resultsWaitedFor = max(status.resultsWaitedFor, manager.turn.now - since)
+        }
         guard settings.durability != .off else { return status }
         let replicas = manager.map.view?.store?.replicas.map(\.node).sorted() ?? []
-        status.unlinkedKeepers = replicas.filter { !connection.linkedNodes.contains($0) }
+        status.unlinkedReplicas = replicas.filter { !connection.linkedNodes.contains($0) }
         if connection.isStalled {
-            status.lateKeepers = status.unlinkedKeepers.isEmpty ? replicas : []
+            status.lateReplicas = status.unlinkedReplicas.isEmpty ? replicas : []
         } else {
-            status.keepers = replicas
+            status.replicas = replicas
         }
         status.heldRooms = stored.unproven.isEmpty ? 0 : stored.orphans.count
         (status.unprovenServers, status.isLeaseOver) = (stored.unproven, saver.policy.isLeaseOver)
@@ -78,16 +74,14 @@ final class StoreClient: RoomStore {
 
     // MARK: The cluster
 
-    func update(_ roster: KeeperRoster, in view: View?) {
+    func update(_ roster: ServerRoster, in view: View?) {
         needsReview = true
-        hasWebhook =
-            view.map { roster.deliversResults(in: $0, ifUnknown: hasWebhook) } ?? roster.hasWebhook
+        hasWebhook = roster.deliversResults(in: view, ifUnknown: hasWebhook)
     }
 
-    func installed(_ cluster: ClusterStatus, after before: [ServerInstance], now: Milliseconds) {
+    func installed(_ cluster: ClusterStatus, now: Milliseconds) {
         (stored, needsReview) = (StoredRooms(), true)
         guard let view = cluster.map.view else { return }
-        if !view.usesStore { (saver, lookUps) = (RoomSaver(settings.durability), [:]) }
         absent.install(view, now: now)
         hasReplicas = view.store?.replicas.isEmpty == false
         guard hasReplicas else { return lease = RoomLease() }
@@ -129,17 +123,16 @@ final class StoreClient: RoomStore {
     private func handle(_ reply: StoreReply, for purpose: Purpose, _ manager: inout RoomManager) {
         switch (purpose, reply) {
         case (.stop, _): stop = .over
-        case (.migration, _): migrationReplies.append(reply)
         case _ where manager.isParked: break
         case (.save(let save), _) where !save.running.hasStopped: saved(save, reply, &manager)
         case (.list, .rooms(let codes, let stopped)):
             stored = StoredRooms(codes, stopped: stopped, at: manager)
             // The store lacks a running room after `hokmd recover`.
             for running in manager.rooms.sorted(where: {
-                $0.saves.unstored == nil
+                !$0.gate.isStoreBehind
                     && stored.listed?.contains($0.code) == (settings.durability == .off)
             }) {
-                running.room.state.needsCheckpoint = true
+                running.gate.requireRecord()
                 manager.wake(running)
             }
             for code in stored.orphans.keys { manager.expect(code) }
@@ -151,7 +144,7 @@ final class StoreClient: RoomStore {
             manager.decideTakeover(of: code)
         case (.lookUp(let query), .entry(let entry)):
             lookUps[query] = nil
-            answers.append(.found(entry, query: query, view: manager.map.number))
+            answers.append(.found(entry, query: query))
         case (.save, _), (.list, _), (.load, _), (.lookUp, _), (.removal, _): break
         }
     }
@@ -164,13 +157,15 @@ final class StoreClient: RoomStore {
                 .remove(running.code, instance: running.room.state.instance, nil), for: .removal,
                 now: now)
             connection.send(.load(running.code), for: .load(running.code), now: now)
-            return answers.append(.posted(running, isContradicted: true))
+            manager.discard(running)
+            return answers.append(.decided(running.code))
         }
         saver.stored(save, in: &manager.turn)
         manager.wake(running)
-        guard save.hasEvent else { return }
-        running.isPosting = true
-        answers.append(.posted(running, isContradicted: false))
+        guard save.content.event != nil else { return }
+        // The successors' copy still has the event.
+        manager.change(running.code) { $0.state.audience.markChanged() }
+        answers.append(.decided(running.code))
     }
 
     // MARK: Turns
@@ -192,7 +187,7 @@ final class StoreClient: RoomStore {
         if connection.update(view: manager.isParked ? nil : manager.map.number, now: now) {
             beginSession(&manager)
         }
-        guard !manager.isParked, manager.map.view?.usesStore == true else { return }
+        guard !manager.isParked else { return }
         var policy = RoomSaver.Policy(isActive: true, isLeaseOver: lease.isOver(at: now))
         stopping = stopping.union(manager.cluster.draining).filter(manager.map.contains)
         let allDrain = stopping.count == manager.map.servers.count
@@ -210,8 +205,6 @@ final class StoreClient: RoomStore {
         let now = manager.turn.now
         (stored, hasFlushed) = (StoredRooms(), false)
         saver.startOver()
-        migrationReplies = []
-        guard manager.map.view?.usesStore == true else { return }
         guard !manager.isParked else {
             return connection.send(.stopped(manager.instance), for: .stop, now: now)
         }
@@ -230,8 +223,8 @@ final class StoreClient: RoomStore {
         if saver.policy.isStopping { advanceStop(&manager) }
     }
 
-    func advanceStop(_ manager: inout RoomManager) {
-        if let session, saver.policy.isStopping, !hasFlushed, isFlushed(manager) {
+    private func advanceStop(_ manager: inout RoomManager) {
+        if let session = connection.session, !hasFlushed, isFlushed(manager) {
             hasFlushed = true
             connection.send(.flushed, on: session.link)
         }
@@ -269,7 +262,7 @@ final class StoreClient: RoomStore {
     /// Once all offers are decided, a takeover that still waits has no sure copy to store.
     private func isFlushed(_ manager: borrowing RoomManager) -> Bool {
         settings.durability == .off
-            || manager.rooms.all.values.allSatisfy { $0.saves.isExact && !$0.room.hasEnded }
+            || manager.rooms.all.values.allSatisfy { $0.gate.hasExactRecord && !$0.room.hasEnded }
                 && (!manager.cluster.isInView
                     || manager.takeovers.hasAllOffers(in: manager.map, at: manager.instance))
                 && !manager.takeovers.hasQueue
@@ -284,42 +277,39 @@ final class StoreClient: RoomStore {
 
     // MARK: Rooms
 
+    /// Stores a changed room if it is due. Its `gate` holds its frames back meanwhile.
     func save(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
         saver.update(running, isListed: stored.listed?.contains(running.code), in: &turn)
     }
 
-    /// A copy is never stored: the store has the room from its owner.
-    func save(
-        _ copy: inout HeldCopy, of code: RoomCode, _ cluster: ClusterStatus, in turn: RoomsTurn
-    ) {}
+    /// Call this when a room no longer runs here. Only its own end deletes its record.
+    func stopped(_ code: RoomCode) { saver.forget(code) }
 
-    /// Only a room's own end deletes its record.
-    func remove(_ code: RoomCode, through epoch: UInt64) {
-        if saver.unstored[code]?.hasStopped == true { saver.forget(code) }
-    }
-
+    /// Whether stored rooms may still turn up in this view. They come by `RoomManager.expect`.
     var isSearching: Bool { hasReplicas && stored.listed == nil && !connection.isStalled }
 
+    /// Whether the room may be in a store that does not answer.
     func mayHave(_ code: RoomCode) -> Bool {
         hasReplicas && (stored.listed == nil || stored.orphans[code] != nil)
     }
 
-    func hasAllRooms(in map: ServerMap) -> Bool {
+    /// Whether no room can return any more, from a disk or with a server that was cut off.
+    var hasAllRooms: Bool {
         stored.listed != nil && stored.unproven.isEmpty && settings.durability != .off
             && (settings.durability == .move || !absent.mayReturn)
     }
 
+    /// Call this when a takeover has ended, so that the room is not restored later.
     func forget(_ code: RoomCode) { stored.orphans[code] = nil }
 
-    func restore(_ missing: MissingRoom, by map: ServerMap, in turn: inout RoomsTurn)
+    /// The last resort of a takeover.
+    ///
+    /// - Parameter mayFindCopy: whether views that this server has missed may still show that a copy is sure.
+    func restore(_ code: RoomCode, mayFindCopy: Bool, by map: ServerMap, in turn: inout RoomsTurn)
         -> RestoreOutcome
     {
-        let code = missing.code
         guard let orphan = stored.orphans[code] else { return .notStored }
-        // The views that this server has missed may still show that a copy is sure.
-        guard stored.unproven.isEmpty, missing.copy == nil || !missing.awaitsViews else {
-            return .wait
-        }
+        guard stored.unproven.isEmpty, !mayFindCopy else { return .wait }
         switch orphan {
         case .listed:
             stored.orphans[code] = .loading
@@ -339,15 +329,16 @@ final class StoreClient: RoomStore {
 
     // MARK: Orders and results
 
+    /// Whether the site gets the results of all matches.
     var reportsResults: Bool { hasReplicas && (hasWebhook || settings.reportsResults) }
 
+    /// Why the store takes no request of the site, or no new order.
     func refusal(ofOrder isOrder: Bool) -> String? {
-        !hasReplicas
-            ? StoreRefusal.noDisk : isOrder && connection.primary.isFull ? StoreRefusal.full : nil
+        guard hasReplicas else { return "no node can store matches: give one a state-dir" }
+        guard isOrder, connection.primary.isFull else { return nil }
+        return
+            "results that the webhook has not accepted fill results-size; see hokmd webhooks status"
     }
-
-    /// An event goes to the store with its room.
-    func post(from running: ReplicatedRoom) {}
 
     func lookUp(_ id: String, query: UInt64, now: Milliseconds) {
         lookUps[query] = id
@@ -356,22 +347,17 @@ final class StoreClient: RoomStore {
         connection.send(.lookUp(id), for: .lookUp(query: query), now: now)
     }
 
-    func review(now: Milliseconds, isNeeded: (UInt64) -> Bool) {
+    func dropLookUps(unless isNeeded: (_ query: UInt64) -> Bool) {
         lookUps = lookUps.filter { isNeeded($0.key) }
     }
 
-    func popAnswer(now: Milliseconds) -> StoreAnswer? { answers.popFirst() }
+    func popAnswer() -> StoreAnswer? { answers.popFirst() }
+}
 
-    // MARK: Migrations
-
-    var session: StoreSessionID? { connection.session }
-    var runsAllStoredRooms: Bool { stored.listed != nil && stored.orphans.isEmpty }
-
-    func send(forMigration command: StoreCommand, now: Milliseconds) {
-        connection.send(command, for: .migration, now: now)
-    }
-
-    func report(_ step: MigrationStep) {
-        if let session { connection.send(.migration(step), on: session.link) }
-    }
+enum StoreAnswer {
+    case found(SiteEntry?, query: UInt64)
+    /// The store has the room's first event, or has refused it and so ended the room.
+    case decided(RoomCode)
+    /// This order has no result, so its room may be lost.
+    case check(id: String, RoomCode)
 }

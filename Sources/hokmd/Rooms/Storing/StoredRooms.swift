@@ -1,4 +1,4 @@
-internal import ClusterStore
+package import ClusterStore
 internal import Core
 internal import Game
 internal import Gossip
@@ -37,24 +37,17 @@ struct StoredRooms {
         guard
             var room = try? Room(
                 record: saved.record, revision: saved.revision, settings: settings, now: turn.now),
-            room.state.restore(from: saved.isExact ? .exact : .checkpoint, inView: view)
+            room.state.restore(isExact: saved.isExact, inView: view)
         else {
             turn.counters.recordsUnusable += 1
             return nil
-        }
-        // A client's version is no evidence, so no player can force a new deal.
-        (room.state.restoration.doubt, room.state.duty) = (nil, .save)
-        if saved.isExact {
-            room.state.restoration.fork = (
-                room.state.table.version, Set(room.state.players.seats { _ in true })
-            )
         }
         return admits(room, savedAt: saved.savedAt, in: &turn) ? room : nil
     }
 
     /// Counts a room as restored, unless its record is too old: a day without a server, and the
     /// lifetime of a deserted room.
-    static func admits(_ room: Room, savedAt: UInt64, in turn: inout RoomsTurn) -> Bool {
+    private static func admits(_ room: Room, savedAt: UInt64, in turn: inout RoomsTurn) -> Bool {
         let expiry =
             savedAt + RoomSettings.downtimeMaxSeconds
             + UInt64(RoomSettings.endAfterDesertion / 1_000)
@@ -71,5 +64,26 @@ struct StoredRooms {
             turn.counters.roomsDealtAnew += 1
         }
         return true
+    }
+}
+
+enum RestoreOutcome {
+    case notStored
+    /// The room is stored, but a former holder may still play on.
+    case wait
+    case ended(epoch: UInt64)
+    case restored(Room)
+}
+
+extension SavedRoom {
+    /// A record from outside the store; nil if it is unreadable.
+    package init?(record: [UInt8], revision: UInt64, isExact: Bool, savedAt: UInt64) {
+        guard
+            let room = try? Room(
+                record: record, revision: revision, settings: RoomSettings(), now: 0)
+        else { return nil }
+        self.init(
+            instance: room.state.instance, revision: revision, isExact: isExact, savedAt: savedAt,
+            record: record)
     }
 }

@@ -39,7 +39,7 @@ package struct CostsReport: Codable, Sendable {
 
     /// Replaces the estimated revenue. The estimate stays for completed matches without an amount.
     ///
-    /// - Parameter totals: nil if no ledger has answered.
+    /// - Parameter totals: nil if no replica has answered.
     package mutating func replaceEstimate(by totals: ResultTotals?) {
         let estimate = (revenuePer1000Matches ?? 0) / 1_000
         results = totals

@@ -305,7 +305,7 @@ final class ScalerLoop {
         }
     }
 
-    /// Also announces the end to all keepers, so that stored rooms need not wait for a lease. A
+    /// Also announces the end to all nodes, so that stored rooms need not wait for a lease. A
     /// failed member stays visible to operators unless rooms wait for it.
     private func confirmEnded(_ servers: Set<NodeID>) {
         gossip.reportEnded(servers)

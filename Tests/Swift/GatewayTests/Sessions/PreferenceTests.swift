@@ -8,8 +8,7 @@ import Testing
 
 /// The fields of `quick` and `watch` that level 2 adds.
 @Suite struct PreferenceTests {
-    @Test(arguments: HandoverFormat.allCases)
-    func `the lobby gets the preferences, also after a handover`(format: HandoverFormat) throws {
+    @Test func `the lobby gets the preferences, also after a handover`() throws {
         var bench = TableBench()
         let lobby = try #require(bench.table.router.routeToLobby.node)
         let sent = QuickPreferences(acceptsRunning: true, isShort: true)
@@ -18,7 +17,7 @@ import Testing
                 .to(lobby, .seek(bench.id, id: nil, name: "Ana", preferences: sent))
             ])
         _ = bench.server(lobby, .queued(bench.id, id: nil, position: 1))
-        let again = try bench.handOver(format).last
+        let again = try bench.handOver().last
         #expect(again == .to(lobby, .seek(bench.id, id: nil, name: "Ana", preferences: sent)))
     }
 

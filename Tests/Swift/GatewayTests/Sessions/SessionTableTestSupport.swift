@@ -132,12 +132,12 @@ struct TableBench {
     }
 
     /// Replaces the bench by a new one, and returns what the old and the new one have sent.
-    mutating func handOver(_ format: HandoverFormat = .tagged) throws -> [Event] {
+    mutating func handOver() throws -> [Event] {
         var writer = WireWriter()
-        try #require(table.saved(id)).encode(into: &writer, format: format)
+        try #require(table.saved(id)).encode(into: &writer)
         let bytes = writer.bytes
         var reader = WireReader(bytes.span.bytes)
-        let saved = try SavedSession(from: &reader, format: format)
+        let saved = try SavedSession(from: &reader)
         let last = events { $0.table.suspend($0.id) }
         #expect(table.count == 0)
         self = TableBench(authenticator: authenticator)

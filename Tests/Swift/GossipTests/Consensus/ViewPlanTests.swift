@@ -14,7 +14,7 @@ import Testing
     /// Stores a member's record and installs the views that follow from it.
     private func announce(
         _ name: String, _ state: Metadata.State = .ready, weight: UInt32 = 100, zone: String = "",
-        version: String = "0.3.0", status: MemberStatus = .alive, isSpot: Bool = false
+        version: String = "0.4.0", status: MemberStatus = .alive, isSpot: Bool = false
     ) {
         var metadata = Metadata(
             modes: name.hasPrefix("b") ? .balancer : .server, state: state, capacity: weight,
@@ -60,7 +60,7 @@ import Testing
         #expect(!serves("s1") && serves("s3"))
     }
 
-    @Test(arguments: ["0.1.0", "0.2.0", "0.2.1"])
+    @Test(arguments: ["0.1.0", "0.2.0", "0.3.0", "0.2.1"])
     func `a node of a release that is too old gets neither rooms nor a vote`(version: String) {
         for name in ["s1", "s2", "s3"] { announce(name) }
         let before = view
@@ -71,8 +71,8 @@ import Testing
     }
 
     @Test func `a view marks its spot servers`() {
-        announce("s1", version: "0.3.0")
-        announce("s2", version: "0.3.0", isSpot: true)
+        announce("s1", version: "0.4.0")
+        announce("s2", version: "0.4.0", isSpot: true)
         #expect(view.servers.filter(\.isSpot).map(\.id) == [NodeID(name: "s2")])
     }
 

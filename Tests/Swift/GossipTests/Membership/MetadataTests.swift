@@ -66,9 +66,10 @@ import Testing
         var writer = WireWriter()
         metadata.encode(into: &writer)
         var newer = WireWriter()
-        // They follow the number of broken links, `isLedgerFull`, the capabilities, the machine,
-        // `holdsKeepers` and the scaler's rank.
-        newer.bytes(writer.bytes.dropFirst() + [0, 0, 1, 0, 0, 0, 2, 3])
+        // They follow the number of broken links, an unused flag, the capabilities, the machine,
+        // `wantsDowngrade` and the scaler's rank.
+        newer.bytes(
+            writer.bytes.dropFirst() + [0, 0, UInt8(metadata.capabilities.rawValue), 0, 0, 0, 2, 3])
         var reader = WireReader(newer.bytes.span.bytes)
         #expect(try Metadata(from: &reader) == metadata)
     }

@@ -4,15 +4,14 @@ import Testing
 @testable import Gossip
 
 @Suite struct ReplicaPlanTests {
-    @Test func `a cluster has a store only if all founders can use it`() {
+    @Test func `a new cluster has a store, also beside an incompatible node`() {
         #expect(StoreNodes(replicas: nil).store.minimum == 2)
-        let nodes = StoreNodes(replicas: nil) { if $0 == 8 { $1.capabilities = .ofRelease03 } }
-        nodes.fail([8])
-        #expect(nodes.view.number > 1 && nodes.view.store == nil)
+        let nodes = StoreNodes(replicas: nil) { if $0 == 8 { $1.capabilities = [] } }
+        #expect(nodes.view.store?.phase == .inUse)
     }
 
     @Test func `a node without the capability gets neither rooms nor a vote`() {
-        let nodes = StoreNodes(replicas: [0]) { if $0 > 4 { $1.capabilities = .ofRelease03 } }
+        let nodes = StoreNodes(replicas: [0]) { if $0 > 4 { $1.capabilities = [] } }
         nodes.fail([4])
         nodes.pass(.seconds(5))
         #expect(nodes.view.nodes == Set(nodes.ids([0, 1, 2, 3])))

@@ -15,25 +15,30 @@ final class StoreNodes {
     private var now = Instant.origin
     private var random = Randomness(seed: 1)
 
-    /// - Parameter replicas: nil lets the nodes found their cluster.
+    /// - Parameters:
+    ///   - replicas: nil lets the nodes found their cluster.
+    ///   - phase: nil for a view without a store.
     init(
         replicas: [Int]? = [5, 6, 7], state: StoreView.Replica.State = .current,
+        phase: StorePhase? = .inUse,
         configure: (Int, inout Metadata) -> Void = { _, _ in }
     ) {
         let names = (0..<9).map { "n\($0)" }.sorted { NodeID(name: $0) < NodeID(name: $1) }
         members = names.enumerated().map { index, name in
             var metadata = Metadata(modes: .all, state: .ready, capacity: 1, disk: 1)
-            metadata.capabilities.insert(.store)
+            metadata.capabilities = .ours
             configure(index, &metadata)
             return Member(
                 name: name, address: Network.address(1), incarnation: Incarnation(instance: 5),
                 metadata: metadata)
         }
         let view = replicas.map { replicas in
-            View(
+            var store = StoreView(replicas: list(replicas, state), minimum: 2)
+            store.phase = phase ?? .inUse
+            return View(
                 number: 9, lineage: 1 << 40, servers: members.map { .init(id: $0.id, instance: 5) },
                 voters: Voters(members[..<5].map { VoterID(node: $0.id, disk: $0.metadata.disk) }),
-                store: StoreView(replicas: list(replicas, state), minimum: 2))
+                store: phase == nil ? nil : store)
         }
         machines = members.map {
             ViewMachine(

@@ -166,11 +166,14 @@ extension TableClient {
         let stage = match()
         let friend = stage.watch()
         stage.sit(friend, on: west)
-        stage.room.state.subscribers = Subscribers()
         let record = stage.room.record(at: stage.now)
         stage.room.state.spectators = Spectators(all: stage.room.state.spectators.all)
         let earlier = stage.room.record(at: stage.now)
         #expect(record == earlier + [1, 0, 3, SpectatorRecord.tag, 0])
+        // Earlier releases have written a list of sessions, here of one, behind it.
+        let listed = record + [Subscribers.tag, 1] + [UInt8](repeating: 7, count: 8)
+        let read = try Room(record: listed, revision: 1, settings: RoomSettings(), now: stage.now)
+        #expect(read.record(at: stage.now) == record)
         try stage.takeOver()
         #expect(!friend.hasSeenCards && stage.admit(friend) == "ok" && friend.seat == north)
     }

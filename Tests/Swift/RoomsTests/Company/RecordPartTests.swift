@@ -51,7 +51,9 @@ private enum LaterPart: RecordPart {
         stage.room.state.restoration.informed = 5
         stage.room.state.duty = .save
         stage.room.state.timeUsages[Seat.all[1]] = .init(key: 7, lapses: 2, lag: 300)
-        for part in later.all { #expect(part.isNeeded(by: stage.room.state) == true) }
+        for part in later.all where part.tag != Subscribers.tag {
+            #expect(part.isNeeded(by: stage.room.state) == true)
+        }
         let parts = RecordParts(format: format, all: later.all.reversed())
         let read = try room(stage.room.record(at: stage.now, parts: parts))
         #expect(read.record(at: stage.now) == stage.room.record(at: stage.now))

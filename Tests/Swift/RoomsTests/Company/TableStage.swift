@@ -164,11 +164,8 @@ final class TableStage {
 
     @discardableResult
     func attach(_ client: TableClient, _ attach: Attach) -> TableClient {
-        var arrival = Arrival(
+        let arrival = Arrival(
             gateway: gateway, session: client.session, id: 1, profile: client.profile)
-        // Every second client has a gateway of release 0.3.0, which has been handed over.
-        arrival.isFromOlderGateway = client.session.rawValue % 2 == 1
-        if case .rejoin = attach, arrival.isFromOlderGateway { arrival.profile.hasExtras = false }
         change {
             do {
                 try room.handle(attach, of: arrival)

@@ -120,7 +120,7 @@ final class ClusterStage {
         guard up.insert(key(one, other)).inserted else { return }
         for (end, far) in [(one, other), (other, one)] {
             if let end, let far {
-                act(end) { $0.reached(far, bug?.capabilitiesOfPeers ?? .ours, now: now) }
+                act(end) { $0.reached(far, now: now) }
             } else if end == nil, let far {
                 resumeSessions(at: far)
             }

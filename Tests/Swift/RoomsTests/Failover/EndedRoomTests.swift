@@ -86,7 +86,9 @@ import Testing
     @Test func `a new owner does not continue from a successor that missed the room's end`() {
         agree(on: 1, 2)
         cutOff(2)
-        endRoom(at: 1)
+        stage.act(ranked[1]) { $0.change(code) { $0.end("over") } }
+        stage.runUntilIdle(200)
+        #expect(stage.servers[ranked[1]]?.manager.counters.roomsEnded == 0)
         stage.connect(ranked[0], ranked[2])
         agree(on: 0, 1, 2)
         #expect(isGone)
@@ -136,16 +138,6 @@ import Testing
         reconnect(0)
         stage.runUntilIdle(200)
         #expect(isRunning)
-    }
-
-    @Test func `a server that lacks the frames for tombstones is not asked`() {
-        skipView()
-        reconnect(0)
-        for peer in ranked[2...] {
-            stage.act(ranked[0]) { $0.reached(peer, .ofRelease03, now: stage.now) }
-        }
-        install([0, 2, 3])
-        #expect(deliverUntilAsked().isEmpty && isRunning)
     }
 
     @Test func `a room that moves to a joining server needs no tombstone`() {

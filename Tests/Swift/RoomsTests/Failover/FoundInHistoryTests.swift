@@ -212,7 +212,7 @@ import Testing
         let first = ServerInstance(id: NodeID(rawValue: 49), instance: 1)
         let number = stage.view.number
         stage.act(others[0]) {
-            $0.hold(
+            $0.copies.keep(
                 RoomOffer(
                     room: code, epoch: 1, revision: 5, pair: [others[0], first], validated: number,
                     record: [1, 2, 3]))
@@ -238,7 +238,7 @@ import Testing
         let holder = try #require(stage.instances.first { $0 != owner })
         let number = stage.view.number
         stage.act(holder) {
-            $0.hold(
+            $0.copies.keep(
                 RoomOffer(
                     room: code, epoch: 1, revision: 5, pair: [holder], validated: number,
                     record: [1, 2, 3]))
@@ -304,7 +304,7 @@ import Testing
         let offer = RoomOffer(
             room: code, epoch: 1, revision: 5, pair: [holder, gone], validated: 1,
             record: [1, 2, 3])
-        stage.act(holder) { $0.hold(offer) }
+        stage.act(holder) { $0.copies.keep(offer) }
         let servers = stage.instances.compactMap { instance in
             (instance == holder ? state : .serving).map {
                 View.Server(id: instance.id, instance: instance.instance, state: $0)
@@ -312,11 +312,5 @@ import Testing
         }
         agree(stage, on: servers, at: stage.instances)
         return offer
-    }
-}
-
-extension RoomManager {
-    fileprivate mutating func hold(_ offer: RoomOffer) {
-        copies.keep(offer, isStored: false, cluster, in: turn)
     }
 }

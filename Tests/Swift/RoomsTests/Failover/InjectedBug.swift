@@ -37,13 +37,17 @@ enum InjectedBug: CaseIterable {
 
     // MARK: Between servers
 
-    /// An owner that waits for a server's tombstone would get that server's offers first.
-    var capabilitiesOfPeers: Capabilities { self == .offersNotAwaited ? .ofRelease03 : .ours }
-
     func sent(
         _ frame: PeerFrame, by server: ClusterStage.Server, to target: ServerInstance,
         in stage: ClusterStage
     ) {
+        // An owner that waits for a server's tombstone would get that server's offers first.
+        if self == .offersNotAwaited, case .tombstoneRequested(let room) = frame {
+            let none = Tombstone(obsoleteThrough: 0, forgottenThrough: 0)
+            server.manager.receive(
+                .tombstone(room, none), from: target, view: server.manager.map.number,
+                now: stage.now)
+        }
         guard case .copy(let copy) = frame else { return }
         let isUnreachable = !stage.isUp(server.instance, target)
         guard self == .acknowledgedBeforeTheSuccessor || self == .committedAlone && isUnreachable

@@ -53,35 +53,6 @@ import Testing
         #expect(popEffects().contains(.ready))
     }
 
-    @Test(arguments: [true, false])
-    func `a derived capacity takes no larger share than a server of the release before`(
-        isDerived: Bool
-    ) {
-        var (settings, generator) = (RoomSettings(), SplitMix64(seed: 1))
-        (settings.capacity, settings.isCapacityDerived) = (80_000, isDerived)
-        server = RoomServer(
-            settings: settings, tokens: SeatTokens(key: [UInt8](repeating: 7, count: 32)),
-            instance: own,
-            using: &generator, newSecret: Game.Seed.random)
-        install([own, peer])
-        for var link in [link(1, .dialled), link(2, .accepted)] {
-            link.capabilities = .ofRelease03
-            server.linkUp(link, now: 0)
-        }
-        #expect(server.readiness.weight == (isDerived ? 1_250 : nil))
-        server.updateOwnRecord(instance: 1, state: .ready, now: 0)
-        server.linkDown(link(1, .dialled), now: 0)
-        server.reportLoad(now: 1_000)
-        #expect(server.load.capacity == (isDerived ? 5_000 : 80_000))
-        let alone = View(
-            number: 2, lineage: 1, servers: [.init(id: own.id, instance: 1)], voters: Voters([]))
-        server.updateCluster(views: [alone], draining: [], seesMajority: true, now: 1_000)
-        popEffects()
-        server.reportLoad(now: 2_000)
-        #expect(server.load.capacity == 80_000 && popEffects().contains(.ready) == isDerived)
-        #expect(server.readiness.weight == (isDerived ? 20_000 : nil))
-    }
-
     /// Links this server to ten others, the first of which has the lobby unless this one has.
     private func linkToMany(hasLobby: Bool) -> [NodeID] {
         let others = (1...10).map { ServerInstance(id: NodeID(name: "p\($0)"), instance: 1) }
@@ -165,30 +136,6 @@ import Testing
         server.linkUp(link(2, .dialled), now: 0)
         let answer = FrameBatch<PeerFrame>(view: 1, frames: [.views([view])])
         #expect(popEffects().last == .sendToPeer(answer, peer, on: LinkID(2)))
-    }
-
-    @Test(arguments: [(Capabilities.ours, false), (.ofRelease03, true)])
-    func `a room stores extras only for a gateway that would lose them`(
-        capabilities: Capabilities, isStored: Bool
-    ) throws {
-        install([own])
-        var link = ServerLink(id: LinkID(9), peer: peer, purpose: .gateway, direction: .accepted)
-        link.capabilities = capabilities
-        server.linkUp(link, now: 0)
-        var (options, profile) = (TableOptions(), ClientProfile(level: 2))
-        (options.isHosted, profile.hasExtras) = (true, true)
-        let strength = GatewayFrame.input(
-            SessionID(1), id: 2, code, index: 1, .table(.strength(.easy)))
-        server.receive(
-            [
-                .attach(SessionID(1), id: 1, code, .create(name: "Ana", options), profile),
-                isStored ? strength.forRelease03 : strength,
-            ], from: GatewayID(link: link.id))
-        server.processBacklog(now: 0) { true }
-        let room = try #require(server.manager.rooms[code]).room.state
-        #expect(room.audience.connections.map(\.hasExtras) == [true])
-        #expect(room.subscribers.sessions.isEmpty != isStored)
-        #expect(room.notes?.strength == .easy)
     }
 
     @Test func `frames that a turn has no time for are handled in order after a pause`() {

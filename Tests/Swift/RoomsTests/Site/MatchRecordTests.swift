@@ -121,7 +121,8 @@ import Testing
         let ref = #"{"user":"u1","stake":1.50}"#
         stage.startOrdered(.ofFour { $0.ref = Array(ref.utf8) })
         stage.finishHand()
-        let data = try #require(stage.ledgers?.disks[stage.nodes[0].id]?.entry("m1")).data
+        let data = try #require(stage.store.disks[stage.nodes[0].id]?.contents.entries["m1"]).entry
+            .data
         #expect(Erasure.data(data, without: "u9") == nil)
         let erased = try #require(Erasure.data(data, without: "u1"))
         let result = try JSONValue.parse(erased)

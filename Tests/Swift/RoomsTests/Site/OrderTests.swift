@@ -155,7 +155,7 @@ import Testing
     }
 
     @Test func `a cluster without a disk takes no order`() {
-        let stage = DiskStage(ledgers: StageLedgers())
+        let stage = DiskStage()
         stage.add(hasDisk: false)
         stage.agree()
         #expect(

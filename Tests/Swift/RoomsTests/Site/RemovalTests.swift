@@ -48,14 +48,12 @@ import Testing
     }
 
     @Test func `each reporter gives one event, which has the match and the latest chat`() throws {
-        let ledgers = StageLedgers()
-        ledgers.events = [.playerReported]
-        let stage = DiskStage.single(ledgers)
+        let stage = DiskStage.single { $0.events = [.playerReported] }
         stage.startOrdered()
         stage.input(1, .say("rude"))
         for reporter in [0, 2, 0] { stage.input(reporter, .table(.report(Seat.all[1]))) }
         stage.wait(1_000)
-        let reports = ledgers.received.compactMap { $0.body["data"] }
+        let reports = stage.store.received.compactMap { $0.body["data"] }
         #expect(reports.map { $0["reporter"]?["user"] } == ["u0", "u2"])
         let report = try #require(reports.first)
         #expect(report["user"] == "u1" && report["match"] == "m1")

@@ -12,20 +12,21 @@ import Testing
 @testable import Rooms
 
 @Suite struct ResultTests {
-    @Test func `players see the last card only when a quorum has the result`() {
+    @Test func `players see the last card only when two disks have the result`() {
         let (stage, voters, _) = DiskStage.cluster()
         stage.startOrdered()
         stage.playToLastCard()
-        stage.ledgers?.hanging = [voters[0].id, voters[1].id]
+        for voter in voters.prefix(2) { voter.isHanging = true }
         stage.play()
         stage.wait(10_000)
         #expect(!stage.isShown && stage.results.isEmpty)
-        stage.ledgers?.hanging = [voters[0].id]
-        stage.wait(1_500)
+        voters[0].isHanging = false
+        // The primary avoids a disk for ten seconds after its failure.
+        stage.wait(11_000)
         #expect(stage.isShown)
     }
 
-    @Test func `no ledger gets a result that a restart could undo`() {
+    @Test func `the site gets no result that a restart could undo`() {
         let (stage, voters, servers) = DiskStage.cluster()
         stage.startOrdered()
         stage.playToLastCard()
@@ -40,43 +41,30 @@ import Testing
         #expect(stage.isShown && stage.results.count == 1)
     }
 
-    @Test func `a new owner stores the result that the old one could not`() {
-        let (stage, voters, _) = DiskStage.cluster()
-        stage.startOrdered()
-        stage.playToLastCard()
-        stage.ledgers?.hanging = Set(voters.map(\.id))
-        stage.play()
-        stage.kill(stage.owner)
-        stage.ledgers?.hanging = []
-        stage.agree()
-        stage.wait(1_000)
-        #expect(stage.results.map { $0["reason"] } == ["completed"])
-    }
-
     @Test func `a full disk holds the end of a match, and loses nothing`() {
         let stage = DiskStage.single()
         stage.startOrdered()
         stage.playToLastCard()
-        let disk = stage.ledgers?.disks[stage.nodes[0].id]
-        disk?.failure = StoreFailure("full")
+        stage.nodes[0].isFailing = true
         stage.play()
         stage.wait(20_000)
         #expect(!stage.isShown)
         #expect(stage.owner.server?.storageStatus.resultsWaitedFor ?? 0 > 19_000)
-        disk?.failure = nil
+        stage.nodes[0].isFailing = false
         stage.wait(3_000)
         #expect(stage.isShown && stage.results.count == 1)
     }
 
     @Test func `a result outlives its sender and waits for the site`() {
         let (stage, voters, _) = DiskStage.cluster()
-        stage.ledgers?.isSiteDown = true
+        stage.store.isSiteDown = true
         stage.startOrdered()
         stage.finishHand()
         #expect(stage.isShown)
         stage.kill(voters[0])
+        stage.agree()
         stage.wait(60_000)
-        stage.ledgers?.isSiteDown = false
+        stage.store.isSiteDown = false
         stage.wait(20_000)
         #expect(stage.results.count == 1)
         // The former sender learns of the delivery before it sends again.
@@ -85,18 +73,20 @@ import Testing
         #expect(stage.results.count == 1)
     }
 
-    @Test func `a new keeper gets the results, and the former one stops linking`() {
-        let stage = DiskStage(ledgers: StageLedgers())
-        stage.ledgers?.isSiteDown = true
+    @Test func `new disks get the results of a node that stops`() {
+        let stage = DiskStage()
+        stage.store.isSiteDown = true
         let former = stage.add()
         stage.agree()
         stage.startOrdered()
         stage.finishHand()
         stage.voters = (0..<3).map { _ in stage.add(isServer: false) }
+        stage.add(hasDisk: false)
         stage.agree()
         stage.wait(30_000)
-        #expect(former.dialled.isEmpty)
-        stage.ledgers?.isSiteDown = false
+        stage.store.stop([former])
+        #expect(!stage.store.listed.contains(former.id))
+        stage.store.isSiteDown = false
         stage.wait(30_000)
         #expect(stage.results.count == 1)
     }
@@ -105,22 +95,22 @@ import Testing
         let (stage, voters, servers) = DiskStage.cluster()
         stage.startOrdered()
         stage.kill(voters[0], voters[1], voters[2], servers[0], servers[1])
-        for voter in voters { (voter.header, voter.records) = (nil, [:]) }
+        stage.store.replaceRooms(by: [:])
         stage.restart(voters[0], voters[1], voters[2], servers[0], servers[1])
         stage.wait(RoomSettings.newestCopyWaitMax + 5_000)
         #expect(stage.results.map { [$0["id"], $0["reason"]] } == [["m1", "lost"]])
         #expect(stage.table == nil)
     }
 
-    @Test func `a match is not lost while the only ledger with its result restarts`() {
-        let stage = DiskStage(ledgers: StageLedgers())
+    @Test func `a match is not lost while the only disk with its result restarts`() {
+        let stage = DiskStage()
         let (first, second) = (stage.add(isServer: false), stage.add(isServer: false))
         stage.add(hasDisk: false)
         stage.agree()
         stage.startOrdered()
-        stage.stop(second)
+        stage.store.stop([second])
         stage.ask(.cancel)
-        stage.stop(first)
+        stage.store.stop([first])
         stage.voters = [second]
         stage.restart(second)
         stage.wait(300_000)
@@ -133,10 +123,10 @@ import Testing
         let stage = DiskStage.single()
         let node = stage.nodes[0]
         stage.startOrdered()
-        let old = (node.header, node.records)
+        let old = stage.storedRooms(of: node)
         stage.ask(.cancel)
         stage.kill(node)
-        (node.header, node.records) = old
+        stage.store.replaceRooms(by: old)
         stage.restart(node)
         for player in 0..<4 { stage.signIn(player) }
         stage.playToLastCard()
@@ -150,9 +140,7 @@ import Testing
     @Test func `each match of a table has a result of its own, whose seeds were committed to`()
         throws
     {
-        let ledgers = StageLedgers()
-        ledgers.events = [.matchEnded, .matchStarted, .playerReported]
-        let stage = DiskStage.single(ledgers)
+        let stage = DiskStage.single { $0.events = [.matchEnded, .matchStarted, .playerReported] }
         var options = options(target: 1, turnSeconds: 0)
         options.hasStandIn = true
         for player in 0..<4 {
@@ -168,20 +156,18 @@ import Testing
         }
         let types = ["started", "reported", "ended", "started", "ended", "started"]
         #expect(
-            ledgers.received.map {
+            stage.store.received.map {
                 $0.body["type"]?.string?.split(separator: ".").last.map(String.init)
             } == types)
-        #expect(Set(ledgers.received.map(\.id)).count == types.count)
+        #expect(Set(stage.store.received.map(\.id)).count == types.count)
     }
 
     @Test func `without a webhook, only ordered matches are stored`() {
-        let ledgers = StageLedgers()
-        ledgers.hasWebhook = false
-        let stage = DiskStage.single(ledgers)
+        let stage = DiskStage.single { $0.hasWebhook = false }
         stage.seatFour()
         for _ in 0..<13 { stage.finishHand() }
         #expect(stage.table?.position.isOver == true)
-        #expect(ledgers.disks.values.allSatisfy { $0.head == 0 })
+        #expect(stage.store.disks.values.allSatisfy { $0.contents.entries.isEmpty })
     }
 
     /// `UPDATE=1` writes a missing file.
@@ -190,7 +176,7 @@ import Testing
         let stage = DiskStage.single()
         stage.startOrdered()
         stage.playToLastCard()
-        stage.ledgers?.hanging = [stage.nodes[0].id]
+        stage.nodes[0].isHanging = true
         stage.play()
         let room = try #require(stage.owner.server?.manager.rooms[stage.code]?.room)
         if getenv("UPDATE") != nil, access(path, F_OK) != 0 {

@@ -20,14 +20,19 @@ final class StageStore {
     private var jobs: [NodeID: [DiskJob]] = [:]
     private var request: ReplicaRequest?
     private var dialled: [NodeID: Set<NodeID>] = [:]
-    /// That of the next view; nil for one without a store.
-    var phase: StorePhase? = .inUse
-    /// Whether the voters leave the end of a migration undecided.
-    var holdsDecision = false
+    /// That of the next view.
+    var phase = StorePhase.inUse
+    /// Set these two before the first node.
+    var hasWebhook = true
+    var events: Set<WebhookEvent> = [.matchEnded]
     var isSiteDown = false
     /// Whether the next view counts the leases of all departed servers as over.
     var endsLeases = false
-    private(set) var results: [JSONValue] = []
+    private(set) var received: [(id: String, body: JSONValue)] = []
+
+    var results: [JSONValue] {
+        received.filter { $0.body["type"] == "match.ended" }.compactMap { $0.body["data"] }
+    }
 
     init(_ stage: DiskStage) { self.stage = stage }
 
@@ -38,7 +43,9 @@ final class StageStore {
 
         guard node.hasDisk else { return }
         let disk = disks[node.id] ?? MemoryStorage()
-        (disks[node.id], workers[node.id]) = (disk, StoreDisk(disk, events: [.matchEnded]))
+        (disks[node.id], workers[node.id]) = (
+            disk, StoreDisk(disk, events: hasWebhook ? events : [])
+        )
         machines[node.id] = StoreNode(
             node.instance, stamp: node.id.rawValue << 56 | node.number << 40)
     }
@@ -47,7 +54,7 @@ final class StageStore {
         (machines[node.id], jobs[node.id], dialled[node.id]) = (nil, nil, nil)
         for other in stage.nodes {
             dialled[other.id]?.remove(node.id)
-            other.server?.linkDown(stage.keeperLink(from: node, purpose: .store), now: stage.now)
+            other.server?.linkDown(stage.storeLink(from: node), now: stage.now)
         }
         for id in Array(machines.keys) {
             machines[id]?.linkDown(LinkID(node.id.rawValue), now: stage.now)
@@ -69,16 +76,14 @@ final class StageStore {
         }
     }
 
-    func list(after view: View?, with servers: [View.Server]) -> StoreView? {
+    func list(after view: View?, with servers: [View.Server]) -> StoreView {
         var list = view?.store ?? StoreView(replicas: [], minimum: 1, departed: [])
         if let request = request.take(), request.view == view?.number {
             (list.replicas, list.minimum) = (request.replicas, request.minimum)
             list.unlisted = request.learners
-            if request.endsMigration, !holdsDecision { phase = phase == .entering ? .inUse : nil }
+            if request.endsImport { phase = .inUse }
         }
-        guard let phase else { return nil }
         (list.phase, list.hasHadTwoDisks) = (phase, disks.count > 1)
-        if let view, view.store == nil { list.floor.view = view.number + 1 }
         if list.replicas.isEmpty {
             list.replicas = stage.nodes.filter { machines[$0.id] != nil }.prefix(3).map {
                 .init(node: $0.id, instance: $0.number, state: .founding)
@@ -104,17 +109,29 @@ final class StageStore {
     func announce() {
         var roster = StoreRoster()
         for node in stage.nodes {
-            var metadata = Metadata(
-                modes: node.isServer ? .server : .balancer,
-                state: stage.draining.contains(node.instance) ? .draining : .ready,
-                version: node.version, disk: node.disk, lineage: stage.lineage)
-            (metadata.capabilities, metadata.holdsKeepers) = (.ours, phase == .leaving)
-            metadata.deliversResults = node.hasDisk
-            roster.update(node.id, instance: node.number, node.status, metadata)
+            roster.update(node.id, instance: node.number, node.status, stage.metadata(of: node))
         }
         for id in Array(machines.keys) where !stage.isolated.contains(id) {
             machines[id]?.update(
                 view: stage.view, roster: roster, seesMajority: stage.seesMajority, now: stage.now)
+        }
+    }
+
+    /// Has the primary ask for the view that ends an import.
+    func endImport() {
+        machines[listed[0]]?.endImport(in: stage.view?.number ?? 0, now: stage.now)
+        stage.wait(100)
+    }
+
+    /// Replaces the rooms of all disks, and leaves their positions as they are.
+    func replaceRooms(by rooms: [RoomCode: SavedRoom]) {
+        for disk in disks.values {
+            let position = disk.contents.state.position!
+            let rows = Set(disk.contents.rooms.keys).union(rooms.keys).map {
+                StoreRow.room($0, rooms[$0])
+            }
+            try! disk.write(
+                [StoreBatch(base: position, position: position, rows: rows)], keepsLog: false)
         }
     }
 
@@ -142,9 +159,7 @@ final class StageStore {
                 isBusy = true
             }
         }
-        if let view = stage.view, request?.view == view.number,
-            !holdsDecision || request?.endsMigration == false
-        {
+        if let view = stage.view, request?.view == view.number {
             stage.choose(view.servers.map { node($0.id) })
         }
         return isBusy
@@ -162,17 +177,17 @@ final class StageStore {
                 .receive(
                     .store(stage.sent(batch)), on: LinkID(own.id.rawValue), from: own.id, now: now)
         case .deliver(let entry):
-            if !isSiteDown { results.append(try! JSONValue.parse(entry.data)) }
+            if !isSiteDown { received.append((entry.webhookID, try! JSONValue.parse(entry.body))) }
             machines[own.id]?.delivered(
                 entry.key, isSiteDown ? .failed(reason: "down", retryAfter: nil) : .accepted,
                 now: now)
         case .link(let servers):
             for other in servers.subtracting(dialled[own.id] ?? []).sorted().map(node) {
-                other.server?.linkUp(stage.keeperLink(from: own, purpose: .store), now: now)
+                other.server?.linkUp(stage.storeLink(from: own), now: now)
                 machines[own.id]?.linkUp(LinkID(other.id.rawValue), to: other.instance, now: now)
             }
             for other in (dialled[own.id] ?? []).subtracting(servers).sorted().map(node) {
-                other.server?.linkDown(stage.keeperLink(from: own, purpose: .store), now: now)
+                other.server?.linkDown(stage.storeLink(from: own), now: now)
                 machines[own.id]?.linkDown(LinkID(other.id.rawValue), now: now)
             }
             dialled[own.id] = servers
@@ -182,11 +197,6 @@ final class StageStore {
 }
 
 extension DiskStage {
-    static func withStore() -> DiskStage {
-        let stage = DiskStage()
-        stage.store = StageStore(stage)
-        return stage
-    }
 
     /// Adds voters with disks, and servers without.
     @discardableResult
@@ -195,6 +205,10 @@ extension DiskStage {
         let servers = (0..<servers).map { _ in add(hasDisk: false) }
         agree()
         return (disks, servers)
+    }
+
+    func storedRooms(of node: Node) -> [RoomCode: SavedRoom] {
+        store.disks[node.id]?.contents.rooms ?? [:]
     }
 
     func restartAll() {

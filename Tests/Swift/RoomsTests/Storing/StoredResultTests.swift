@@ -10,8 +10,8 @@ import Testing
 @testable import Rooms
 
 @Suite struct StoredResultTests {
-    private let stage = DiskStage.withStore()
-    private var store: StageStore { stage.store! }
+    private let stage = DiskStage()
+    private var store: StageStore { stage.store }
 
     @Test func `full disks do not count as agreeing`() {
         let (disks, _) = stage.found()

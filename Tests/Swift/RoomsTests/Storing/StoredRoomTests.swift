@@ -10,8 +10,8 @@ import Testing
 @testable import Rooms
 
 @Suite struct StoredRoomTests {
-    private let stage = DiskStage.withStore()
-    private var store: StageStore { stage.store! }
+    private let stage = DiskStage()
+    private var store: StageStore { stage.store }
 
     /// Plays one hand and a part of the next.
     @discardableResult

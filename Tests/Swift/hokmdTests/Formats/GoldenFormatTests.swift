@@ -58,7 +58,7 @@ import Testing
         }
     }
 
-    @Test(arguments: zip(GoldenFiles.all, [nil, nil, 2, 3] as [UInt16?]))
+    @Test(arguments: zip(GoldenFiles.all, [nil, nil, nil, 3] as [UInt16?]))
     func `only a supported release's hello leads to a link`(
         files: GoldenFiles, version: UInt16?
     ) throws {
@@ -66,15 +66,11 @@ import Testing
             var reader = WireReader(bytes.span.bytes)
             let hello = try Hello(from: &reader)
             #expect(hello.name == node && hello.cluster == "hokm")
-            let canLink = Metadata(version: files.release).canLink
-            let outdated = OutdatedPeers(instances: canLink ? [:] : [hello.node: hello.instance])
-            let offered = outdated.offer(.ours, as: .dialled(hello.node))
-            #expect(offered.common(with: hello.protocols) == version)
-            #expect((outdated.refusal(of: hello, ours: .ours) == nil) == (version != nil))
+            #expect(ProtocolRange.ours.common(with: hello.protocols) == version)
+            #expect(Metadata(version: files.release).canLink == (version != nil))
             var writer = WireWriter()
             hello.encode(into: &writer)
-            let announced: Capabilities = [.taggedRequests, .wholeProfiles, .tombstones, .store]
-            #expect(hello.capabilities == [.ofRelease03, files.hasStore ? announced : []])
+            #expect(hello.capabilities == (files.hasStore ? .ofRelease04 : []))
             let again = writer.bytes
             #expect(again.starts(with: bytes))
         }
@@ -86,14 +82,6 @@ import Testing
         #expect(frames.contains { if case .command = $0 { true } else { false } })
         #expect(frames.contains { if case .reply = $0 { true } else { false } })
         #expect(frames.contains { if case .relayed = $0 { true } else { false } })
-    }
-
-    @Test(arguments: [GoldenFiles(release: "0.3.0")])
-    func `the frames of keepers and of the ledger keep their format`(files: GoldenFiles) throws {
-        let feed: [FeedFrame] = try files.batched(.feed)
-        let answers: [KeeperFrame] = try files.batched(.keeper)
-        let ledger: [LedgerFrame] = try files.batched(.ledger)
-        #expect(!feed.isEmpty && !answers.isEmpty && !ledger.isEmpty)
     }
 
     @Test(arguments: GoldenFiles.all)

@@ -11,12 +11,11 @@ import Testing
 @testable import hokmd
 
 @Suite struct HandoverFormatTests {
-    private let hello = HandoverHello(formats: 1...1, version: "0.2.0", options: ["name": "b1"])
+    private let hello = HandoverHello(formats: 2...2, version: "0.4.0", options: ["name": "b1"])
     private let address = Address(ipv4: 0xC000_0201, port: 7946)
 
-    private func messages(_ format: HandoverFormat = .release03) throws -> [HandoverMessage] {
+    private func messages() throws -> [HandoverMessage] {
         let node = NodeInheritance(
-            format: format,
             players: .init(
                 listeners: [3, 4], linkInstance: 500, generation: 2, servers: [NodeID(name: "s1")]),
             gossip: GossipInheritance(
@@ -28,7 +27,7 @@ import Testing
         ]
         return [
             hello.message, node.message,
-            HandoverMessage(players: try players()[...], format: format),
+            HandoverMessage(players: try players()[...]),
         ]
             + steps.map { HandoverMessage($0) }
     }
@@ -67,56 +66,47 @@ import Testing
         return [seated, echo, outside, queued]
     }
 
-    private func recoded(_ message: HandoverMessage, _ format: HandoverFormat) throws
+    private func recoded(_ message: HandoverMessage) throws
         -> HandoverMessage
     {
         switch message.kind {
         case .hello: try HandoverHello(message).message
         case .node: try NodeInheritance(message).message
         case .players:
-            HandoverMessage(players: try message.players(format: format)[...], format: format)
+            HandoverMessage(players: try message.players()[...])
         default: message
         }
     }
 
-    @Test func `messages keep the bytes of format 1`() throws {
+    @Test func `messages keep the bytes of format 2`() throws {
         let (messages, golden) = (
-            try messages(), try GoldenFiles(release: "0.2.0").entries(of: "handover")
+            try messages(), try GoldenFiles(release: "0.4.0").entries(of: "handover")
         )
         #expect(messages.map { $0.header + $0.payload } == golden.map(\.bytes))
-        #expect(try messages.map { try recoded($0, .release03) } == messages)
+        #expect(try messages.map { try recoded($0) } == messages)
     }
 
-    @Test func `format 2 has all that format 1 has`() throws {
-        let players = try messages(.tagged)[2].players(format: .tagged)
-        #expect(try HandoverMessage(players: players[...], format: .release03) == messages()[2])
-    }
-
-    @Test(arguments: HandoverFormat.allCases)
-    func `a damaged message is refused, or decodes to a value that can be sent on`(
-        format: HandoverFormat
-    ) throws {
+    @Test func `a damaged message is refused, or decodes to a value that can be sent on`() throws {
         let seed = getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? .random(in: 0 ... .max)
         var random = SplitMix64(seed: seed)
-        for whole in try messages(format).prefix(3) {
+        for whole in try messages().prefix(3) {
             for _ in 0..<2_000 {
                 var message = whole
                 message.payload[.random(in: whole.payload.indices, using: &random)] = random.next()
                 if Bool.random(using: &random) { message.payload.removeLast() }
-                guard let once = try? recoded(message, format) else { continue }
-                #expect((try? recoded(once, format)) == once, "SEED=\(seed)")
+                guard let once = try? recoded(message) else { continue }
+                #expect((try? recoded(once)) == once, "SEED=\(seed)")
             }
         }
     }
 
     @Test func `a program without a common format is refused by its version`() throws {
         var newer = HandoverHello(
-            formats: 1...2, version: "0.4.0", options: ["name": "b1", "added": ""])
-        #expect(try newer.format(after: hello) == .tagged)
-        #expect(try hello.format(after: hello) == .release03)
+            formats: 2...3, version: "0.6.0", options: ["name": "b1", "added": ""])
+        try newer.requireFit(after: hello)
         newer.formats = 3...4
-        let failure = #expect(throws: Failure.self) { try newer.format(after: hello) }
-        #expect(failure?.reason.hasPrefix("version 0.4.0 does not read handover format 1") == true)
+        let failure = #expect(throws: Failure.self) { try newer.requireFit(after: hello) }
+        #expect(failure?.reason.hasPrefix("version 0.6.0 does not read handover format 2") == true)
     }
 
     @Test func `each balancer is found once among the machine's sockets`() {

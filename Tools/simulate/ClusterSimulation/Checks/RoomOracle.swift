@@ -247,12 +247,6 @@ final class RoomOracle {
         }
     }
 
-    /// Only a keeper may still have the room, without the step that ended it.
-    func droppedCopies(of instance: UInt64) {
-        histories[instance]?.safe = nil
-        histories[instance]?.acknowledged = 0
-    }
-
     // MARK: Questions
 
     private func name(of instance: UInt64) -> String {

@@ -20,60 +20,9 @@ extension PeerFrame {
     }
 }
 
-extension FeedFrame {
-    var summary: String {
-        if case .put(let stored) = self { "put \(stored.summary)" } else { "\(self)" }
-    }
-}
-
-extension KeeperFrame {
-    var summary: String {
-        if case .orphan(let stored) = self { "orphan \(stored.summary)" } else { "\(self)" }
-    }
-}
-
-extension StoredRoom {
-    fileprivate var summary: String {
-        "\(room) \(kind) \(epoch)/\(revision) of \(writer.id) batch \(sequence)"
-    }
-}
-
 extension SiteEntry {
     var summary: String {
         "\(key) \(event?.rawValue ?? "order") \(fingerprint % 1_000)\(isDelivered ? " delivered" : "")"
-    }
-}
-
-extension LedgerFrame {
-    var summary: String {
-        switch self {
-        case .store(let ticket, let entry): "store \(ticket) \(entry.summary)"
-        case .answer(let ticket, let entry): "answer \(ticket) \(entry?.summary ?? "-")"
-        case .changes(let peer, _, let through, let entries):
-            "changes \(peer) through \(through) \(entries.map(\.summary).joined(separator: ", "))"
-        default: "\(self)"
-        }
-    }
-}
-
-extension LedgerInput {
-    var summary: String {
-        switch self {
-        case .cluster(let view, let isKeeper): "view \(view.number), keeper: \(isKeeper)"
-        case .received(let batch, let link):
-            "\(batch.frames.map(\.summary).joined(separator: "; ")) on \(link.rawValue)"
-        default: "\(self)"
-        }
-    }
-}
-
-extension LedgerEffect {
-    var summary: String {
-        switch self {
-        case .send(let batch, let link): LedgerInput.received(batch, on: link).summary
-        case .deliver(let entry): "deliver \(entry.summary)"
-        case .needsLinks: "\(self)"
-        }
     }
 }
 

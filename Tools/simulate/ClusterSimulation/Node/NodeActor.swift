@@ -1,6 +1,5 @@
 internal import ClusterStore
 package import Core
-internal import Delivery
 internal import Game
 internal import Gateway
 internal import Gossip
@@ -20,10 +19,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private var own: NodeID { instance.id }
     private(set) var rooms: RoomsActor?
     private(set) var gateway: GatewayActor?
-    private var keeper: KeeperActor?
     private var store: StoreActor?
-    /// Both of these, as far as the node has them.
-    private var disks: [any DiskActor] = []
     private var stop = NodeStop.notBegun
     private var links = NodeLinks(own: NodeID(rawValue: 0), instance: 0, purposes: [])
     private var effects: [ActorEffect] = []
@@ -47,7 +43,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         if let gateway { next = min(next, gateway.nextDeadline) }
         if let deadline = rooms?.nextDeadline { next = min(next, Instant(milliseconds: deadline)) }
         return min(
-            next, store?.nextDeadline ?? .never, keeper?.nextDeadline ?? .never, stop.deadline)
+            next, store?.nextDeadline ?? .never, stop.deadline)
     }
 
     /// Whether the server's role will change again. The last change follows the end of the faults.
@@ -76,7 +72,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             links.wake(now: now, using: &generator)
             gateway?.wake(now: now)
             rooms?.wake(now: time)
-            for disk in disks { disk.wake(now: now) }
+            store?.wake(now: now)
             if reportAt <= now {
                 reportAt = .never
                 rooms?.reportLoad(now: time)
@@ -86,7 +82,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             guard let rooms, rooms.parksAtOnce else { break }
             rooms.park(now: time)
             gateway?.drain(over: .zero, now: now)
-        case .ended(let nodes): for disk in disks { disk.recordEnd(of: nodes, now: now) }
+        case .ended(let nodes): store?.recordEnd(of: nodes, now: now)
         case .view(let view): install(view, now: now)
         case .member(let member): update(member, now: now, using: &generator)
         case .keyring(let keyring):
@@ -139,8 +135,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
 
     private func start(_ member: Gossip.Member, now: Instant, using generator: inout Randomness) {
         instance = ServerInstance(id: member.id, instance: member.incarnation.instance)
-        let hasKeeper = clients.storage.keeperFiles != nil
-        var purposes: [LinkPurpose] = hasKeeper ? [.store, .keeper] : [.store]
+        var purposes: [LinkPurpose] = [.store]
         if member.metadata.modes.contains(.server) {
             rooms = RoomsActor(
                 instance: instance, wasSingleNode: clients.wasSingleNode(index),
@@ -155,10 +150,6 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         }
         links = NodeLinks(own: own, instance: instance.instance, purposes: purposes)
         store = clients.store.open(at: node, as: instance, links: links, rooms: rooms)
-        if hasKeeper {
-            keeper = KeeperActor(instance, on: node, links: links, rooms: rooms, clients: clients)
-        }
-        disks = ([store, keeper] as [(any DiskActor)?]).compactMap { $0 }
         if let rooms, let gateway {
             rooms.register(Self.local)
             gateway.linkUp(own, now: now)
@@ -169,7 +160,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private func update(_ member: Gossip.Member, now: Instant, using generator: inout Randomness) {
         let time = now.milliseconds
         rooms?.update(member, now: time)
-        for disk in disks { disk.update(member, now: now) }
+        store?.update(member, now: now)
         guard member.id == own else {
             links.updateMember(member, now: now, using: &generator)
             if let forged = rooms?.bugs.forgedView(without: member, after: rooms?.manager.map.view)
@@ -196,7 +187,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         clients.oracle.learned(view, by: instance)
         clients.site?.installed(view, at: node)
         rooms?.install(view, now: now.milliseconds)
-        for disk in disks { disk.install(view, now: now) }
+        store?.install(view, now: now)
         gateway?.install(view, now: now)
         if rooms == nil { effects.append(.ready) }
     }
@@ -216,12 +207,6 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             // The store needs the parked server, which relays its messages.
             store?.beginStop(now: now)
         case .storing where store?.hasStopped ?? true:
-            stop = .keeping
-            guard let keeper else { break }
-            (rooms, reportAt, store, disks) = (nil, .never, nil, [keeper])
-            links.stopAllButKeeper(now: now, using: &generator)
-            keeper.beginStop(now: now)
-        case .keeping where keeper?.hasStopped ?? true:
             stop = .done
             clients.stopped(index)
         default: return false
@@ -242,7 +227,6 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
                 }
             }
         } while store?.performEffects(into: &effects, now: now, using: &generator) == true
-            || keeper?.performEffects(into: &effects, now: now, using: &generator) == true
             || flushGateway(now: now)
     }
 
@@ -257,11 +241,6 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
                 links.send(.rooms, batch, on: WorldLinkID(link))
             case .sendToPeer(let batch, _, let link):
                 links.send(.peers, batch, on: WorldLinkID(link))
-            case .sendToKeeper(let batch, .local): keeper?.receive(batch, on: .local, now: now)
-            case .sendToKeeper(let batch, let link): links.send(.feed, batch, on: WorldLinkID(link))
-            case .sendToLedger(let batch, .local): keeper?.receive(batch, on: .local)
-            case .sendToLedger(let batch, let link):
-                links.send(.ledger, batch, on: WorldLinkID(link))
             case .sendToStore(let batch, .local): store?.receive(batch, on: .local, now: now)
             case .sendToStore(let batch, let link): links.send(.store, batch, on: WorldLinkID(link))
             case .answer(let ticket, let answer):
@@ -313,17 +292,13 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
 
     // MARK: Links
 
-    private func disk(of link: NodeLinks.Route) -> (any DiskActor)? {
-        link.purpose == .store ? store : keeper
-    }
-
     private func handle(_ event: NodeLinks.Event, now: Instant) {
         let time = now.milliseconds
         switch event {
         case .up(let link) where link.isOfOwnDisk:
-            disk(of: link)?.linkUp(link.serverLink.id, to: link.serverLink.peer, now: now)
+            store?.linkUp(link.serverLink.id, to: link.serverLink.peer, now: now)
         case .down(let link) where link.isOfOwnDisk:
-            disk(of: link)?.linkDown(link.serverLink.id, now: now)
+            store?.linkDown(link.serverLink.id, now: now)
         case .up(let link):
             // A lobby considers a server full from the loss of a link until its next report.
             if link.purpose == .node { reportedLoad = nil }
@@ -359,10 +334,6 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
                 if type == .store {
                     store?.receive(try FrameBatch(decoding: payload), on: id, now: now)
                 }
-                if type == .feed {
-                    keeper?.receive(try FrameBatch(decoding: payload), on: id, now: now)
-                }
-                if type == .ledger { keeper?.receive(try FrameBatch(decoding: payload), on: id) }
                 return
             }
             let message = try ServerLinkMessage(type, decoding: payload)

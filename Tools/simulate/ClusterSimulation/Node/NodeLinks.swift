@@ -70,7 +70,7 @@ final class NodeLinks {
     private let own: NodeID
     private let listeningHub: Hub
     private let diallingHubs: [Hub]
-    /// The servers that the node's keeper and store link to, and what is needed to dial them.
+    /// The servers that the node's store links to, and what is needed to dial them.
     private var keptServers: [LinkPurpose: Set<NodeID>] = [:]
     private var members: [NodeID: Member] = [:]
     private var sockets: [WorldLinkID: Connection] = [:]
@@ -143,20 +143,6 @@ final class NodeLinks {
         let changed = servers.symmetricDifference(keptServers[purpose] ?? []).sorted()
         keptServers[purpose] = servers
         for member in changed.compactMap({ members[$0] }) {
-            updateMember(member, now: now, using: &generator)
-        }
-    }
-
-    /// Closes all links but those of the node's keeper, and accepts no more.
-    func stopAllButKeeper(now: Instant, using generator: inout Randomness) {
-        for hub in hubs where hub.purpose != .keeper {
-            hub.isStopped = true
-            for (_, connection) in hub.connections.sorted(by: { $0.key.rawValue < $1.key.rawValue })
-            {
-                end(connection, .closed, now: now, using: &generator)
-            }
-        }
-        for (_, member) in members.sorted(by: { $0.key < $1.key }) {
             updateMember(member, now: now, using: &generator)
         }
     }

@@ -10,8 +10,6 @@ enum NodeStop: Equatable {
     case parking(until: Instant)
     /// The node's replica waits for another disk, or for other servers that stop.
     case storing
-    /// The node's keeper does the latter.
-    case keeping
     case done
 
     static let parkTimeMax = Duration.seconds(3)
@@ -21,7 +19,7 @@ enum NodeStop: Equatable {
     var deadline: Instant {
         switch self {
         case .draining(let until), .parking(let until): until
-        case .notBegun, .closingSockets, .storing, .keeping, .done: .never
+        case .notBegun, .closingSockets, .storing, .done: .never
         }
     }
 }

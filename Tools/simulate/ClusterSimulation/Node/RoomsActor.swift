@@ -21,7 +21,7 @@ final class RoomsActor {
     private var members: [NodeID: Gossip.Member] = [:]
     private var draining: Set<ServerInstance> = []
     private var regions: [NodeID: String] = [:]
-    private var roster = KeeperRoster()
+    private var roster = ServerRoster()
     private var seesMajority = true
     private var hasJoined = false
     private let watch: ServerWatch
@@ -77,8 +77,7 @@ final class RoomsActor {
 
     var isDrained: Bool { manager.isDrained(hasOtherServer: hasOtherServer) || manager.isParked }
     /// Whether a stop stores the rooms before it closes the players' sockets.
-    var parksAtOnce: Bool { !hasOtherServer && !server.storageStatus.keepers.isEmpty }
-    var storageStatus: StorageStatus { read { $0.storageStatus } }
+    var parksAtOnce: Bool { !hasOtherServer && !server.storageStatus.replicas.isEmpty }
     var hasParked: Bool { server.hasParked }
 
     /// The change of the node's metadata for a `ready` effect.
@@ -118,7 +117,7 @@ final class RoomsActor {
         }
         members[member.id] = member.status.isPresent ? member : nil
         roster.update(
-            member.id, instance: member.incarnation.instance, member.status, member.metadata)
+            member.id, member.status, member.metadata)
         regions[member.id] = member.metadata.region
         draining = Set(
             members.values.filter { $0.metadata.state == .draining }
@@ -197,18 +196,10 @@ final class RoomsActor {
                 view \(batch.view)
                 """)
             message = .peers(bugs.receiving(batch, from: link.peer))
-        case .keeper(let batch):
-            clients.reader?(
-                "\(id) receives \(batch.frames.map(\.summary)) from keeper \(link.peer.id), view \(batch.view)"
-            )
-            needsCheck = true
         case .store(let batch):
             clients.store.trace(batch, "the server \(id) receives from \(link.peer.id)")
             watch.received(batch, now: now)
             needsCheck = true
-        case .ledger(let batch):
-            clients.reader?(
-                "\(id) receives \(batch.frames.map(\.summary)) from ledger \(link.peer.id)")
         default: break
         }
         run { $0.receive(message, on: link.id, from: link.peer.id, now: now) }
@@ -262,10 +253,6 @@ final class RoomsActor {
                 server.receive(answers, from: peer, now: now)
             }
             return .sendToPeer(bugs.sending(batch), peer, on: link)
-        case .sendToKeeper(let batch, let link):
-            clients.reader?("\(id) sends \(batch.frames.map(\.summary)) to keeper link \(link)")
-            needsCheck = true
-            return effect
         case .sendToStore(let batch, let link):
             clients.store.trace(batch, "the server \(id) sends on link \(link.rawValue)")
             watch.sent(batch, on: link, now: now)

@@ -30,7 +30,6 @@ package final class SimulatedPlayers: ExternalClients {
     let disconnectDelays: ClosedRange<Int>?
     /// Whether players give up their seats after the match, so that its room ends at once.
     var leavesTables = false
-    var startsMatches = true
     var generator: Randomness
     private var tables: [PlayerTable] = []
     private var playerOf: [SocketID: PlayerActor] = [:]
@@ -112,7 +111,6 @@ package final class SimulatedPlayers: ExternalClients {
     package func ended(node: Int, now: Instant) {
         if gatewayNodes.contains(node) { areSeatsUnknown = true }
         store.ended(node: node, now: now)
-        storage.keeperFiles?[node]?.close()
         if runningNodes[node] != nil { storage.lastCrash = now }
         runningNodes[node] = nil
         oracle.ended(node: node)
@@ -166,10 +164,6 @@ package final class SimulatedPlayers: ExternalClients {
         oracle.instances(of: code).contains(where: store.rooms.mustReturn)
     }
 
-    var storageStatuses: [StorageStatus] {
-        runningNodes.values.compactMap(\.actor.rooms?.storageStatus)
-    }
-
     /// Seconds since 1970.
     var wallClock: UInt64 { 1_700_000_000 + UInt64(now.nanoseconds / 1_000_000_000) }
 
@@ -221,7 +215,7 @@ package final class SimulatedPlayers: ExternalClients {
         for index in tables.indices.reversed() where tables[index].isConcluded {
             statistics.matches += 1
             tables.remove(at: index)
-            if faultsEndedAt == nil, startsMatches { addTable() }
+            if faultsEndedAt == nil { addTable() }
         }
         if fault == nil { fault = oracle.fault }
         defer { effects = [] }

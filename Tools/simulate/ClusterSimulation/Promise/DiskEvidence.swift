@@ -22,8 +22,6 @@ final class DiskEvidence {
         let entry: SiteEntry
         let result: JSONValue?
         let writtenAt: Instant
-        /// Whether a ledger had it first.
-        let isOfLedger: Bool
         var machines: Set<String> = []
     }
 
@@ -46,7 +44,7 @@ final class DiskEvidence {
 
     init(in run: StoreRun) { self.run = run }
 
-    func written(_ entries: some Sequence<SiteEntry>, on machine: String, byLedger: Bool = false) {
+    func written(_ entries: some Sequence<SiteEntry>, on machine: String) {
         for entry in entries {
             let key = entry.key
             guard entry.isOrder || entry.isResult, !entry.isPruned else { continue }
@@ -54,8 +52,7 @@ final class DiskEvidence {
                 let result = entry.isResult ? try? JSONValue.parse(entry.data) : nil
                 facts[key, default: []].append(
                     Fact(
-                        entry: entry, result: result, writtenAt: run.clients.now,
-                        isOfLedger: byLedger))
+                        entry: entry, result: result, writtenAt: run.clients.now))
             }
             for index in facts[key]?.indices ?? 0..<0
             where (facts[key]?[index].entry).map(entry.covers) == true {
@@ -67,9 +64,8 @@ final class DiskEvidence {
     /// Describes why none of these facts may be shown yet; nil if one may.
     func weakness(of facts: [Fact]) -> String? {
         guard !facts.isEmpty else { return "no disk has it" }
-        // The ledgers of release 0.3.0 count only the disks that they reach.
         return facts.contains {
-            $0.machines.count >= 2 || $0.writtenAt < needsTwoSince || $0.isOfLedger
+            $0.machines.count >= 2 || $0.writtenAt < needsTwoSince
         }
             ? nil : "only one machine of three has it"
     }

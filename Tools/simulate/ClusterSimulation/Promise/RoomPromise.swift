@@ -109,13 +109,6 @@ final class RoomPromise {
         clients.storage.happened(.endOfRoom)
     }
 
-    /// As in release 0.3.0, neither a room's last frames nor the removal of its copies wait for a keeper.
-    func isEndingOnKeepers(_ instance: UInt64) {
-        isEnding(instance)
-        rooms[instance]?.latest = nil
-        clients.oracle.droppedCopies(of: instance)
-    }
-
     func ended(_ instance: UInt64, at version: UInt64 = 0) {
         if rooms[instance]?.stage != .ended { rooms[instance]?.lastVersion = version }
         rooms[instance]?.stage = .ended

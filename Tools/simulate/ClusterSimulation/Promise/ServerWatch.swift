@@ -19,9 +19,6 @@ final class ServerWatch {
     private var waitingSince: Milliseconds?
     /// Whether a long wait has ended since the last update.
     private var hasWaited = false
-    /// The rooms that have ended while the keepers were in use. The store must not get them.
-    private var endedOnKeepers: [UInt64] = []
-    private var usesStore: Bool?
     private var viewNumber: UInt64 = 0
 
     /// A shorter wait is no reason to play on without the store.
@@ -32,14 +29,6 @@ final class ServerWatch {
     /// Answers count only in their own view.
     func installed(_ view: View, now: Milliseconds) {
         viewNumber = view.number
-        if exchange(&usesStore, with: view.usesStore) == !view.usesStore {
-            run.clients.storage.happened(.changeOfSides)
-            waitingSince = nil
-            for room in exchange(&endedOnKeepers, with: [])
-            where (run.clients.oracle.histories[room]?.code).map(run.clients.isRunning) == false {
-                run.rooms.ended(room)
-            }
-        }
         startWaiting(now: now)
     }
 
@@ -52,7 +41,6 @@ final class ServerWatch {
     }
 
     func sent(_ batch: FrameBatch<StoreFrame>, on link: LinkID, now: Milliseconds) {
-        if batch.frames.contains(.migration(.done)) { run.clients.storage.happened(.vote) }
         for case .command(let number, let command) in batch.frames {
             (latest, waitingSince) = ((number, link), waitingSince ?? now)
             if case .remove(_, let instance, _) = command { run.rooms.isEnding(instance) }
@@ -60,7 +48,6 @@ final class ServerWatch {
     }
 
     func received(_ batch: FrameBatch<StoreFrame>, now: Milliseconds) {
-        if batch.frames.contains(.migration(.ready)) { run.clients.storage.happened(.pause) }
         // A primary of a later view answers nothing until the server has that view.
         for case .primary in batch.frames where batch.view > viewNumber { startWaiting(now: now) }
         for case .reply(let number, _) in batch.frames where number == latest?.number {
@@ -86,18 +73,13 @@ final class ServerWatch {
             dealtAnew: counters.roomsDealtAnew - before.roomsDealtAnew)
         run.clients.oracle.expect(counters.recordsUnusable == 0, .stored, "a record is unusable")
         let isStoreDown =
-            usesStore == true && isUnanswered(at: now)
+            isUnanswered(at: now)
             && run.faults.mayStopCommits(at: run.clients.now)
         hasWaited = false
         for room in rooms.keys where !statuses.contains(where: { $0.instance == room }) {
             let version = rooms.removeValue(forKey: room)?.version ?? 0
             guard counters.roomsGivenAway == before.roomsGivenAway else { continue }
-            if usesStore == true {
-                run.rooms.ended(room, at: version)
-            } else {
-                run.rooms.isEndingOnKeepers(room)
-                endedOnKeepers.append(room)
-            }
+            run.rooms.ended(room, at: version)
         }
         var restored: [UInt64] = []
         for status in statuses {

@@ -144,7 +144,7 @@ final class SimulatedSite: ExternalClients {
         if orderAt <= now {
             orderAt = isCalm ? .never : moment(in: 0...pauseMax)
             let open = matches.filter { !oracle.hasResult($0.id) }
-            if !isCalm, players.startsMatches, open.count < Self.openMatchesMax {
+            if !isCalm, open.count < Self.openMatchesMax {
                 // Codes have 30 bits, so the site pretends that two IDs have one hash.
                 let other = random.chance(0.2) ? open.randomElement(using: &random) : nil
                 matches.append(OrderedMatch(matches.count + 1, site: self, firstCode: other?.room))

@@ -8,8 +8,6 @@ final class StorageConditions {
     /// The moments at which a fault is most likely to do harm.
     enum Moment: Equatable {
         case write, endOfHand, endOfRoom, restore
-        /// A server pauses its rooms for a migration, reports that it is done, or changes sides.
-        case pause, vote, changeOfSides
     }
 
     let durability: Durability
@@ -22,8 +20,6 @@ final class StorageConditions {
     var lastCrash = Instant.origin
     /// Set to nil when this moment has come.
     var awaited: Moment?
-    /// The files of each node; nil in a run without keepers.
-    var keeperFiles: [Int: KeeperFiles]?
 
     init(_ durability: Durability) { self.durability = durability }
 

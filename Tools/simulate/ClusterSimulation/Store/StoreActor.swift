@@ -9,7 +9,7 @@ internal import Simulation
 
 /// Drives the product's `StoreNode` on a simulated node with a durable disk. It stands in for the
 /// links to the servers, and for the requests to the site.
-final class StoreActor: DiskActor {
+final class StoreActor {
     private struct Post {
         let entry: SiteEntry
         var at: Instant

@@ -68,9 +68,7 @@ extension InjectedClusterBug {
 
     private func changing(_ frame: StoreFrame, _ stored: MemoryStorage.Contents?) -> StoreFrame {
         switch (self, frame) {
-        case (.removalIgnored, .command(let number, .remove(_, _, nil))),
-            (.roomsNotImported, .command(let number, .migration(.room))),
-            (.entriesNotImported, .command(let number, .adopt)):
+        case (.removalIgnored, .command(let number, .remove(_, _, nil))):
             return .command(number, .barrier)
         case (.laterSavesIgnored, .command(let number, .save(let code, let room, let entry))):
             var first = stored?.rooms[code] ?? room
@@ -83,9 +81,6 @@ extension InjectedClusterBug {
         case (.entryNotFound, .reply(let number, .entry)): return .reply(number, .entry(nil))
         case (.prunedIDForgotten, .reply(let number, .entry(let entry?))) where entry.isPruned:
             return .reply(number, .entry(nil))
-        case (.entriesNotExported, .reply(let number, .exported(var page))):
-            page.entries = []
-            return .reply(number, .exported(page))
         default: return frame
         }
     }

@@ -32,7 +32,7 @@ final class StoreOperator {
 
     func remainingProblem(in world: World) -> String? {
         let running = run.files.filter { $0.actor != nil }
-        guard !running.isEmpty, world.viewCheck.latest?.usesStore != false else { return nil }
+        guard !running.isEmpty else { return nil }
         guard committedAt > run.faults.nodeChangedAt,
             committedAt.duration(to: world.now) < Self.patience * 2
         else {
@@ -53,7 +53,7 @@ final class StoreOperator {
         let since = max(
             isDraining ? .origin : committedAt, actedAt, run.clients.faultsEndedAt ?? .origin)
         guard since.duration(to: world.now) >= Self.patience,
-            world.viewCheck.latest?.usesStore == true, let list = world.viewCheck.latest?.store
+            let list = world.viewCheck.latest?.store
         else { return }
         actedAt = world.now
         act(on: list, in: &world)

@@ -61,7 +61,8 @@ final class StoreRun {
     func apply(to world: inout World, sharesMachines: Bool = true, cloud: Cloud? = nil) {
         if sharesMachines, seed % 2 == 1 { Machines(seed: seed).apply(to: &world) }
         if world.machineOfNode(0).isEmpty { world.machineOfNode = { "m\($0)" } }
-        (world.usesStore, machineOfNode) = (true, world.machineOfNode)
+        world.addsNodesLate = true
+        machineOfNode = world.machineOfNode
         world.control(scales: cloud != nil) { [self] world in
             let next = cloud?.control(&world, haveFaultsEnded: clients.faultsEndedAt != nil)
             reviewFiles()

@@ -18,7 +18,7 @@ package struct Kill {
         nodes count: Int, trials: Int, seed: UInt64, isMachineUp: Bool = true, links: Bool = false
     ) {
         var world = Scenario.cluster(of: count, seed: seed) { _ in
-            links ? [LinkKeeper()] : []
+            links ? [LinkHolder()] : []
         }
         var random = Randomness(seed: seed)
         world.run(for: .seconds(2))

@@ -1,7 +1,7 @@
 internal import Game
 
-// Release 0.3.0 has only the tags up to `silent`. It sends the next five requests as the `replay` of
-// a hand that no match has, and so does the released library. No later request is added here.
+// The released library `PlayerProtocol` has only the tags up to `silent`. It shows the next five requests as the
+// `replay` of a hand that no match has, as release 0.3.0 did. No later request is added here.
 extension RoomRequest {
     /// The parser limits a client's `replay` to this hand, so that it never means another request.
     public static let handMax = firstNumbered - 1

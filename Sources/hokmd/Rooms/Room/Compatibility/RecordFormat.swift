@@ -1,7 +1,7 @@
-/// The first byte of a room's record. Servers read both formats. They write the first as long as a
-/// cluster may go back to release 0.3.0 with its stored rooms.
+/// The first byte of a room's record. Servers read both formats. They write the first, which is shorter, until
+/// one of its four oldest parts needs a further field.
 enum RecordFormat: UInt8 {
-    /// The four parts of that release lack their lengths, so no field can be appended to them.
+    /// The parts of release 0.3.0 lack their lengths, so no field can be appended to them.
     case release03 = 1
     case tagged
 

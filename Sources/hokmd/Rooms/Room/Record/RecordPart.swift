@@ -16,7 +16,7 @@ protocol RecordPart: SendableMetatype {
 /// A reader skips the parts that it lacks, and the fields that a later release has appended to one.
 struct RecordParts {
     var format = RecordFormat.release03
-    /// A new part goes at the end, since release 0.3.0 reads nothing after a part that it lacks.
+    /// A new part goes at the end, since it may extend an earlier one.
     var all: [any RecordPart.Type] = [
         SiteRecord.self, SpectatorRecord.self, TableNotes.self, Subscribers.self, StoreDuty.self,
         StakeRecord.self, TimeUsages.self,

@@ -2,7 +2,7 @@ internal import Core
 internal import Game
 internal import PlayerProtocol
 
-/// The fields of `SiteState` that `SiteRecord` lacks, because release 0.3.0 reads that part too.
+/// The fields of `SiteState` that `SiteRecord` lacks, because that part has no length in a record of format 1.
 enum StakeRecord: RecordPart {
     static let tag: UInt8 = 0x56
 

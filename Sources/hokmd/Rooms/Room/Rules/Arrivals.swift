@@ -9,8 +9,6 @@ struct Arrival {
     /// The id of the client's request.
     let id: Int64?
     var profile = ClientProfile()
-    /// Whether the gateway lacks `Capabilities.wholeProfiles`.
-    var isFromOlderGateway = false
 
     var level: Int { profile.level }
     /// The number by which a room recognises the client.
@@ -117,7 +115,7 @@ enum Arrivals {
         _ arrival: Arrival, on seat: Seat, from version: UInt64, wasReached: Bool,
         in room: inout RoomState
     ) throws(ErrorCode) {
-        try Restarts.playerReturns(to: seat, from: version, isTrusted: false, in: &room)
+        Restarts.endHold(in: &room)
         defer { Restarts.explain(to: arrival.connection(to: seat), from: version, in: &room) }
         room.players[seat]?.resume(level: arrival.level, atVersion: room.table.version)
         room.setOnline(true, seat)
@@ -199,9 +197,7 @@ enum Arrivals {
         {
             throw .badToken
         }
-        if let seat {
-            try Restarts.playerReturns(to: seat, from: rejoin.version, isTrusted: true, in: &room)
-        }
+        if seat != nil { Restarts.endHold(in: &room) }
         room.audience.remove(session)
         // Holds the answer back until the successor confirms that this server still owns the room.
         room.audience.markChanged()
@@ -247,7 +243,7 @@ enum Arrivals {
         if let seat { room.restoration.fork?.seats.remove(seat) }
         if seat == nil { Removals.register(arrival, in: &room) }
         var connection = arrival.connection(to: seat)
-        connection.hasExtras = Subscribers.register(arrival, in: &room)
+        connection.hasExtras = arrival.level > 1 && arrival.profile.hasExtras
         let attached = Attached(
             room: room.code, seat: seat, roomInstance: room.instance, version: version,
             level: arrival.level)

@@ -4,38 +4,9 @@ internal import PlayerProtocol
 
 /// How a room that was restored from a record continues when its players return.
 enum Restarts {
-    /// Lets the room's time run again, and deals anew if players have seen a later state than its own.
-    ///
-    /// - Parameters:
-    ///   - version: the latest one that the seat's player has seen.
-    ///   - isTrusted: whether a gateway named it. A client may lie to get rid of bad cards, so a second
-    ///     player must confirm it.
-    /// - Throws: `unavailable` until then.
-    static func playerReturns(
-        to seat: Seat, from version: UInt64, isTrusted: Bool, in room: inout RoomState
-    ) throws(ErrorCode) {
-        guard room.restoration.heldUntil != nil else { return }
-        guard var doubt = room.restoration.doubt, version > room.table.version else {
-            room.restoration.doubt = nil
-            return endHold(in: &room)
-        }
-        doubt.witnesses.insert(seat)
-        room.restoration.doubt = doubt
-        let players = room.players.seats { $0.offlineSince == nil }.count
-        if isTrusted || doubt.witnesses.count >= min(2, players) { return endHold(in: &room) }
-        if let session = room.players.places[seat.index].inputs?.session {
-            room.audience.beginAwaiting(session, now: room.now)
-        }
-        throw .unavailable
-    }
-
+    /// Lets the room's time run again.
     static func endHold(in room: inout RoomState) {
-        guard room.restoration.heldUntil != nil else { return }
-        room.audience.markChanged()
-        if let doubt = room.restoration.doubt, !doubt.witnesses.isEmpty {
-            room.needsCheckpoint = room.dealAnew(skipping: doubt.skip)
-        }
-        (room.restoration.heldUntil, room.restoration.doubt) = (nil, nil)
+        if room.restoration.heldUntil.take() != nil { room.audience.markChanged() }
     }
 
     /// Tells a player why the hand is not the one that the player last saw. A client that has lost its

@@ -1,14 +1,7 @@
 internal import Game
 
-/// What a room remembers of having been restored from a keeper's record.
+/// What a room remembers of having been restored from the store.
 struct Restoration {
-    /// A record that should be exact, but may be outdated because its server went on without keepers.
-    struct Doubt {
-        /// How far the version must jump if it is.
-        let skip: UInt64
-        /// The seats whose players have named a later version.
-        var witnesses: Set<Seat> = []
-    }
 
     /// No token expires before this time. A room that comes from a record has tokens that were
     /// issued by another clock, and its servers may have been down.
@@ -22,7 +15,6 @@ struct Restoration {
     var wasOutdated = false
     /// Until when the room's time stands still, unless a player returns first.
     var heldUntil: Milliseconds?
-    var doubt: Doubt?
     /// The version of the exact record, and the seats whose players have not had the state since. If the
     /// table had played on without the store, their later versions belong to another history.
     var fork: (version: UInt64, seats: Set<Seat>)?

@@ -14,7 +14,6 @@ struct RoomState {
     private(set) var table: Table
     var players = Players()
     var spectators = Spectators()
-    var subscribers = Subscribers()
     var bans = SeatBans()
     var audience = Audience()
     var timeUsages = TimeUsages()
@@ -25,7 +24,7 @@ struct RoomState {
     private(set) var rematchAt: Milliseconds?
     /// Set from a deal until `WaitingLine` has used it, at the end of the same change.
     var isDealFresh = false
-    /// Set by a change that no restart may undo, until the room's record is written.
+    /// Set by a change that no restart may undo, until the room's `StoreGate` has seen it.
     var needsCheckpoint = false
     var duty = StoreDuty.nothing
     var restoration = Restoration()
@@ -85,22 +84,22 @@ struct RoomState {
 
     // MARK: After a restart
 
-    /// Prepares a room that was read from a keeper's record.
+    /// Prepares a room that was read from the store.
     ///
     /// - Returns: false if the match can't continue.
-    mutating func restore(from kind: StoredRoom.Kind, inView view: UInt64) -> Bool {
+    mutating func restore(isExact: Bool, inView view: UInt64) -> Bool {
         // If players have seen a later state, the version jumps into the range of this view. A view
         // restores a room at most once, so no two histories get the same versions.
         let step = Restoration.versionStep
         let versions = (view - min(table.version / step, view - 1)) * step
         (restoration.wasRestored, restoration.heldUntil) = (true, now + Restoration.holdMax)
         restoration.wasRestoredHere = true
-        if kind != .final {
-            players.skipTokens(
-                Restoration.tokensSkipped(inView: view), ofSeats: options.bindsTokensToSeats)
-        }
-        if kind == .exact { restoration.doubt = Restoration.Doubt(skip: versions) }
-        return kind != .checkpoint || dealAnew(skipping: versions)
+        players.skipTokens(
+            Restoration.tokensSkipped(inView: view), ofSeats: options.bindsTokensToSeats)
+        guard isExact else { return dealAnew(skipping: versions) }
+        // A client's version is no evidence, so no player can force a new deal.
+        restoration.fork = (table.version, Set(players.seats { _ in true }))
+        return true
     }
 
     /// Continues from an outdated state. Connected sessions start again, since no events lead there.

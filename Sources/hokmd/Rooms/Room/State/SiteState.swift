@@ -5,7 +5,7 @@ internal import Link
 internal import PlayerProtocol
 
 /// What a room stores for a game site: its signed users, its order, and its results until the
-/// ledgers have them. Most rooms without a site have none of this.
+/// store has them. Most rooms without a site have none of this.
 struct SiteState {
     /// How the players came together, unless they chose the table themselves. No other player gets
     /// a seat then.
@@ -51,7 +51,7 @@ struct SiteState {
     /// The match that has no result yet, if the site gets one.
     var sheet: MatchSheet?
     var countdown: Countdown?
-    /// In the order in which they go to the ledgers, each with the first revision that has it.
+    /// In the order in which they go to the store, each with the first revision that has it.
     var unstored: [(event: SiteEvent, revision: UInt64)] = []
     /// Set if the room ends as soon as nothing is `unstored`.
     var closing: MatchEnding.Reason?
@@ -62,7 +62,7 @@ struct SiteState {
     var placed: PlacedOrder? { if case .order(let placed) = origin { placed } else { nil } }
     var pool: String? { if case .matchmaker(let pool) = origin { pool } else { nil } }
 
-    /// The first revision that players may not see, because the ledgers lack its order or result.
+    /// The first revision that players may not see, because the store lacks its order or result.
     var heldRevision: UInt64? { unstored.first { $0.event.holdsPlayers }?.revision }
 
     func user(_ key: UInt64) -> String? { users.first { $0.key == key }?.id }
@@ -93,7 +93,7 @@ struct PlacedOrder: Equatable {
     let view: UInt64
 }
 
-/// Something that a room has to put into the ledgers. Times are seconds since 1970.
+/// Something that a room has to put into the store. Times are seconds since 1970.
 enum SiteEvent: Equatable {
     case ordered
     case started(MatchSheet, time: UInt64)

@@ -1,0 +1,211 @@
+import ClusterStore
+internal import Core
+import Delivery
+import Dispatch
+import Glibc
+import Gossip
+import Import
+import Link
+import Logging
+import Platform
+import PlayerProtocol
+import Store
+import StoreFile
+import Synchronization
+
+/// Takes what a node has outside the store to the primary: `results.db`, `rooms.db`, and each `ForeignFile`. The
+/// site may still lack these results, and their IDs must stay used.
+///
+/// It blocks on a queue of its own. A file gets the ending `.old` only when a store in use has its data. After a
+/// crash the export begins again, which changes no stored entry.
+final class FileExport: Sendable {
+    /// A part of the encoded `FormerRooms`: the answer to a query with an `offset`.
+    struct RoomsPart: Codable {
+        /// In URL-safe base64; empty after the last part.
+        var bytes: String
+        /// The IDs of the other nodes that have had a `results.db`.
+        var peers: [String]
+    }
+
+    private struct State {
+        /// The latest view for which a round was queued. Any refill may leave a file, and a view follows it.
+        var queued: (lineage: UInt64, number: UInt64) = (0, 0)
+        /// The view in which the export began that has sent all of `results.db`.
+        var resultsSentSince: View?
+        /// The encoded `FormerRooms`, until the store is in use.
+        var rooms: [UInt8]
+        var peers: [NodeID] = []
+        var hasUnsent: Bool
+        var obstacle: String?
+    }
+
+    private let disk: StoreThread
+    private let former: FormerFiles
+    private let queries: NodeQueries
+    private let log: Logger
+    private let queue = DispatchQueue(label: "file-export")
+    private let state: Mutex<State>
+
+    private static let retrySeconds: UInt32 = 1
+    /// Encoded as text, a part still fits into an answer.
+    private static let partBytes = QueryLimits.answerBytesMax / 2
+
+    init(_ disk: StoreThread, found: FormerRoomsCheck.Found, _ queries: NodeQueries, log: Logger) {
+        let folder = disk.meter.totals.folder
+        self.disk = disk
+        self.queries = queries
+        self.log = log
+        former = FormerFiles(in: folder)
+        let hasForeignFile = (try? ForeignFile.paths(in: folder))?.isEmpty == false
+        state = Mutex(
+            State(rooms: found.rooms.plainBytes, hasUnsent: former.exist || hasForeignFile))
+        disk.meter.record(loss: found.loss)
+        // Only a `rooms.db` is read again after the start.
+        if !former.exist { MoveMarker(in: folder).remove() }
+    }
+
+    /// Whether a file has data that the store may lack.
+    var hasUnsent: Bool { state.withLock { $0.hasUnsent } }
+    var obstacle: String? { state.withLock { $0.obstacle } }
+
+    func start() {
+        queries.gossip.subscribe { [self] update in
+            guard update.snapshot.establishedPrimary != nil,
+                let present = update.snapshot.view.map({ ($0.lineage, $0.number) }),
+                state.withLock({ exchange(&$0.queued, with: present) }) != present
+            else { return }
+            queue.async { while !self.runRound() { sleep(Self.retrySeconds) } }
+        }
+    }
+
+    /// Answers the primary's `RoomImport`. That also confirms that the store has this node's results.
+    func rooms(for query: NodeQuery) -> NodeAnswer {
+        let view = queries.gossip.snapshot.view
+        guard let view, view.awaitsImport, hasSentResults(in: view) else {
+            return .refused(.unavailable, obstacle ?? "the files of \(queries.node.name)")
+        }
+        let offset = max(0, query.parameters["offset"].flatMap { Int($0) } ?? 0)
+        let part = state.withLock { Array($0.rooms.dropFirst(offset).prefix(Self.partBytes)) }
+        let peers = state.withLock { $0.peers.map { String($0.rawValue) } }
+        return .json(RoomsPart(bytes: Base64URL.encode(part), peers: peers).encodedJSON)
+    }
+
+    /// A recovery may have lost what was sent. It changes the lineage, or lowers the floor.
+    private func hasSentResults(in view: View) -> Bool {
+        guard let since = state.withLock({ $0.resultsSentSince }),
+            let before = since.store?.floor, let floor = view.store?.floor
+        else { return false }
+        return since.lineage == view.lineage && before <= floor
+    }
+
+    // MARK: Rounds
+
+    /// Returns false if it has to be repeated.
+    private func runRound() -> Bool {
+        guard let view = queries.gossip.snapshot.view,
+            let foreign = disk.foreignFiles(of: view.lineage)
+        else { return false }
+        if !foreign.isEmpty { state.withLock { $0.hasUnsent = true } }
+        guard hasUnsent else { return true }
+        var name = FormerFiles.resultsName
+        do throws(StoreProblem) {
+            if !hasSentResults(in: view), try sendResults() {
+                state.withLock { $0.resultsSentSince = view }
+            }
+            guard !view.awaitsImport else { return true }
+            var isComplete = hasSentResults(in: view)
+            if isComplete { try former.putResultsAside() }
+            name = FormerFiles.roomsName
+            try former.putRoomsAside()
+            MoveMarker(in: disk.meter.totals.folder).remove()
+            for path in foreign {
+                name = path
+                if try !sendForeignFile(path) { isComplete = false }
+            }
+            if isComplete { log.notice("import complete") }
+            state.withLock { [isComplete] in
+                $0.rooms = []
+                $0.hasUnsent = !isComplete
+                $0.obstacle = isComplete ? nil : "a primary of release \(Hokmd.version)"
+            }
+            return true
+        } catch {
+            report(obstacle: "\(queries.node.name): \(error.description(for: name))")
+            return false
+        }
+    }
+
+    private func report(obstacle: String) {
+        guard state.withLock({ exchange(&$0.obstacle, with: obstacle) }) != obstacle else { return }
+        log.error("import waits", metadata: ["reason": "\(obstacle)"])
+    }
+
+    /// Returns whether the store has all entries.
+    private func sendResults() throws(StoreProblem) -> Bool {
+        var sender = makeSender(for: FormerFiles.resultsName)
+        var loss: StoreProblem?
+        do throws(StoreProblem) {
+            let file = try ResultsFile(former)
+            let peers = (try? file?.peers()) ?? []
+            state.withLock { $0.peers = peers }
+            sender.total = file?.count
+            loss = try file?.read { sender.add($0) }
+        } catch {
+            guard error.isPermanent else { throw error }
+            loss = error
+        }
+        if let reason = loss?.description(for: FormerFiles.resultsName) {
+            disk.meter.record(loss: "\(reason); \(sender.count) entries could be read")
+        }
+        return finish(&sender)
+    }
+
+    private func sendForeignFile(_ path: String) throws(StoreProblem) -> Bool {
+        var sender = makeSender(for: path)
+        try ForeignFile.read(path) { sender.add($0) }
+        guard finish(&sender) else { return false }
+        try DatabaseFiles(path: path).putAside()
+        return true
+    }
+
+    private func makeSender(for file: String) -> RowSender {
+        RowSender(queries) { [self] progress in
+            state.withLock { $0.obstacle = "the results of \(queries.node.name): \(progress)" }
+            log.info("importing results", metadata: ["file": "\(file)", "entries": "\(progress)"])
+        }
+    }
+
+    private func finish(_ sender: inout RowSender) -> Bool {
+        let isComplete = sender.finish()
+        state.withLock { $0.obstacle = nil }
+        if sender.count > 0 {
+            log.notice("results imported", metadata: ["entries": "\(sender.count)"])
+        }
+        return isComplete
+    }
+
+    // MARK: At the primary
+
+    /// Stores the rows of a `NodeRequest.adopt`.
+    static func storeHere(_ page: [UInt8], _ queries: NodeQueries) async -> NodeAnswer {
+        guard let view = queries.gossip.snapshot.view, let store = queries.node.store,
+            let rows = try? [StoreRow](plain: page),
+            (try? await store.submit(commands(for: rows, in: view), in: view.number)) != nil
+        else { return .refused(.unavailable, "\(queries.node.name) can't store the entries") }
+        return .json(Array("{}".utf8))
+    }
+
+    private static func commands(for rows: [StoreRow], in view: View) -> [StoreCommand] {
+        let now = UInt64(clamping: NodeClock.now.earliest)
+        return rows.compactMap { row in
+            switch row {
+            case .entry(_, let stored?):
+                // A store in use may have had the result of such an order, and have deleted it.
+                let isOutdated = !view.awaitsImport && stored.entry.isExpiredOrder(at: now)
+                return isOutdated ? nil : .adopt(stored.entry, isGivenUp: stored.isGivenUp)
+            case .revocation(let revocation): return .revoke(revocation)
+            case .header, .room, .entry(_, nil): return nil
+            }
+        }
+    }
+}

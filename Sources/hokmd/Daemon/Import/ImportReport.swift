@@ -1,0 +1,77 @@
+import Admin
+internal import Core
+import Gossip
+
+/// What the import of earlier releases' files waits for. It is the field `migration` of the status.
+struct ImportReport: Codable, Equatable {
+    /// The released values of the field.
+    enum State: String, Codable {
+        /// The view has no store yet.
+        case keepers
+        case entering
+        /// Nodes of release 0.4.0 try to go back to the files of 0.3.0.
+        case leaving
+    }
+
+    var state: State
+    /// The nodes that run a release before 0.4.0, or have got `hokmd downgrade` of that release.
+    var heldBy: [String]
+    var waitsFor: String?
+
+    /// Why a node is not ready, and why the store answers no query.
+    static let running = "the files of an earlier release are being imported; see hokmd status"
+
+    /// Nil if the store is in use, and this node has nothing to add to it.
+    ///
+    /// - Parameter obstacle: that of this node's `Importer`.
+    init?(_ snapshot: ClusterSnapshot, obstacle: String?) {
+        guard let view = snapshot.view else { return nil }
+        heldBy = snapshot.participants.filter(\.metadata.holdsFormerFormat).map(\.name)
+        if view.store?.phase == .leaving {
+            state = .leaving
+            waitsFor =
+                "release 0.4.0 on all nodes, or the stop of \(heldBy.joined(separator: ", "))"
+            return
+        }
+        guard view.awaitsImport || obstacle != nil else { return nil }
+        state = view.store == nil ? .keepers : .entering
+        waitsFor =
+            if !snapshot.seesMajority {
+                "a majority of the voters"
+            } else if view.store == nil, !heldBy.isEmpty {
+                "the stop of these nodes"
+            } else if view.store == nil {
+                "the next view"
+            } else if let obstacle {
+                obstacle
+            } else if view.servers.isEmpty {
+                "a running server"
+            } else {
+                "the primary \(snapshot.replicaNames.first ?? "of the store"), whose status has more"
+            }
+    }
+
+    init?(_ snapshot: ClusterSnapshot, _ node: LocalNode) {
+        self.init(snapshot, obstacle: node.game?.importer?.obstacle)
+    }
+
+    /// The line of `hokmd status`.
+    var text: String {
+        let format =
+            switch state {
+            case .keepers: "that of 0.3.0"
+            case .entering: "migrating from that of 0.3.0"
+            case .leaving: "migrating back to that of 0.3.0"
+            }
+        return format + (heldBy.isEmpty ? "" : ", for \(heldBy.joined(separator: " "))")
+            + (waitsFor.map { "; the migration waits for \($0)" } ?? "")
+    }
+
+    var cause: AlarmTracker.Cause? {
+        let direction = state == .leaving ? "back to" : "from"
+        return waitsFor.map {
+            .advising(
+                .migrationSlow, "The migration \(direction) the format of 0.3.0 waits for \($0).")
+        }
+    }
+}

@@ -264,7 +264,7 @@ struct Daemon: Sendable {
                 hasWebhookURL: settings.site.webhookURL != nil))
         let cluster = ClusterService(
             gossip: gossip, node: node, log: log, hasRooms: settings.mode.hasRooms,
-            wasMember: storeStart.hasView)
+            storedView: storeStart.viewNumber)
         let admin = AdminService(
             settings: settings, node: node, keyring: keyring, source: source,
             inherits: inheritance != nil, log: log)

@@ -1,5 +1,6 @@
 import Gossip
 import Logging
+import NIOCore
 import ServiceLifecycle
 
 /// Runs this node's membership in its cluster, and leaves the cluster when the node stops. It does
@@ -12,12 +13,15 @@ struct ClusterService: Service {
     /// Whether this node runs rooms. If it does, the rooms service reports when the node is ready;
     /// otherwise this service does.
     let hasRooms: Bool
-    /// Whether the node's state directory had a view at the start.
-    let wasMember: Bool
+    /// The number of the view in the node's state directory at its start; nil for a new node.
+    let storedView: UInt64?
 
     /// How long a stop waits for a view without this node. The rest of the stop time is for
     /// `GameService`, which stops earlier, and for the message that the node leaves.
     private static let drainTime = Duration.seconds(1)
+
+    /// A stored view may be from before the migration. The members send the present one within a second.
+    private static let newerViewAwaited = TimeAmount.seconds(5)
 
     func run() async throws {
         let (gossip, hasRooms) = (gossip, hasRooms)
@@ -26,10 +30,7 @@ struct ClusterService: Service {
             else { return }
             gossip.update { if $0.state == .joining { $0.state = .ready } }
         }
-        let refusal = gossip.subscribe { [wasMember] update in
-            guard let older = update.snapshot.unmigratedMember(wasMember: wasMember) else { return }
-            gossip.fail(.notMigrated(node: older.name, release: older.metadata.version))
-        }
+        let refusal = gossip.subscribe { refuseIfUnmigrated($0.snapshot) }
         let failure = await cancelWhenGracefulShutdown { await gossip.failures.first { _ in true } }
         readiness.cancel()
         refusal.cancel()
@@ -42,6 +43,16 @@ struct ClusterService: Service {
             log.info("left")
         } else {
             log.warning("left", metadata: ["unacknowledged": "\(missing.joined(separator: ","))"])
+        }
+    }
+
+    private func refuseIfUnmigrated(_ snapshot: ClusterSnapshot) {
+        let wasMember = storedView != nil
+        guard snapshot.unmigratedMember(wasMember: wasMember) != nil else { return }
+        let delay = snapshot.view?.number == storedView ? Self.newerViewAwaited : .zero
+        gossip.eventLoop.scheduleTask(in: delay) { [gossip] in
+            guard let older = gossip.snapshot.unmigratedMember(wasMember: wasMember) else { return }
+            gossip.fail(.notMigrated(node: older.name, release: older.metadata.version))
         }
     }
 }

@@ -35,7 +35,7 @@ struct StoredState: Sendable {
         -> StoreStart
     {
         let view = view
-        var start = StoreStart(hasView: view != nil)
+        var start = StoreStart(viewNumber: view?.number)
         if view?.awaitsImport != false {
             start.formerRooms = try await FormerRoomsCheck(
                 settings: settings, keyring: keyring, folder: folder
@@ -68,8 +68,8 @@ struct StoredState: Sendable {
 
 /// What a node has found in its state directory before gossip started.
 struct StoreStart: Sendable {
-    /// Whether the node has been a member of a cluster.
-    var hasView = false
+    /// Nil if the node has not been a member of a cluster.
+    var viewNumber: UInt64?
     /// What was lost, if the store's file had to be repaired.
     var loss: String?
     var formerRooms = FormerRoomsCheck.Found()

@@ -106,7 +106,7 @@ final class FileExport: Sendable {
             let foreign = disk.foreignFiles(of: view.lineage)
         else { return false }
         if !foreign.isEmpty { state.withLock { $0.hasUnsent = true } }
-        guard hasUnsent else { return true }
+        guard hasUnsent || view.awaitsImport else { return true }
         var name = FormerFiles.resultsName
         do throws(StoreProblem) {
             if !hasSentResults(in: view), try sendResults() {

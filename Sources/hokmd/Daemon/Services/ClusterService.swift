@@ -64,8 +64,11 @@ extension ClusterSnapshot {
     /// beside one: it could get the last votes, although its files are no longer written.
     fileprivate func unmigratedMember(wasMember: Bool) -> ClusterMember? {
         guard view?.awaitsImport == true else { return nil }
-        return participants.first {
-            !$0.metadata.capabilities.contains(.importer) && (wasMember || $0.metadata.canLink)
+        return participants.first { member in
+            let metadata = member.metadata
+            guard metadata.canLink else { return wasMember }
+            // A record that an incompatible node has forwarded lacks the machine and the capabilities.
+            return !metadata.machine.isEmpty && !metadata.capabilities.contains(.importer)
         }
     }
 }

@@ -2,7 +2,6 @@ import ClusterStore
 internal import Core
 import Delivery
 import Dispatch
-import Glibc
 import Gossip
 import Import
 import Link
@@ -46,7 +45,7 @@ final class FileExport: Sendable {
     private let queue = DispatchQueue(label: "file-export")
     private let state: Mutex<State>
 
-    private static let retrySeconds: UInt32 = 1
+    private static let retryDelay = DispatchTimeInterval.seconds(1)
     /// Encoded as text, a part still fits into an answer.
     private static let partBytes = QueryLimits.answerBytesMax / 2
 
@@ -74,7 +73,7 @@ final class FileExport: Sendable {
                 let present = update.snapshot.view.map({ ($0.lineage, $0.number) }),
                 state.withLock({ exchange(&$0.queued, with: present) }) != present
             else { return }
-            queue.async { while !self.runRound() { sleep(Self.retrySeconds) } }
+            queue.async { self.runUntilDone() }
         }
     }
 
@@ -99,6 +98,15 @@ final class FileExport: Sendable {
     }
 
     // MARK: Rounds
+
+    /// Repeats a round that has failed, unless a later view has queued its own.
+    private func runUntilDone() {
+        let queued = state.withLock { $0.queued }
+        guard !runRound() else { return }
+        queue.asyncAfter(deadline: .now() + Self.retryDelay) { [self] in
+            if state.withLock({ $0.queued }) == queued { runUntilDone() }
+        }
+    }
 
     /// Returns false if it has to be repeated.
     private func runRound() -> Bool {

@@ -1,5 +1,4 @@
 import ClusterStore
-import Glibc
 import Gossip
 import Link
 import NIOCore
@@ -26,7 +25,7 @@ struct RowSender {
     private var shownAt: ContinuousClock.Instant?
 
     /// A change of the primary takes about this long.
-    private static let retryMicroseconds: UInt32 = 200_000
+    private static let retryDelay = TimeAmount.milliseconds(200)
     /// With the largest entry, a page still fits into a query.
     private static let pageBytesMax = 96 << 10
     /// So many pages fill a batch while the previous one commits. Players' commands wait behind them.
@@ -64,7 +63,8 @@ struct RowSender {
                 skipped += more
                 pages.removeFirst()
             } else {
-                usleep(Self.retryMicroseconds)
+                try? queries.gossip.eventLoop.scheduleTask(in: Self.retryDelay) {}.futureResult
+                    .wait()
                 pages[0] = send(pages[0].rows)
             }
         }

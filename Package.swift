@@ -51,7 +51,7 @@ func dependency(_ module: String) -> Target.Dependency {
 extension Target {
     static func system(_ name: String, pkgConfig: String, apt: String) -> Target {
         systemLibrary(
-            name: name, path: "Sources/System/\(name)", pkgConfig: pkgConfig,
+            name: name, path: "Sources/Base/\(name)", pkgConfig: pkgConfig,
             providers: [.apt([apt])])
     }
 
@@ -81,14 +81,6 @@ extension Target {
 
 // MARK: The program
 
-/// The folders in `Sources/hokmd` that are not part of the target `hokmd`.
-let otherFolders = [
-    "Admin", "ClusterStore", "Dashboard", "Delivery", "EmbeddedFiles", "Gateway", "HTTPClient",
-    "Import",
-    "Link", "Load", "Postgres", "Referee", "Rooms", "Scaler", "Sockets", "Store", "StoreFile",
-    "WebClient",
-]
-
 /// A target imports only targets above it. docs/architecture.md describes each.
 let sources: [Target] = [
     .system("CSodium", pkgConfig: "libsodium", apt: "libsodium-dev"),
@@ -97,25 +89,25 @@ let sources: [Target] = [
     .system("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
     .system("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
     .system("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
-    .target(name: "CEpoll", path: "Sources/System/CEpoll"),
-    .target(name: "CKernel", path: "Sources/System/CKernel"),
+    .target(name: "CEpoll", path: "Sources/Base/CEpoll"),
+    .target(name: "CKernel", path: "Sources/Base/CKernel"),
 
-    .module("Core", "Sources/Core", ["CSodium"], exclude: ["JSON", "SVG", "Text", "YAML"]),
-    .module("SVG", "Sources/Core/SVG"),
-    .module("Text", "Sources/Core/Text"),
-    .module("JSON", "Sources/Core/JSON", ["Text"]),
-    .module("YAML", "Sources/Core/YAML", ["CYAML", "Text"]),
+    .module("Core", "Sources/Base/Core", ["CSodium"]),
+    .module("SVG", "Sources/Base/SVG"),
+    .module("Text", "Sources/Base/Text"),
+    .module("JSON", "Sources/Base/JSON", ["Text"]),
+    .module("YAML", "Sources/Base/YAML", ["CYAML", "Text"]),
 
-    .module("Game", "Sources/Game", ["CSodium", "Core"], exclude: ["PlayerProtocol"]),
-    .module("Requests", "Sources/Game/PlayerProtocol/Requests", ["Core", "Game"]),
+    .module("Game", "Sources/Game/Game", ["CSodium", "Core"]),
+    .module("Requests", "Sources/Game/Requests", ["Core", "Game"]),
     .module(
         "PlayerProtocol", "Sources/Game/PlayerProtocol",
-        ["CSodium", "Core", "Game", "JSON", "Requests"], exclude: ["Requests"]),
+        ["CSodium", "Core", "Game", "JSON", "Requests"]),
 
-    .module("Policy", "Sources/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
+    .module("Policy", "Sources/Policy/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
 
-    .module("Platform", "Sources/System/Platform", ["CKernel", "Core", "Text", "SystemPackage"]),
-    .module("Gossip", "Sources/Gossip", ["CSodium", "Core", "Platform"] + io),
+    .module("Platform", "Sources/Base/Platform", ["CKernel", "Core", "Text", "SystemPackage"]),
+    .module("Gossip", "Sources/Gossip/Gossip", ["CSodium", "Core", "Platform"] + io),
 
     .plugin(
         name: "EmbedFiles", capability: .buildTool(), path: "Tools/embed",
@@ -124,38 +116,36 @@ let sources: [Target] = [
         name: "EmbeddedFiles", path: "Sources/hokmd/EmbeddedFiles", swiftSettings: commonSettings,
         plugins: ["EmbedFiles"]),
     .module(
-        "Sockets", "Sources/hokmd/Sockets", ["CEpoll", "COpenSSL", "Gossip", "HeapModule"] + io),
-    .module("HTTPClient", "Sources/hokmd/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
-    .module("Link", "Sources/hokmd/Link", ["CLZ4", "PlayerProtocol", "Sockets"] + io),
-    .module("Store", "Sources/hokmd/Store", ["CSQLite", "Gossip"]),
-    .module("Delivery", "Sources/hokmd/Delivery", ["HTTPClient", "Link"] + io),
-    .module("ClusterStore", "Sources/hokmd/ClusterStore", ["Delivery", "DequeModule"]),
-    .module("StoreFile", "Sources/hokmd/StoreFile", ["ClusterStore", "Store"]),
-    .module("Import", "Sources/hokmd/Import", ["ClusterStore", "Store"]),
-    .module("Postgres", "Sources/hokmd/Postgres", ["StoreFile"]),
+        "Sockets", "Sources/hokmd/Net/Sockets", ["CEpoll", "COpenSSL", "Gossip", "HeapModule"] + io),
+    .module("HTTPClient", "Sources/hokmd/Net/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
+    .module("Link", "Sources/hokmd/Net/Link", ["CLZ4", "PlayerProtocol", "Sockets"] + io),
+    .module("Store", "Sources/hokmd/Store/SQLite", ["CSQLite", "Gossip"]),
+    .module("Delivery", "Sources/hokmd/Store/Delivery", ["HTTPClient", "Link"] + io),
+    .module("ClusterStore", "Sources/hokmd/Store/Replication", ["Delivery", "DequeModule"]),
+    .module("StoreFile", "Sources/hokmd/Store/StoreFile", ["ClusterStore", "Store"]),
+    .module("Import", "Sources/hokmd/Store/Import", ["ClusterStore", "Store"]),
+    .module("Postgres", "Sources/hokmd/Store/Postgres", ["StoreFile"]),
     .module(
-        "Rooms", "Sources/hokmd/Rooms", ["ClusterStore", "DequeModule", "HeapModule"] + io),
+        "Rooms", "Sources/hokmd/Server/Rooms", ["ClusterStore", "DequeModule", "HeapModule"] + io),
     .module(
-        "Gateway", "Sources/hokmd/Gateway",
+        "Gateway", "Sources/hokmd/Balancer/Gateway",
         ["CZlib", "EmbeddedFiles", "Link", "DequeModule", "NIOHTTP1"] + io),
     .module(
-        "Scaler", "Sources/hokmd/Scaler",
+        "Scaler", "Sources/hokmd/Scaler/Scaler",
         ["CSodium", "EmbeddedFiles", "HTTPClient", "Link", "Policy"] + io),
     .module(
-        "Admin", "Sources/hokmd/Admin", ["EmbeddedFiles", "Gateway", "Rooms", "Text", "YAML"] + io),
-    .module("Referee", "Sources/hokmd/Referee", ["JSON"]),
+        "Admin", "Sources/hokmd/Admin/Admin", ["EmbeddedFiles", "Gateway", "Rooms", "Text", "YAML"] + io),
+    .module("Referee", "Sources/hokmd/Load/Referee", ["JSON"]),
     .module(
-        "Load", "Sources/hokmd/Load",
+        "Load", "Sources/hokmd/Load/Load",
         ["CSodium", "HTTPClient", "Platform", "Referee", "SVG", "Histogram"] + io),
-    // The folders `Command`, `Daemon` and `Settings`.
     .program(
-        "hokmd", "Sources/hokmd",
+        "hokmd", "Sources/hokmd/Main",
         [
             "Admin", "CKernel", "Import", "Load", "Postgres", "Scaler", "ArgumentParser",
             "ServiceLifecycle",
             "UnixSignals",
-        ],
-        exclude: otherFolders),
+        ]),
 ]
 
 // MARK: Tools, which are not in the Debian package

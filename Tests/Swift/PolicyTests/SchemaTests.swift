@@ -38,15 +38,15 @@ import Testing
     /// The lists of keys that the decoders know, as they stand in their sources.
     private func decoderKeys() throws -> [Set<String>] {
         let sources = [
-            "Sources/Policy/File/PolicyDecoder.swift",
-            "Sources/Policy/File/BodyDecoder.swift",
-            "Sources/Policy/File/Guards.swift",
-            "Sources/Policy/File/RolloutPolicy.swift",
-            "Sources/hokmd/Scaler/Provisioners/ProvisionerPlan.swift",
-            "Sources/hokmd/Scaler/Provisioners/Docker/DockerSettings.swift",
-            "Sources/hokmd/Scaler/Provisioners/ECS/ECSSettings.swift",
-            "Sources/hokmd/Scaler/Provisioners/Kubernetes/KubernetesSettings.swift",
-            "Sources/hokmd/Scaler/Provisioners/Nomad/NomadSettings.swift",
+            "Sources/Policy/Policy/File/PolicyDecoder.swift",
+            "Sources/Policy/Policy/File/BodyDecoder.swift",
+            "Sources/Policy/Policy/File/Guards.swift",
+            "Sources/Policy/Policy/File/RolloutPolicy.swift",
+            "Sources/hokmd/Scaler/Scaler/Provisioners/ProvisionerPlan.swift",
+            "Sources/hokmd/Scaler/Scaler/Provisioners/Docker/DockerSettings.swift",
+            "Sources/hokmd/Scaler/Scaler/Provisioners/ECS/ECSSettings.swift",
+            "Sources/hokmd/Scaler/Scaler/Provisioners/Kubernetes/KubernetesSettings.swift",
+            "Sources/hokmd/Scaler/Scaler/Provisioners/Nomad/NomadSettings.swift",
         ]
         return try sources.flatMap { source in
             try text(of: source).matches(of: /allowedKeys: \[([^\]]*)\]/).map { match in
@@ -66,8 +66,8 @@ import Testing
                 parts == keys || told.contains { keys.isSubset(of: $0) }, "\(keys.sorted())")
         }
         let words =
-            try text(of: "Sources/Policy/File/PolicyDecoder.swift")
-            + text(of: "Sources/Policy/File/BodyDecoder.swift")
+            try text(of: "Sources/Policy/Policy/File/PolicyDecoder.swift")
+            + text(of: "Sources/Policy/Policy/File/BodyDecoder.swift")
         for keys in told {
             for key in keys where !known.contains(where: { $0.contains(key) }) {
                 #expect(words.contains("\"\(key)\""), "\(key) is no key")

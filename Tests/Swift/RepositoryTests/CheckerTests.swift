@@ -31,7 +31,7 @@ import Testing
 
     @Test func `a rule holds only where it should`() {
         #expect(
-            Tidy.findings(in: file("print(1)\n", path: "Sources/hokmd/Command/A.swift")).isEmpty)
+            Tidy.findings(in: file("print(1)\n", path: "Sources/hokmd/Main/Command/A.swift")).isEmpty)
         #expect(
             Tidy.findings(in: file("let x = y!\n", path: "Tests/Swift/GameTests/A.swift")).isEmpty)
         #expect(Tidy.findings(in: file("import Foundation\n", path: "Tests/A/A.swift")).count == 1)
@@ -44,26 +44,26 @@ import Testing
     }
 
     @Test(arguments: [
-        ("Sources/Core/Wire/A.swift", "import Game"),
-        ("Sources/Game/A.swift", "package import JSON"),
-        ("Sources/Game/A.swift", "internal import NIOCore"),
-        ("Sources/Game/A.swift", "import Glibc"),
-        ("Sources/Core/JSON/A.swift", "import Synchronization"),
-        ("Sources/Gossip/A.swift", "@testable import Game"),
-        ("Sources/Core/YAML/A.swift", "import CSodium"),
-        ("Sources/hokmd/Rooms/A.swift", "import struct Gateway.Session"),
-        ("Sources/hokmd/Gateway/A.swift", "import Rooms"),
+        ("Sources/Base/Core/Wire/A.swift", "import Game"),
+        ("Sources/Game/Game/A.swift", "package import JSON"),
+        ("Sources/Game/Game/A.swift", "internal import NIOCore"),
+        ("Sources/Game/Game/A.swift", "import Glibc"),
+        ("Sources/Base/JSON/A.swift", "import Synchronization"),
+        ("Sources/Gossip/Gossip/A.swift", "@testable import Game"),
+        ("Sources/Base/YAML/A.swift", "import CSodium"),
+        ("Sources/hokmd/Server/Rooms/A.swift", "import struct Gateway.Session"),
+        ("Sources/hokmd/Balancer/Gateway/A.swift", "import Rooms"),
     ])
     func `a wall that is climbed is seen`(path: String, text: String) {
         #expect(Layers.findings(in: file("// c\n\(text)\n", path: path)).map(\.line) == [2])
     }
 
     @Test(arguments: [
-        ("Sources/Game/A.swift", "internal import CSodium"),
-        ("Sources/Gossip/A.swift", "package import NIOCore"),
-        ("Sources/hokmd/Command/A.swift", "import Gateway"),
-        ("Sources/Core/Wire/A.swift", "// import Game"),
-        ("Sources/Core/Wire/A.swift", "let x = \"import Game\""),
+        ("Sources/Game/Game/A.swift", "internal import CSodium"),
+        ("Sources/Gossip/Gossip/A.swift", "package import NIOCore"),
+        ("Sources/hokmd/Main/Command/A.swift", "import Gateway"),
+        ("Sources/Base/Core/Wire/A.swift", "// import Game"),
+        ("Sources/Base/Core/Wire/A.swift", "let x = \"import Game\""),
     ])
     func `what may be imported is`(path: String, text: String) {
         #expect(Layers.findings(in: file(text, path: path)).isEmpty)
@@ -73,9 +73,9 @@ import Testing
         let manifest = Manifest(
             """
                 targets: [
-                    .module("Core", "Sources/Core", exclude: ["JSON"]),
+                    .module("Core", "Sources/Base/Core", exclude: ["JSON"]),
                     .module(
-                        "Game", "Sources/Game", ["Core", "Gossip", "NIOCore"],
+                        "Game", "Sources/Game/Game", ["Core", "Gossip", "NIOCore"],
                         exclude: ["PlayerProtocol"]),
                     .tests("GameTests", ["Game", "Gossip"]),
             """)

@@ -19,64 +19,64 @@ enum Layers {
 
     static let rows = [
         // `Address` uses the C library to parse and print addresses.
-        Row("Core", "Sources/Core", ["CSodium", "Glibc"]),
-        Row("SVG", "Sources/Core/SVG", []),
-        Row("Text", "Sources/Core/Text", []),
-        Row("JSON", "Sources/Core/JSON", ["Text"]),
-        Row("YAML", "Sources/Core/YAML", ["CYAML", "Text"]),
+        Row("Core", "Sources/Base/Core", ["CSodium", "Glibc"]),
+        Row("SVG", "Sources/Base/SVG", []),
+        Row("Text", "Sources/Base/Text", []),
+        Row("JSON", "Sources/Base/JSON", ["Text"]),
+        Row("YAML", "Sources/Base/YAML", ["CYAML", "Text"]),
         // Judges matches in tests, simulations and under load, so it shares no code with the game.
-        Row("Referee", "Sources/hokmd/Referee", ["JSON"]),
-        Row("Game", "Sources/Game", ["Core", "CSodium"]),
+        Row("Referee", "Sources/hokmd/Load/Referee", ["JSON"]),
+        Row("Game", "Sources/Game/Game", ["Core", "CSodium"]),
         // JSON, since each decision is recorded and can be repeated from its record.
-        Row("Policy", "Sources/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
+        Row("Policy", "Sources/Policy/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
         Row("EmbeddedFiles", "Sources/hokmd/EmbeddedFiles", []),
-        Row("Platform", "Sources/System/Platform", ["Core", "CKernel", "Text"], isShell: true),
-        Row("Gossip", "Sources/Gossip", ["Core", "CSodium", "Platform"], isShell: true),
+        Row("Platform", "Sources/Base/Platform", ["Core", "CKernel", "Text"], isShell: true),
+        Row("Gossip", "Sources/Gossip/Gossip", ["Core", "CSodium", "Platform"], isShell: true),
         Row(
-            "Sockets", "Sources/hokmd/Sockets",
+            "Sockets", "Sources/hokmd/Net/Sockets",
             ["Gossip", "Core", "CSodium", "COpenSSL", "CEpoll", "Platform"], isShell: true),
         Row(
-            "HTTPClient", "Sources/hokmd/HTTPClient", ["Core", "Platform", "Sockets"], isShell: true
+            "HTTPClient", "Sources/hokmd/Net/HTTPClient", ["Core", "Platform", "Sockets"], isShell: true
         ),
-        Row("Requests", "Sources/Game/PlayerProtocol/Requests", ["Game", "Core"]),
+        Row("Requests", "Sources/Game/Requests", ["Game", "Core"]),
         Row(
             "PlayerProtocol", "Sources/Game/PlayerProtocol",
             ["Game", "Requests", "JSON", "Core", "CSodium"]),
         Row(
-            "Link", "Sources/hokmd/Link",
+            "Link", "Sources/hokmd/Net/Link",
             [
                 "Game", "Requests", "PlayerProtocol", "Gossip", "Core", "CSodium", "Sockets",
                 "Platform", "CLZ4",
             ],
             isShell: true),
         Row(
-            "Store", "Sources/hokmd/Store",
+            "Store", "Sources/hokmd/Store/SQLite",
             ["Gossip", "Platform", "CSodium", "CSQLite"], isShell: true),
         Row(
-            "Delivery", "Sources/hokmd/Delivery",
+            "Delivery", "Sources/hokmd/Store/Delivery",
             [
                 "Core", "Game", "Gossip", "Link", "JSON", "Platform", "HTTPClient", "CSodium",
                 "Sockets",
             ], isShell: true),
         Row(
-            "ClusterStore", "Sources/hokmd/ClusterStore",
+            "ClusterStore", "Sources/hokmd/Store/Replication",
             ["Core", "Game", "Gossip", "Link", "Delivery"]),
         Row(
-            "StoreFile", "Sources/hokmd/StoreFile",
+            "StoreFile", "Sources/hokmd/Store/StoreFile",
             ["Core", "Game", "Gossip", "Link", "Delivery", "Platform", "Store", "ClusterStore"],
             isShell: true),
         Row(
-            "Import", "Sources/hokmd/Import",
+            "Import", "Sources/hokmd/Store/Import",
             ["Core", "Game", "Gossip", "Link", "Delivery", "Platform", "Store", "ClusterStore"],
             isShell: true),
         Row(
-            "Postgres", "Sources/hokmd/Postgres",
+            "Postgres", "Sources/hokmd/Store/Postgres",
             [
                 "Core", "Game", "Gossip", "JSON", "Link", "Delivery", "Platform", "Store",
                 "ClusterStore", "StoreFile",
             ], isShell: true),
         Row(
-            "Rooms", "Sources/hokmd/Rooms",
+            "Rooms", "Sources/hokmd/Server/Rooms",
             [
                 "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
                 "CSodium",
@@ -84,7 +84,7 @@ enum Layers {
             ],
             isShell: true),
         Row(
-            "Gateway", "Sources/hokmd/Gateway",
+            "Gateway", "Sources/hokmd/Balancer/Gateway",
             [
                 "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "Core", "JSON",
                 "CSodium", "COpenSSL",
@@ -96,7 +96,7 @@ enum Layers {
             "Simulation", "Tools/simulate/Simulation",
             ["Gossip", "Core", "CSodium", "Synchronization"]),
         Row(
-            "Scaler", "Sources/hokmd/Scaler",
+            "Scaler", "Sources/hokmd/Scaler/Scaler",
             [
                 "Policy", "Gossip", "Link", "Sockets", "Platform", "JSON", "Core", "YAML",
                 "EmbeddedFiles", "CSodium", "HTTPClient",
@@ -112,7 +112,7 @@ enum Layers {
                 "Scaler", "Policy", "Referee", "JSON", "Delivery", "ClusterStore", "CSodium",
             ]),
         Row(
-            "Admin", "Sources/hokmd/Admin",
+            "Admin", "Sources/hokmd/Admin/Admin",
             [
                 "Game", "Policy", "Gossip", "PlayerProtocol", "Link", "Sockets", "Platform",
                 "Rooms", "Gateway", "Scaler",
@@ -121,11 +121,11 @@ enum Layers {
         // Plays from outside: it uses the protocol as any client does, and imports nothing of the
         // nodes.
         Row(
-            "Load", "Sources/hokmd/Load",
+            "Load", "Sources/hokmd/Load/Load",
             ["Core", "CSodium", "HTTPClient", "JSON", "Platform", "Referee", "SVG", "Sockets"],
             isShell: true),
         Row(
-            "hokmd", "Sources/hokmd",
+            "hokmd", "Sources/hokmd/Main",
             [
                 "Core", "JSON", "YAML", "Game", "Policy", "Gossip", "PlayerProtocol", "Link",
                 "Sockets", "Platform",

@@ -4,7 +4,7 @@ extension Settings {
     /// The text of `docs/man/hokmd.yaml.5`, the file's manual page, in mdoc(7).
     static var manual: String {
         var text = """
-            .\\" Written from Sources/hokmd/Settings/Settings.swift; change it there.
+            .\\" Written from Sources/hokmd/Main/Settings/Settings.swift; change it there.
             .Dd November 25, 2026
             .Dt HOKMD.YAML 5
             .Os

@@ -19,7 +19,7 @@ enum Tidy {
 
     static let rules = [
         Rule("print(", "print is for commands; log, or return it") {
-            $0.hasPrefix("Sources/") && !$0.hasPrefix("Sources/hokmd/Command/")
+            $0.hasPrefix("Sources/") && !$0.hasPrefix("Sources/hokmd/Main/Command/")
         },
         Rule("CommandLine", "it is empty after a preloaded setenv; use ProcessArguments") {
             $0.hasPrefix("Sources/")
@@ -33,7 +33,7 @@ enum Tidy {
             "fatalError(", "use a precondition with a message, or a typed error", where: isProduct),
         Rule("PacketSum", "packets are sealed with the cipher, but in simulations") {
             !$0.hasPrefix("Sources/Gossip/") && !$0.hasPrefix("Tools/simulate/Simulation/")
-                || $0.hasPrefix("Sources/Gossip/Network/")
+                || $0.hasPrefix("Sources/Gossip/Gossip/Runtime/")
         },
         Rule("import Foundation", "it triples the binary; FoundationEssentials where needed") { _ in
             true

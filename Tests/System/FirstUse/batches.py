@@ -27,7 +27,7 @@ def check(root: Path, folder: Path) -> None:
     files = [folder / f"Uses{module}.swift" for module in MODULES]
     for module, file in zip(MODULES, files, strict=True):
         file.write_text(f"import {module}\nfunc secondsOf{module}() -> Int {{ timespec().tv_sec }}\n")
-    command = ["swiftc", "-typecheck", "-whole-module-optimization", "-I", root / "Sources/System/CSodium"]
+    command = ["swiftc", "-typecheck", "-whole-module-optimization", "-I", root / "Sources/Base/CSodium"]
     command += features(root, folder)
     for order in itertools.permutations(files):
         subprocess.run([*command, *order], check=True)

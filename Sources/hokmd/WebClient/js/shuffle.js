@@ -1,4 +1,4 @@
-// The server's shuffle (Sources/Game/Dealing/Shuffle.swift), so that the page can check that a
+// The server's shuffle (Sources/Game/Game/Dealing/Shuffle.swift), so that the page can check that a
 // revealed seed gives the cards that were dealt.
 
 import { RANKS, SUITS } from "./rules.js";

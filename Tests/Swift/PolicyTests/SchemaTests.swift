@@ -42,11 +42,11 @@ import Testing
             "Sources/Policy/Policy/File/BodyDecoder.swift",
             "Sources/Policy/Policy/File/Guards.swift",
             "Sources/Policy/Policy/File/RolloutPolicy.swift",
-            "Sources/hokmd/Scaler/Scaler/Provisioners/ProvisionerPlan.swift",
-            "Sources/hokmd/Scaler/Scaler/Provisioners/Docker/DockerSettings.swift",
-            "Sources/hokmd/Scaler/Scaler/Provisioners/ECS/ECSSettings.swift",
-            "Sources/hokmd/Scaler/Scaler/Provisioners/Kubernetes/KubernetesSettings.swift",
-            "Sources/hokmd/Scaler/Scaler/Provisioners/Nomad/NomadSettings.swift",
+            "Sources/hokmd/Scaler/Provisioners/ProvisionerPlan.swift",
+            "Sources/hokmd/Scaler/Provisioners/Docker/DockerSettings.swift",
+            "Sources/hokmd/Scaler/Provisioners/ECS/ECSSettings.swift",
+            "Sources/hokmd/Scaler/Provisioners/Kubernetes/KubernetesSettings.swift",
+            "Sources/hokmd/Scaler/Provisioners/Nomad/NomadSettings.swift",
         ]
         return try sources.flatMap { source in
             try text(of: source).matches(of: /allowedKeys: \[([^\]]*)\]/).map { match in

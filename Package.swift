@@ -97,17 +97,18 @@ let sources: [Target] = [
     .module("Text", "Sources/Base/Text"),
     .module("JSON", "Sources/Base/JSON", ["Text"]),
     .module("YAML", "Sources/Base/YAML", ["CYAML", "Text"]),
+    .module(
+        "Platform", "Sources/Base/Platform", ["CKernel", "Core", "Text", "SystemPackage"] + io),
 
     .module("Game", "Sources/Game/Game", ["CSodium", "Core"]),
-    .module("Requests", "Sources/Game/Requests", ["Core", "Game"]),
-    .module(
-        "PlayerProtocol", "Sources/Game/PlayerProtocol",
-        ["CSodium", "Core", "Game", "JSON", "Requests"]),
+    .module("Requests", "Sources/Game/Requests", ["Game"]),
+    .module("PlayerProtocol", "Sources/Game/PlayerProtocol", ["CSodium", "JSON", "Requests"]),
 
-    .module("Policy", "Sources/Policy/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
+    .module("Keys", "Sources/Gossip/Keys", ["CSodium", "Core"]),
+    .module("Gossip", "Sources/Gossip/Gossip", ["CSodium", "Keys", "Platform"] + io),
 
-    .module("Platform", "Sources/Base/Platform", ["CKernel", "Core", "Text", "SystemPackage"]),
-    .module("Gossip", "Sources/Gossip/Gossip", ["CSodium", "Core", "Platform"] + io),
+    .module("Policy", "Sources/Policy/Policy", ["Core", "JSON", "YAML"]),
+    .module("Backtest", "Sources/Policy/Backtest", ["Policy", "SVG"]),
 
     .plugin(
         name: "EmbedFiles", capability: .buildTool(), path: "Tools/embed",
@@ -115,36 +116,53 @@ let sources: [Target] = [
     .target(
         name: "EmbeddedFiles", path: "Sources/hokmd/EmbeddedFiles", swiftSettings: commonSettings,
         plugins: ["EmbedFiles"]),
+
     .module(
-        "Sockets", "Sources/hokmd/Net/Sockets", ["CEpoll", "COpenSSL", "Gossip", "HeapModule"] + io),
-    .module("HTTPClient", "Sources/hokmd/Net/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
-    .module("Link", "Sources/hokmd/Net/Link", ["CLZ4", "PlayerProtocol", "Sockets"] + io),
-    .module("Store", "Sources/hokmd/Store/SQLite", ["CSQLite", "Gossip"]),
-    .module("Delivery", "Sources/hokmd/Store/Delivery", ["HTTPClient", "Link"] + io),
-    .module("ClusterStore", "Sources/hokmd/Store/Replication", ["Delivery", "DequeModule"]),
-    .module("StoreFile", "Sources/hokmd/Store/StoreFile", ["ClusterStore", "Store"]),
-    .module("Import", "Sources/hokmd/Store/Import", ["ClusterStore", "Store"]),
-    .module("Postgres", "Sources/hokmd/Store/Postgres", ["StoreFile"]),
+        "Sockets", "Sources/hokmd/Net/Sockets",
+        ["CEpoll", "COpenSSL", "Keys", "Platform", "HeapModule"] + io),
     .module(
-        "Rooms", "Sources/hokmd/Server/Rooms", ["ClusterStore", "DequeModule", "HeapModule"] + io),
+        "HTTPClient", "Sources/hokmd/Net/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
+    .module("Link", "Sources/hokmd/Net/Link", ["CLZ4", "Gossip", "JSON", "Sockets"] + io),
+
+    .module("Monitoring", "Sources/hokmd/Admin/Monitoring", ["CKernel", "Link"] + io),
+
+    .module("StoreMessages", "Sources/hokmd/Store/Messages", ["CSodium", "Link"]),
+    .module(
+        "StoreReplication", "Sources/hokmd/Store/Replication", ["StoreMessages", "DequeModule"]),
+    .module("StoreSQLite", "Sources/hokmd/Store/SQLite", ["CSQLite", "StoreMessages"]),
+    .module("StorePostgres", "Sources/hokmd/Store/Postgres", ["StoreMessages"]),
+    .module(
+        "StoreRuntime", "Sources/hokmd/Store/Runtime",
+        ["HTTPClient", "Monitoring", "StorePostgres", "StoreReplication", "StoreSQLite"] + io),
+
+    .module("RoomMessages", "Sources/hokmd/Server/Messages", ["Link", "PlayerProtocol"]),
+    .module(
+        "Rooms", "Sources/hokmd/Server/Rooms",
+        ["RoomMessages", "StoreMessages", "DequeModule", "HeapModule"] + io),
+
     .module(
         "Gateway", "Sources/hokmd/Balancer/Gateway",
-        ["CZlib", "EmbeddedFiles", "Link", "DequeModule", "NIOHTTP1"] + io),
+        ["CZlib", "EmbeddedFiles", "RoomMessages", "DequeModule", "NIOHTTP1"] + io),
+
+    .module(
+        "Provisioners", "Sources/hokmd/Scaler/Provisioners",
+        ["CSodium", "HTTPClient", "Policy"] + io),
     .module(
         "Scaler", "Sources/hokmd/Scaler/Scaler",
-        ["CSodium", "EmbeddedFiles", "HTTPClient", "Link", "Policy"] + io),
-    .module(
-        "Admin", "Sources/hokmd/Admin/Admin", ["EmbeddedFiles", "Gateway", "Rooms", "Text", "YAML"] + io),
+        ["Backtest", "EmbeddedFiles", "Monitoring", "Provisioners"] + io),
+
+    .module("Admin", "Sources/hokmd/Admin/Admin", ["Gateway", "Monitoring", "YAML"] + io),
+
     .module("Referee", "Sources/hokmd/Load/Referee", ["JSON"]),
     .module(
         "Load", "Sources/hokmd/Load/Load",
-        ["CSodium", "HTTPClient", "Platform", "Referee", "SVG", "Histogram"] + io),
+        ["CSodium", "HTTPClient", "Referee", "SVG", "Histogram"] + io),
+
     .program(
         "hokmd", "Sources/hokmd/Main",
         [
-            "Admin", "CKernel", "Import", "Load", "Postgres", "Scaler", "ArgumentParser",
-            "ServiceLifecycle",
-            "UnixSignals",
+            "Admin", "CKernel", "Load", "Rooms", "Scaler", "StoreRuntime", "ArgumentParser",
+            "ServiceLifecycle", "UnixSignals",
         ]),
 ]
 
@@ -158,7 +176,7 @@ var tools: [Target] = [
     .module("Simulation", "Tools/simulate/Simulation", ["FaultInjection", "Gossip"]),
     .module(
         "ClusterSimulation", "Tools/simulate/ClusterSimulation",
-        ["Gateway", "Referee", "Rooms", "Scaler", "Simulation"]),
+        ["Gateway", "Referee", "Rooms", "Scaler", "Simulation", "StoreReplication"]),
     .program(
         "hokmd-simulate", "Tools/simulate/Command",
         ["CAllocations", "CMalloc", "ClusterSimulation", "ArgumentParser"]),
@@ -166,11 +184,12 @@ var tools: [Target] = [
     .module("Mocks", "Tools/mocks", ["CSodium", "Load", "NIOHTTP1"] + io),
     .program(
         "hokmd-bench", "Tools/bench",
-        ["CMalloc", "Gateway", "Load", "Mocks", "Policy", "ArgumentParser", "NIOWebSocket"],
+        ["CMalloc", "Gateway", "Load", "Mocks", "Backtest", "ArgumentParser", "NIOWebSocket"],
         exclude: ["cluster", "crowd", "peers", "strong"]),
 
     .module(
-        "FuzzTargets", "Tools/fuzz/Targets", ["Gateway", "Import", "Rooms", "Scaler", "Simulation"]),
+        "FuzzTargets", "Tools/fuzz/Targets",
+        ["Gateway", "Rooms", "Scaler", "Simulation", "StoreReplication", "StoreSQLite"]),
 ]
 
 // Flags of the Makefile's release builds, each measured in docs/decisions/build-flags.md. Other
@@ -178,7 +197,7 @@ var tools: [Target] = [
 if Context.environment["HOKMD_RELEASE"] != nil {
     let inlined = [
         "Core", "JSON", "Game", "PlayerProtocol", "Gossip", "Sockets", "Link", "Rooms", "Gateway",
-        "Referee", "Platform", "Requests",
+        "Referee", "Platform", "Requests", "Keys", "RoomMessages",
     ]
     for target in sources where inlined.contains(target.name) {
         target.swiftSettings?.append(.unsafeFlags(["-cross-module-optimization"]))
@@ -215,14 +234,13 @@ var tests: [Target] = [
     .tests("YAMLTests", ["Core", "YAML"]),
     .tests("GameTests", ["PlayerProtocol"]),
     .tests("PlayerProtocolTests", ["PlayerProtocol"]),
-    .tests("PolicyTests", ["Policy"]),
+    .tests("PolicyTests", ["Backtest"]),
     .tests("GossipTests", ["Gossip"]),
-    .tests("LinkTests", ["Link", "NIOEmbedded"]),
-    .tests("ImportTests", ["Import"]),
-    .tests("DeliveryTests", ["Delivery", "Mocks"]),
-    .tests("ClusterStoreTests", ["ClusterStore"]),
-    .tests("StoreFileTests", ["Postgres"]),
-    .tests("RoomsTests", ["Import", "Rooms"]),
+    .tests("LinkTests", ["RoomMessages", "NIOEmbedded"]),
+    .tests("StoreReplicationTests", ["StoreReplication"]),
+    .tests("StoreBackendTests", ["StorePostgres", "StoreReplication", "StoreSQLite"]),
+    .tests("StoreRuntimeTests", ["Mocks", "StoreRuntime"]),
+    .tests("RoomsTests", ["Rooms", "StoreReplication", "StoreSQLite"]),
     .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
     .tests("ScalerTests", ["Scaler", "NIOHTTP1"]),
     .tests("AdminTests", ["Admin", "hokmd", "NIOEmbedded"]),

@@ -57,3 +57,10 @@ package enum TextFileError: Error, Equatable, CustomStringConvertible {
         }
     }
 }
+
+extension File {
+    /// The start of a file as text; empty if it can't be read.
+    package static func content(_ path: String, bytesMax: Int = 64 << 10) -> String {
+        String(decoding: (try? File.read(path, bytesMax: bytesMax)) ?? [], as: UTF8.self)
+    }
+}

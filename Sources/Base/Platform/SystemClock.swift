@@ -29,3 +29,11 @@ package enum SystemClock {
 extension HTTPDate {
     package static var now: String { text(seconds: SystemClock.seconds) }
 }
+
+extension Moment {
+    /// The wall-clock time, which schedules and seasonal forecasts use.
+    package static var now: Moment { Moment(milliseconds: SystemClock.milliseconds) }
+
+    /// The time that a check for expiry uses (`SteadyClock`).
+    package static var earliest: Moment { Moment(seconds: NodeClock.now.earliest) }
+}

@@ -1,7 +1,7 @@
 /// Formats durations, sizes and counts for people.
-enum Quantities {
+package enum Quantities {
     /// The two largest units: `45s`, `12m 3s`, `3h 12m`, `9d 4h`.
-    static func time(seconds: Int) -> String {
+    package static func time(seconds: Int) -> String {
         let units = [(86_400, "d"), (3_600, "h"), (60, "m"), (1, "s")]
         guard let first = units.firstIndex(where: { seconds >= $0.0 }) else { return "0s" }
         let (size, name) = units[first]
@@ -13,14 +13,14 @@ enum Quantities {
     }
 
     /// `512 B`, `23 MiB`.
-    static func bytes(_ count: Int) -> String {
+    package static func bytes(_ count: Int) -> String {
         let names = ["B", "KiB", "MiB", "GiB", "TiB"]
         let unit = names.indices.first { count >> (10 * $0) < 10_240 } ?? names.count - 1
         return "\(count >> (10 * unit)) \(names[unit])"
     }
 
     /// `1 room`, `2 rooms`.
-    static func counted(_ count: Int, _ noun: String) -> String {
+    package static func counted(_ count: Int, _ noun: String) -> String {
         "\(count) \(noun)\(count == 1 ? "" : "s")"
     }
 }

@@ -1,5 +1,5 @@
-import CYAML
-import Text
+internal import CYAML
+internal import Text
 
 /// Wraps libyaml's parser. It returns one event per call and throws errors with their position in
 /// the file.

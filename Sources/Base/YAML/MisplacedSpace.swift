@@ -1,4 +1,4 @@
-import Text
+internal import Text
 
 /// An unusual or invisible space character in a place where YAML allows only plain spaces: before a
 /// key, after `:`, `,` or `-`, or at the end of a line.

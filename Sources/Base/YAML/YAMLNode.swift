@@ -1,4 +1,4 @@
-import Text
+internal import Text
 
 /// A node of a YAML document, with its position in the file.
 ///

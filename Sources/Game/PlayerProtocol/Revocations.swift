@@ -1,4 +1,4 @@
-internal import CSodium
+internal import Core
 
 /// The users whom their site has removed, each with the time up to which the user's tokens are refused.
 package struct Revocations: Equatable, Sendable {
@@ -11,9 +11,7 @@ package struct Revocations: Equatable, Sendable {
 
     /// Stands for a user's ID, which may be erased later. It has 59 bits, so it can be the ID of a row.
     package static func digest(of id: String) -> UInt64 {
-        var hash = [UInt8](repeating: 0, count: 16)
-        crypto_generichash(&hash, hash.count, Array(id.utf8), UInt64(id.utf8.count), nil, 0)
-        return hash.prefix(8).reduce(0) { $0 << 8 | UInt64($1) } >> 5
+        ShortHash.number(of: Array(id.utf8)) >> 5
     }
 
     /// - Returns: whether more tokens are refused now.

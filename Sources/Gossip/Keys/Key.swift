@@ -9,7 +9,7 @@ public final class Key: @unchecked Sendable, Equatable {
     /// sealed it.
     public let id: UInt32
     // Never written after `init`, so several threads may read it.
-    let storage: UnsafeMutableRawPointer
+    package let storage: UnsafeMutableRawPointer
 
     public init?(bytes: [UInt8]) {
         guard bytes.count == Key.bytesCount, sodium_init() >= 0,
@@ -21,7 +21,7 @@ public final class Key: @unchecked Sendable, Equatable {
     }
 
     /// Computes the id of a key without allocating locked memory for it.
-    static func id(of bytes: [UInt8]) -> UInt32 {
+    package static func id(of bytes: [UInt8]) -> UInt32 {
         var hash = [UInt8](repeating: 0, count: Int(crypto_generichash_BYTES))
         crypto_generichash(&hash, hash.count, bytes, UInt64(bytes.count), nil, 0)
         return hash.prefix(4).reduce(0) { $0 << 8 | UInt32($1) }
@@ -81,7 +81,9 @@ public final class Key: @unchecked Sendable, Equatable {
     }
 
     /// The key's bytes, to send them to another member in a sealed packet.
-    var bytes: [UInt8] { [UInt8](UnsafeRawBufferPointer(start: storage, count: Key.bytesCount)) }
+    package var bytes: [UInt8] {
+        [UInt8](UnsafeRawBufferPointer(start: storage, count: Key.bytesCount))
+    }
 
     public static func == (one: Key, other: Key) -> Bool {
         sodium_memcmp(one.storage, other.storage, Key.bytesCount) == 0

@@ -1,11 +1,11 @@
-internal import Core
+package import Core
 
 extension [RetiredKey] {
     /// The greatest number of entries in a message: the removed keys that a member stores, and the
     /// accepted keys besides its primary.
     private static let countMax = Keyring.retiredMax + Keyring.keysMax
 
-    func encode() -> [UInt8] {
+    package func encode() -> [UInt8] {
         var writer = WireWriter(reserving: 1 + count * (13 + Key.bytesCount))
         writer.count(count)
         for key in self {
@@ -17,7 +17,7 @@ extension [RetiredKey] {
         return writer.bytes
     }
 
-    init(decoding bytes: RawSpan) throws(WireError) {
+    package init(decoding bytes: RawSpan) throws(WireError) {
         var reader = WireReader(bytes)
         self = []
         for _ in 0..<(try reader.count(max: Self.countMax)) {

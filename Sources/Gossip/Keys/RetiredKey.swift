@@ -52,7 +52,7 @@ extension Keyring {
 
     /// Keeps the seat token parts of the keyring that this one replaces: its removed keys, and the
     /// keys that this keyring lacks.
-    mutating func remember(_ former: Keyring, wallClock: UInt64, doubt: UInt64 = 0) {
+    package mutating func remember(_ former: Keyring, wallClock: UInt64, doubt: UInt64 = 0) {
         merge(former.retired, wallClock: wallClock)
         for key in former.keys { remember(key, wallClock: wallClock + doubt) }
     }
@@ -68,7 +68,7 @@ extension Keyring {
     }
 
     /// Removes a key for every purpose, and prevents it from being installed again.
-    mutating func revoke(_ id: UInt32, wallClock: UInt64) {
+    package mutating func revoke(_ id: UInt32, wallClock: UInt64) {
         merge(
             [
                 RetiredKey(
@@ -80,7 +80,7 @@ extension Keyring {
     ///
     /// The expiry of a known entry is not changed. Otherwise members would extend each other's
     /// entries without end.
-    mutating func merge(_ others: [RetiredKey], wallClock: UInt64) {
+    package mutating func merge(_ others: [RetiredKey], wallClock: UInt64) {
         for other in others where other.expires > wallClock {
             guard other.id != primary.id, !isRevoked(other.id) else { continue }
             if other.isRevoked {
@@ -94,13 +94,13 @@ extension Keyring {
         retired = retired.suffix(Keyring.retiredMax)
     }
 
-    mutating func dropExpired(wallClock: UInt64) {
+    package mutating func dropExpired(wallClock: UInt64) {
         retired.removeAll { $0.expires <= wallClock }
     }
 
     /// The entries that other members need to open every seat token that this node opens. They may
     /// have joined with a key file that lacks some of the keys.
-    func retiredForOthers(wallClock: UInt64) -> [RetiredKey] {
+    package func retiredForOthers(wallClock: UInt64) -> [RetiredKey] {
         let expires = wallClock + RetiredKey.lifetimeSeconds
         return retired
             + keys.dropFirst().compactMap { key in

@@ -1,3 +1,6 @@
+internal import Core
+package import Policy
+
 /// Replays a recorded load against a policy and measures how well the policy would have scaled.
 package struct Backtest: Sendable {
     package var policy: ScalingPolicy

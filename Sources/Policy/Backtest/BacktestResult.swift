@@ -1,3 +1,6 @@
+internal import Core
+internal import Policy
+
 /// The measured quality of a policy.
 package struct BacktestResult: Equatable, Sendable {
     private let hoursPerTick: Double

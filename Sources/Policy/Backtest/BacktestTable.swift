@@ -45,18 +45,6 @@ package struct BacktestTable: Sendable {
     }
 }
 
-/// Formats a number with a fixed number of decimals.
-package func fixed(_ value: Double, _ digits: Int) -> String {
-    var scale = 1
-    for _ in 0..<digits { scale *= 10 }
-    let scaled = (value * Double(scale)).rounded()
-    guard scaled.isFinite, abs(scaled) < 1e15 else { return "\(value)" }
-    let whole = Int(abs(scaled))
-    let sign = scaled < 0 ? "-" : ""
-    guard digits > 0 else { return "\(sign)\(whole)" }
-    return "\(sign)\(whole / scale).\((whole % scale).zeroPadded(to: digits))"
-}
-
 extension BacktestResult {
     /// - Parameter spent: what the servers really cost in the same time.
     package func json(_ policy: String, currency: String? = nil, spent: Double? = nil) -> JSONValue

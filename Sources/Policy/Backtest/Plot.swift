@@ -1,4 +1,5 @@
-import SVG
+package import Core
+internal import SVG
 
 /// Draws the load, the capacity and the decisions of a backtest as an SVG image.
 package struct Plot: Sendable {

@@ -4,6 +4,7 @@ import NIOPosix
 import Testing
 
 @testable import Admin
+@testable import Monitoring
 
 @Suite(.timeLimit(.minutes(1))) struct AdminConnectionTests {
     private static let probe = "GET /healthz HTTP/1.1\r\nHost: localhost\r\n"

@@ -1,10 +1,12 @@
 import Gateway
 import JSON
+import Link
 import NIOCore
 import NIOPosix
 import Testing
 
 @testable import Admin
+@testable import Monitoring
 
 @Suite struct AdminServerTests {
     @Test func `members come in the shape of the protocol`() async throws {

@@ -1,10 +1,12 @@
 import Glibc
+import Link
 import Logging
 import NIOCore
 import NIOPosix
 import Synchronization
 
 @testable import Admin
+@testable import Monitoring
 @testable import hokmd
 
 /// A source whose answers a test sets, and that remembers what was asked of it.

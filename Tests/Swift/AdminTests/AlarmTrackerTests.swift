@@ -2,6 +2,7 @@ import JSON
 import Testing
 
 @testable import Admin
+@testable import Monitoring
 @testable import Scaler
 @testable import hokmd
 

@@ -1,7 +1,9 @@
 import Glibc
+import Link
 import Testing
 
 @testable import Admin
+@testable import Monitoring
 
 @Suite struct AuditLogTests {
     private func verify(_ path: String, isWhole: Bool = true) throws -> AuditVerifier {

@@ -1,5 +1,5 @@
 import Link
-import Rooms
+import RoomMessages
 import Synchronization
 
 @testable import Admin

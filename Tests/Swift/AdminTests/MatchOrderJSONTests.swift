@@ -1,7 +1,7 @@
 import Core
 import FaultInjection
 import Game
-import Rooms
+import RoomMessages
 import Testing
 
 @testable import Admin

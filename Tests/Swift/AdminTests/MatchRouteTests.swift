@@ -1,6 +1,6 @@
 import Game
 import NIOPosix
-import Rooms
+import RoomMessages
 import Synchronization
 import Testing
 

@@ -3,6 +3,7 @@ import Gossip
 import Testing
 
 @testable import Admin
+@testable import Monitoring
 @testable import Rooms
 @testable import hokmd
 

@@ -1,3 +1,4 @@
+import Core
 import Gateway
 import Gossip
 import Link
@@ -6,6 +7,7 @@ import TestSupport
 import Testing
 
 @testable import Admin
+@testable import Monitoring
 @testable import Rooms
 @testable import Scaler
 @testable import hokmd

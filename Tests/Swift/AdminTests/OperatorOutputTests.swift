@@ -1,9 +1,11 @@
 import Admin
 import Glibc
 import JSON
+import Link
 import NIOCore
 import NIOPosix
 import Testing
+import Text
 
 @testable import hokmd
 

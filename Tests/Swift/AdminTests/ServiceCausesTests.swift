@@ -3,6 +3,7 @@ import Link
 import Testing
 
 @testable import Admin
+@testable import Monitoring
 @testable import hokmd
 
 @Suite struct ServiceCausesTests {

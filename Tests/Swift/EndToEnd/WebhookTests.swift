@@ -1,6 +1,6 @@
 import Glibc
-import Gossip
 import JSON
+import Keys
 import Load
 import Mocks
 import NIOCore

@@ -1,6 +1,7 @@
 import Core
 import Gossip
 import Link
+import RoomMessages
 import Testing
 
 @testable import Gateway

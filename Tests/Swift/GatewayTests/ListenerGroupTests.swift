@@ -1,5 +1,5 @@
-import Gossip
 import NIOCore
+import Platform
 import Sockets
 import Testing
 

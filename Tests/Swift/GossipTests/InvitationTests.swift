@@ -2,6 +2,7 @@ import Core
 import Testing
 
 @testable import Gossip
+@testable import Keys
 
 @Suite struct InvitationTests {
     private var book = InvitationBook()

@@ -2,6 +2,7 @@ import Core
 import Game
 import Link
 import PlayerProtocol
+import RoomMessages
 import TestSupport
 import Testing
 

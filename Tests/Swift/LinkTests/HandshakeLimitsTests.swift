@@ -1,5 +1,5 @@
 import Core
-import Gossip
+import Keys
 import Link
 import NIOCore
 import NIOEmbedded

@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import Gossip
+import Keys
 import Link
 import Logging
 import NIOCore

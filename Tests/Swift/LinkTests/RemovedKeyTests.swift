@@ -1,4 +1,4 @@
-import Gossip
+import Keys
 import Logging
 import NIOCore
 import Testing

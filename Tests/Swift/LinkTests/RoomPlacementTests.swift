@@ -2,6 +2,7 @@ import Core
 import Game
 import Gossip
 import Link
+import RoomMessages
 import Testing
 
 /// Tests of where new rooms go when servers have roles and regions.

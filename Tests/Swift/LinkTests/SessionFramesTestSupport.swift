@@ -2,9 +2,9 @@ import Core
 import FaultInjection
 import Game
 import Glibc
-import Link
 import PlayerProtocol
 import Requests
+import RoomMessages
 
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.
 let frameSeed: UInt64 = TestSeed.value

@@ -1,5 +1,5 @@
 import COpenSSL
-import Gossip
+import Keys
 import NIOCore
 import NIOEmbedded
 import Testing

@@ -1,4 +1,4 @@
-import Gossip
+import Platform
 import Testing
 
 @Suite struct TrafficTests {

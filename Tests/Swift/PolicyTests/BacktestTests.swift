@@ -1,6 +1,8 @@
+import Core
 import TestSupport
 import Testing
 
+@testable import Backtest
 @testable import Policy
 
 @Suite struct BacktestTests {

@@ -1,5 +1,7 @@
+import Core
 import Testing
 
+@testable import Backtest
 @testable import Policy
 
 /// Tests of `playersPerInstance: auto`.

@@ -1,3 +1,4 @@
+import Core
 import JSON
 
 @testable import Policy

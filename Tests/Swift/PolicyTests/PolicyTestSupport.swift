@@ -1,3 +1,4 @@
+import Core
 import FaultInjection
 import Glibc
 import Policy

@@ -1,6 +1,8 @@
+import Core
 import TestSupport
 import Testing
 
+@testable import Backtest
 @testable import Policy
 
 /// The shipped policy with servers that take minutes to start. All seeds are fixed.

@@ -1,3 +1,4 @@
+import Backtest
 import Policy
 import Testing
 

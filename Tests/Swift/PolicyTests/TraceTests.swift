@@ -1,3 +1,4 @@
+import Backtest
 import Core
 import Policy
 import Testing

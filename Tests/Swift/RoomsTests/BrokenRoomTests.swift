@@ -1,11 +1,11 @@
 import Core
 import Game
 import JSON
-import Link
 import PlayerProtocol
 import Synchronization
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 @Suite struct BrokenRoomTests {

@@ -1,9 +1,9 @@
 import Core
 import Game
-import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 extension Stage {

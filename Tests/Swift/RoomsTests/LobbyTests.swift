@@ -5,6 +5,7 @@ import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 @Suite struct LobbyTests {
@@ -85,18 +86,18 @@ import Testing
         -> RoomCode
     {
         let table = OpenTable(
-            room: RoomCode(number: number)!, target: target, hand: hand, score: [0, 0],
+            room: RoomID(number: number)!, target: target, hand: hand, score: [0, 0],
             seats: seats, players: [])
         record(100)
         _ = lobby.update(
-            table.room, freeSeats: hand == 0 ? seats : 0, table: table, by: server,
+            table.code, freeSeats: hand == 0 ? seats : 0, table: table, by: server,
             using: &generator)
-        return table.room
+        return table.code
     }
 
     @Test mutating func `a waiting table comes before a running one, and that before a new one`() {
         let rooms = [offer(3, seats: 1, hand: 0), offer(2, seats: 1), offer(1, seats: 2)]
-        #expect(lobby.listing.map(\.room) == rooms)
+        #expect(lobby.listing.map(\.code) == rooms)
         #expect((1...4).map { seek($0, late: true) } == rooms + [rooms[2]])
         #expect(seek(5, late: true).map(rooms.contains) == false)
     }
@@ -124,7 +125,7 @@ import Testing
         #expect(lobby.listing.map(\.room.number) == Array(1...12))
         lobby.lost(server)
         let kept = offer(31, seats: 3)
-        #expect(lobby.listing.map(\.room) == [kept])
+        #expect(lobby.listing.map(\.code) == [kept])
         lobby.install(view([NodeID(rawValue: 8)], number: 2))
         lobby.install(view([server], number: 3))
         record(100)

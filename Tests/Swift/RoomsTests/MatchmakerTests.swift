@@ -6,6 +6,7 @@ import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 /// A user's number is also that of his first session.

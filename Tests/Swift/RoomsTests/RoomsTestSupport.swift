@@ -10,6 +10,7 @@ import Requests
 import Synchronization
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 /// The seed of all random tests. `SEED=n` in the environment replays a failure.

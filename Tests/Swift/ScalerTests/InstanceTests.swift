@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct InstanceTests {

@@ -1,3 +1,4 @@
+import Core
 import Link
 import Policy
 import TestSupport

@@ -1,3 +1,4 @@
+import Core
 import Gossip
 import Policy
 import Testing

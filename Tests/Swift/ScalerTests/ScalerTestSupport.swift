@@ -6,6 +6,7 @@ import Link
 import Policy
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.

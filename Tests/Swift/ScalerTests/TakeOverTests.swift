@@ -4,6 +4,7 @@ import JSON
 import Policy
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct TakeOverTests {

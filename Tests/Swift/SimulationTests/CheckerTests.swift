@@ -1,5 +1,6 @@
 import FaultInjection
 import Gossip
+import Keys
 import Testing
 
 @testable import Simulation

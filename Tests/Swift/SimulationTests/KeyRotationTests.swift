@@ -1,4 +1,4 @@
-import Gossip
+import Keys
 import Testing
 
 @testable import Simulation

@@ -1,5 +1,6 @@
 import Core
 import Gossip
+import Keys
 import Testing
 
 @testable import Simulation

@@ -1,11 +1,9 @@
-import ClusterStore
-import Delivery
-import Game
+import Core
 import Glibc
-import Gossip
+import Keys
 import Platform
-import Store
-import StoreFile
+import StoreMessages
+import StoreSQLite
 import Testing
 
 /// A state directory. To release a file without `close` is like a kill of its process.
@@ -76,7 +74,7 @@ extension StoreRow {
     static func room(_ number: UInt32, bytes: Int = 100) -> Self {
         let record = [UInt8](repeating: UInt8(ascii: "R"), count: bytes)
         return .room(
-            RoomCode(number: number)!,
+            RoomID(number: number)!,
             SavedRoom(instance: .max, revision: 2, isExact: true, savedAt: 3, record: record))
     }
 
@@ -85,7 +83,7 @@ extension StoreRow {
     ) -> Self {
         var entry = SiteEntry(
             key: key, event: stage == .order ? nil : key.hasPrefix("/") ? .alarm : .matchEnded,
-            webhookID: "msg_" + key, room: RoomCode(number: 9), digest: 5, fingerprint: .max,
+            webhookID: "msg_" + key, room: RoomID(number: 9), digest: 5, fingerprint: .max,
             time: UInt64(time), ref: stage == .pruned ? [] : [49],
             data: [UInt8](repeating: 50, count: stage == .pruned ? 0 : bytes))
         entry.isDelivered = stage == .settled || stage == .pruned

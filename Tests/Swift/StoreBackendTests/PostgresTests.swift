@@ -1,14 +1,13 @@
-import ClusterStore
-import Delivery
-import Game
-import Gossip
+import Core
+import Keys
 import Platform
-import Postgres
+import StoreMessages
+import StorePostgres
 import TestSupport
 import Testing
 
 @Suite(.tier(.check)) struct PostgresTests {
-    private let code = RoomCode(number: 9)!
+    private let code = RoomID(number: 9)!
 
     @Test func `a former primary can neither write nor read`() throws {
         let database = try TestDatabase()

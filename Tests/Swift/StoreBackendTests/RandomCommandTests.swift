@@ -1,15 +1,14 @@
 import Core
-import Delivery
-import Game
 import Gossip
 import JSON
+import Keys
 import Link
-import Postgres
-import StoreFile
+import StorePostgres
 import TestSupport
 import Testing
 
-@testable import ClusterStore
+@testable import StoreMessages
+@testable import StoreReplication
 
 @Suite(.tier(.check)) struct RandomCommandTests {
     private static let users = ["u1", "it's", "مینا", "a\0b", "a\u{FFFD}b"]
@@ -38,13 +37,13 @@ import Testing
         }
         return SiteEntry(
             key: key, event: draw(2) == 0 ? nil : .matchEnded, webhookID: "msg_" + key,
-            room: RoomCode(number: UInt32(draw(20))), digest: UInt64(draw(2)),
+            room: RoomID(number: UInt32(draw(20))), digest: UInt64(draw(2)),
             fingerprint: .max - UInt64(draw(2)), time: time, ref: Array(#""\u0000'""#.utf8),
             data: data())
     }
 
     private mutating func command(on contents: any StoreContents) throws -> StoreCommand {
-        let (code, key) = (RoomCode(number: UInt32(draw(20)))!, key())
+        let (code, key) = (RoomID(number: UInt32(draw(20)))!, key())
         let room = SavedRoom(
             instance: UInt64(draw(2)), revision: 1, isExact: true, savedAt: 1, record: data())
         let server = ServerInstance(id: NodeID(rawValue: 1), instance: 1)

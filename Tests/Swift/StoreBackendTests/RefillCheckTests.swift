@@ -1,6 +1,4 @@
-import ClusterStore
-import Delivery
-import StoreFile
+import StoreMessages
 import Testing
 
 @Suite struct RefillCheckTests {

@@ -1,11 +1,9 @@
-import ClusterStore
 import Core
-import Delivery
 import Glibc
-import Gossip
+import Keys
 import Platform
-import Store
-import StoreFile
+import StoreMessages
+import StoreSQLite
 import TestSupport
 import Testing
 

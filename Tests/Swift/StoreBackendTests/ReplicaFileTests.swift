@@ -1,10 +1,8 @@
-import ClusterStore
-import Delivery
 import Glibc
-import Gossip
+import Keys
 import Platform
-import Store
-import StoreFile
+import StoreMessages
+import StoreSQLite
 import TestSupport
 import Testing
 

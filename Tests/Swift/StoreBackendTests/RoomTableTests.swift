@@ -1,11 +1,9 @@
-import ClusterStore
 import Core
-import Game
 import Glibc
-import Gossip
+import Keys
 import Platform
-import Store
-import StoreFile
+import StoreMessages
+import StoreSQLite
 import TestSupport
 import Testing
 
@@ -20,7 +18,7 @@ import Testing
         var record = (0..<2_000).map { _ in UInt8(truncatingIfNeeded: random.next()) }
         for index in 0..<4 * moves { record[index] &+= 1 }
         return .room(
-            RoomCode(number: number)!,
+            RoomID(number: number)!,
             SavedRoom(
                 instance: 1, revision: UInt64(moves), isExact: isExact, savedAt: 3, record: record))
     }
@@ -49,7 +47,7 @@ import Testing
         try file.append([room(1, after: 0), room(2, after: 0)])
         #expect(try bases(in: file) == 2)
         let checkpoint = room(1, after: 1, isExact: false)
-        try file.append([checkpoint, .room(RoomCode(number: 2)!, nil)])
+        try file.append([checkpoint, .room(RoomID(number: 2)!, nil)])
         #expect(try bases(in: file) == 0 && file.all.dropFirst() == [checkpoint])
     }
 

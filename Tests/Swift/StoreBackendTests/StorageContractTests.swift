@@ -1,8 +1,6 @@
-import ClusterStore
 import Core
-import Delivery
-import Game
-import StoreFile
+import StoreMessages
+import StoreReplication
 import TestSupport
 import Testing
 
@@ -133,7 +131,7 @@ import Testing
         func row() -> StoreRow {
             switch draw(9) {
             case 0: StoreRow.sample[0]
-            case 1: .room(RoomCode(number: UInt32(draw(30)))!, nil)
+            case 1: .room(RoomID(number: UInt32(draw(30)))!, nil)
             case 2: .entry(key(), nil)
             case 3, 4, 5: .room(UInt32(draw(30)), bytes: draw(3_000))
             default: .entry(key(), stage(), at: Int64(draw(9)), bytes: draw(12_000))
@@ -160,7 +158,7 @@ import Testing
             try compare { try $0.header() }
             try compare { try $0.usage() }
             try compare { try $0.roomCodes() }
-            try compare { try $0.room(RoomCode(number: UInt32(limit))!) }
+            try compare { try $0.room(RoomID(number: UInt32(limit))!) }
             try compare { try $0.entry(key) }
             try compare { try $0.orders(after: key, limit: limit) }
             try compare { try $0.schedule(limit: limit).map { "\($0.key) \($0.due)" } }

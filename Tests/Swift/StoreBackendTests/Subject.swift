@@ -1,8 +1,6 @@
-import ClusterStore
-import Delivery
-import Gossip
-import Postgres
-import StoreFile
+import Keys
+import StoreMessages
+import StorePostgres
 import TestSupport
 
 /// An implementation of the store, as far as all have it in common.

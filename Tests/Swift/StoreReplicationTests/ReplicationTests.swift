@@ -1,11 +1,10 @@
 import Core
-import Delivery
 import FaultInjection
 import Gossip
 import TestSupport
 import Testing
 
-@testable import ClusterStore
+@testable import StoreMessages
 
 @Suite struct StoreReplicationTests {
     @Test(arguments: TestSeed.series(count: Rounds.share(of: 120)))

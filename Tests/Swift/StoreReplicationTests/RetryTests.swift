@@ -1,10 +1,9 @@
 import Core
-import Game
 import Gossip
 import Testing
 
-@testable import ClusterStore
-@testable import Delivery
+@testable import StoreMessages
+@testable import StoreReplication
 
 @Suite struct RetryTests {
     /// A primary's `StoreMachine`, and a site that answers at once.

@@ -1,9 +1,9 @@
 import Core
-import Delivery
 import Gossip
 import Testing
 
-@testable import ClusterStore
+@testable import StoreMessages
+@testable import StoreReplication
 
 /// Disks that were emptied or restored from a backup, and the list that guards against them.
 @Suite struct StoreRollbackTests {

@@ -3,7 +3,7 @@ import Gossip
 import Link
 import Testing
 
-@testable import ClusterStore
+@testable import StoreReplication
 
 @Suite struct StoreLinksTests {
     /// Found by cluster seed 411954622242: a server stopped right after its start, and then got rooms.

@@ -1,8 +1,8 @@
-import Delivery
 import Gossip
 import Testing
 
-@testable import ClusterStore
+@testable import StoreMessages
+@testable import StoreReplication
 
 @Suite struct StoreMachineTests {
     @Test func `no event is sent before the import has ended`() throws {

@@ -1,11 +1,10 @@
 import Core
-import Delivery
-import Game
 import Gossip
 import Link
 import Testing
 
-@testable import ClusterStore
+@testable import StoreMessages
+@testable import StoreReplication
 
 /// Four nodes with disks behind one relay. Frames, disk jobs and views wait in one pool, from which
 /// each step draws one. So they arrive in any order, and a node may be several views behind.

@@ -1,13 +1,13 @@
-import Delivery
-import Game
+import Core
 import Gossip
 import Testing
 
-@testable import ClusterStore
+@testable import StoreMessages
+@testable import StoreReplication
 
 @Suite struct TransactionTests {
     private let disk = MemoryStorage()
-    private let code = RoomCode("ABC234")!
+    private let code = RoomID("ABC234")!
     private let day: Milliseconds = 86_400_000
 
     private func room(_ instance: UInt64, revision: UInt64 = 1) -> SavedRoom {

@@ -7,7 +7,8 @@ import Platform
 import TestSupport
 import Testing
 
-@testable import Delivery
+@testable import StoreReplication
+@testable import StoreRuntime
 
 @Suite struct WebhookSenderTests {
     private let site: MockSite

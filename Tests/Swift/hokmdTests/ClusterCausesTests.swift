@@ -4,6 +4,7 @@ import Testing
 
 @testable import Admin
 @testable import Gossip
+@testable import Monitoring
 @testable import hokmd
 
 /// What an operator is told of a cluster, by what one node sees of it.

@@ -1,5 +1,5 @@
 import Glibc
-import Gossip
+import Keys
 import Platform
 import Testing
 

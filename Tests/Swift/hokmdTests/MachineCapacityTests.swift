@@ -1,6 +1,7 @@
-import Scaler
+import Provisioners
 import Testing
 
+@testable import Monitoring
 @testable import hokmd
 
 @Suite struct MachineCapacityTests {

@@ -2,6 +2,7 @@ import Gossip
 import Link
 import Testing
 
+@testable import Monitoring
 @testable import hokmd
 
 @Suite struct OutageMeterTests {

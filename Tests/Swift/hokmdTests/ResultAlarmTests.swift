@@ -1,9 +1,10 @@
 import Platform
-import StoreFile
 import Testing
 
 @testable import Admin
-@testable import Delivery
+@testable import Monitoring
+@testable import StoreMessages
+@testable import StoreRuntime
 @testable import hokmd
 
 @Suite struct ResultAlarmTests {

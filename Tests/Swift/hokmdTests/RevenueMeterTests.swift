@@ -1,14 +1,14 @@
-import ClusterStore
 import Core
-import Delivery
 import Glibc
-import Gossip
+import Keys
 import Platform
 import Scaler
-import StoreFile
+import StoreMessages
+import StoreSQLite
 import Synchronization
 import Testing
 
+@testable import StoreRuntime
 @testable import hokmd
 
 @Suite final class RevenueMeterTests {

@@ -1,10 +1,10 @@
 import FoundationEssentials
 import Game
 import Gateway
-import Gossip
+import Keys
 import Policy
+import Provisioners
 import Rooms
-import Scaler
 import TestSupport
 import Testing
 import YAML

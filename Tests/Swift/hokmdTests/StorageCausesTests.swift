@@ -1,8 +1,10 @@
 import Core
+import Link
 import Testing
 
 @testable import Admin
 @testable import Gossip
+@testable import Monitoring
 @testable import Rooms
 @testable import hokmd
 

@@ -1,9 +1,10 @@
-import ClusterStore
 import Core
+import StoreReplication
 import Testing
 
 @testable import Admin
 @testable import Gossip
+@testable import StoreRuntime
 @testable import hokmd
 
 @Suite struct StoreReportsTests {

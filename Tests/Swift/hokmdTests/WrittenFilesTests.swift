@@ -1,6 +1,6 @@
 import Admin
 import Glibc
-import Gossip
+import Keys
 import Platform
 import Testing
 

@@ -1,7 +1,6 @@
 import ArgumentParser
 import Core
 import Gateway
-import Gossip
 import Link
 import NIOCore
 import NIOPosix

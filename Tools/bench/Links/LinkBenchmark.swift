@@ -1,7 +1,7 @@
 import ArgumentParser
 import Core
 import Glibc
-import Gossip
+import Keys
 import Link
 import Logging
 import NIOCore

@@ -1,4 +1,6 @@
 import ArgumentParser
+import Backtest
+import Core
 import Policy
 
 /// Simulates every policy on every trace, and formats the results as the table in the manual.

@@ -1,3 +1,5 @@
+import Backtest
+import Core
 import Policy
 
 /// Measures the policy engine's running time, and prints it beside its limit.

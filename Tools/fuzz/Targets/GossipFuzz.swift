@@ -1,5 +1,6 @@
 internal import Core
 import Gossip
+import Keys
 import Simulation
 
 enum PacketFuzz {

@@ -1,7 +1,7 @@
 import COpenSSL
 import Core
 import Glibc
-import Gossip
+import Keys
 internal import Link
 import Logging
 package import NIOCore

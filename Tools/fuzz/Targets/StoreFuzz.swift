@@ -1,8 +1,9 @@
-import ClusterStore
 internal import Core
-import Import
 import Link
 import Rooms
+import StoreMessages
+import StoreReplication
+import StoreSQLite
 
 enum StoreFuzz {
     static func decode(_ bytes: [UInt8]) {

@@ -1,4 +1,5 @@
 import CSodium
+internal import Core
 import Gateway
 import PlayerProtocol
 

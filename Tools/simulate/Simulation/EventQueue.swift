@@ -1,5 +1,5 @@
 internal import Core
-internal import Gossip
+internal import Keys
 
 /// A priority queue of the events to come, ordered by time. Events of the same time keep the order
 /// in which they were added.

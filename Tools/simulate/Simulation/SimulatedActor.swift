@@ -1,5 +1,6 @@
 package import Core
 package import Gossip
+package import Keys
 
 /// A state machine that runs on a simulated node beside gossip and views, for example a room server
 /// or a gateway.

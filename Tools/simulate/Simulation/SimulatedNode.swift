@@ -1,5 +1,6 @@
 package import Core
 package import Gossip
+package import Keys
 
 /// One simulated node: the state machines of its current instance, and what survives a restart.
 ///

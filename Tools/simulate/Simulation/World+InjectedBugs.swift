@@ -1,5 +1,6 @@
 internal import Core
 internal import Gossip
+internal import Keys
 
 // The injected bugs that need more than one line of code.
 extension World {

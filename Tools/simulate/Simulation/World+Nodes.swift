@@ -1,5 +1,6 @@
 internal import Core
 package import Gossip
+internal import Keys
 
 // Starts, stops, pauses, drains and removes nodes.
 extension World {

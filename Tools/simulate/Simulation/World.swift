@@ -1,5 +1,6 @@
 package import Core
 package import Gossip
+internal import Keys
 internal import Synchronization
 
 /// A simulated cluster: its nodes, their network and their time, in a single thread. The same seed

@@ -1,6 +1,3 @@
-public import Core
-internal import Gossip
-
 /// Limits repeated log lines: one line of each kind per interval. The others are counted.
 public struct LogThrottle: Sendable {
     private struct Entry {

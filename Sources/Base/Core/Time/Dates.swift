@@ -51,6 +51,11 @@ package enum RFC3339 {
         text(milliseconds: floorDivide(nanoseconds, 1_000_000))
     }
 
+    /// The form of all times that a site gets.
+    package static func text(seconds: UInt64) -> String {
+        text(milliseconds: Int64(seconds) * 1_000, omitsZeroFraction: true)
+    }
+
     /// - Parameter omitsZeroFraction: whether a whole second is written without `.000`.
     package static func text(milliseconds: Int64, omitsZeroFraction: Bool = false) -> String {
         let seconds = floorDivide(milliseconds, 1_000)

@@ -1,5 +1,3 @@
-internal import Core
-
 /// A point in real time, in milliseconds since 1970-01-01 UTC without leap seconds. The scaler uses
 /// real time because schedules and daily patterns depend on it.
 package struct Moment: Hashable, Comparable, Sendable {

@@ -140,3 +140,13 @@ public enum WireError: Error, Equatable {
     /// More bytes follow after the end of the message.
     case trailing
 }
+
+extension WireReader {
+    /// Reads what `WireWriter.bits` wrote for so many flags.
+    @_lifetime(self: copy self)
+    public mutating func bits(count: Int) throws(WireError) -> [Bool] {
+        let bits = try byte()
+        guard bits >> count == 0 else { throw .badValue }
+        return (0..<count).map { bits >> $0 & 1 == 1 }
+    }
+}

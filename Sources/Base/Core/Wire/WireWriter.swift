@@ -88,4 +88,9 @@ public struct WireWriter: Sendable {
     public mutating func removeAll() {
         storage.removeAll(keepingCapacity: true)
     }
+
+    /// Writes up to seven flags as one byte, the first one as the lowest bit.
+    public mutating func bits(_ flags: [Bool]) {
+        byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
+    }
 }

@@ -1,5 +1,5 @@
 package import Core
-internal import Glibc
+package import Glibc
 package import NIOCore
 
 /// Converts addresses from and to the system's `sockaddr`.
@@ -15,7 +15,7 @@ extension Address {
     private static let bytesCountIPv6 = 28
 
     /// Returns nil if the address does not belong to an IP family.
-    init?(_ raw: UnsafePointer<sockaddr>, port: UInt16? = nil) {
+    package init?(_ raw: UnsafePointer<sockaddr>, port: UInt16? = nil) {
         let bytes = UnsafeRawPointer(raw)
         let own = UInt16(bigEndian: bytes.loadUnaligned(fromByteOffset: 2, as: UInt16.self))
         switch CInt(raw.pointee.sa_family) {
@@ -36,7 +36,7 @@ extension Address {
     }
 
     /// The address that a socket is bound to.
-    init?(boundTo descriptor: CInt) {
+    package init?(boundTo descriptor: CInt) {
         var storage = InlineArray<16, UInt64>(repeating: 0)
         var length = socklen_t(MemoryLayout<InlineArray<16, UInt64>>.size)
         let address = withUnsafeMutablePointer(to: &storage) { storage in
@@ -50,7 +50,7 @@ extension Address {
 
     /// Passes the address to `body` in the system's form. An IPv6 socket needs IPv4 addresses in
     /// their IPv6-mapped form.
-    func withSocketAddress<Result>(
+    package func withSocketAddress<Result>(
         asIPv6: Bool, _ body: (UnsafePointer<sockaddr>, socklen_t) -> Result
     ) -> Result {
         var storage = InlineArray<4, UInt64>(repeating: 0)
@@ -78,7 +78,7 @@ extension Address {
 /// Converts addresses from and to NIO's type.
 extension Address {
     /// Returns nil if the address does not belong to an IP family.
-    init?(_ address: SocketAddress?) {
+    package init?(_ address: SocketAddress?) {
         guard let address, let converted = address.withSockAddr({ raw, _ in Address(raw) }) else {
             return nil
         }

@@ -2,7 +2,6 @@ internal import Glibc
 package import Logging
 package import NIOCore
 package import NIOPosix
-internal import Platform
 
 /// A socket that is bound to a port of this node and does not listen yet.
 ///

@@ -4,7 +4,7 @@ public import Core
 extension WireWriter {
     /// Writes up to seven flags as one byte, the first one as the lowest bit.
     public mutating func flags(_ flags: [Bool]) {
-        byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
+        bits(flags)
     }
 }
 
@@ -23,9 +23,7 @@ extension WireReader {
 
     @_lifetime(self: copy self)
     public mutating func flags(count: Int) throws(WireError) -> [Bool] {
-        let bits = try byte()
-        guard bits >> count == 0 else { throw .badValue }
-        return (0..<count).map { bits >> $0 & 1 == 1 }
+        try bits(count: count)
     }
 
     @_lifetime(self: copy self)

@@ -1,4 +1,5 @@
 package import Core
+package import Keys
 
 /// The invitations that a node has issued. Each admits one node, before it expires.
 ///

@@ -1,5 +1,6 @@
 internal import CSodium
 internal import Core
+package import Keys
 
 /// What a new node needs to join a cluster.
 package struct InvitationGrant: Equatable, Sendable {

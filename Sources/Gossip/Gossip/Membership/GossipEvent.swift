@@ -1,4 +1,5 @@
 public import Core
+public import Keys
 
 /// An event that `SWIM` reports to its owner.
 public enum GossipEvent: Equatable, Sendable {

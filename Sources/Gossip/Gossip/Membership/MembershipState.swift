@@ -1,4 +1,5 @@
 package import Core
+internal import Keys
 
 /// The state that all parts of `SWIM` share: the member table, the time, and the queues for
 /// packets and events. The parts take it `inout` even to read it, to avoid copies.

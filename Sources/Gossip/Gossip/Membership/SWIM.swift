@@ -1,4 +1,5 @@
 public import Core
+public import Keys
 
 /// The membership protocol of one node: SWIM (Das, Gupta and Motivala, 2002) with Lifeguard
 /// (Dadgar, Phillips and Currey, 2018), on sealed packets.

@@ -1,4 +1,5 @@
 internal import Core
+public import Keys
 
 /// The settings for a node's part in its cluster.
 public struct GossipOptions: Sendable {

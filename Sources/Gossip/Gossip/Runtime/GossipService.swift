@@ -1,4 +1,5 @@
 public import Core
+public import Keys
 public import Logging
 public import NIOCore
 internal import NIOPosix

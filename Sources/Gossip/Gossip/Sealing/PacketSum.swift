@@ -1,3 +1,5 @@
+internal import Keys
+
 /// A checksum that replaces the cipher when simulated nodes communicate inside one process. It
 /// encrypts nothing. RepositoryTests ensures that the released program creates none.
 public struct PacketSum: Sendable {

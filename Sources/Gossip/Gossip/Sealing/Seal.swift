@@ -1,5 +1,6 @@
 internal import CSodium
 public import Core
+public import Keys
 
 /// Seals and opens packets with XChaCha20-Poly1305. Its only state is buffers that it reuses.
 public struct Seal: Sendable {

@@ -1,4 +1,5 @@
 package import Core
+internal import Keys
 
 /// The packet with which two nodes exchange their names and versions, even if they have no packet
 /// version in common.

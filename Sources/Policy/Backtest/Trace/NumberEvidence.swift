@@ -1,4 +1,4 @@
-import YAML
+internal import YAML
 
 /// Decides from all values of a column whether `1.200` and `1,200` are 1200 or a fraction.
 struct NumberEvidence {

@@ -1,6 +1,7 @@
-import JSON
-import Text
-import YAML
+internal import Core
+internal import JSON
+internal import Text
+internal import YAML
 
 /// Reads a trace from Prometheus: the response of its HTTP API to a range query, or the output of
 /// promtool.

@@ -1,3 +1,6 @@
+internal import Core
+internal import Policy
+
 /// Collects the samples of a trace in the order of time. It reports an error if they are not a
 /// single series.
 struct SampleCollector {

@@ -1,4 +1,6 @@
-import YAML
+internal import Core
+internal import Policy
+internal import YAML
 
 /// Decides from all times of a table how they are written.
 struct TimeEvidence {

@@ -1,4 +1,6 @@
-import Text
+package import Core
+package import Policy
+internal import Text
 
 /// A recorded load over time.
 package struct Trace: Equatable, Sendable {
@@ -89,10 +91,4 @@ package struct TraceOptions: Equatable, Sendable {
         self.column = column
         self.dateOrder = dateOrder
     }
-}
-
-/// The order of day and month in dates that end with the year.
-package enum DateOrder: String, CaseIterable, Sendable {
-    case dayFirst = "dmy"
-    case monthFirst = "mdy"
 }

@@ -1,4 +1,5 @@
-import YAML
+internal import Policy
+internal import YAML
 
 /// Finds the columns of a table that contain the times and the load. It uses the names of the
 /// columns or, if there are none, the content of the first lines.

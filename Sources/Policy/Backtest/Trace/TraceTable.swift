@@ -1,4 +1,5 @@
-import YAML
+internal import Policy
+internal import YAML
 
 /// Reads a trace from a text table, as written by spreadsheets, Grafana and `hokmd policy record`.
 ///

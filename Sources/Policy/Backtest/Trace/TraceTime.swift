@@ -1,4 +1,6 @@
-import YAML
+internal import Core
+internal import Policy
+internal import YAML
 
 /// Parses the times of samples.
 struct TraceTime {

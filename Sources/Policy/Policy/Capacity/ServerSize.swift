@@ -12,7 +12,7 @@ package struct ServerSize: Equatable, Sendable {
     }
 
     /// The number of servers whose seats add up to this demand; not rounded.
-    func servers(for demand: Double) -> Double {
+    package func servers(for demand: Double) -> Double {
         let full = demand / players
         return survivesFailure ? full + min(full, 1) : full
     }

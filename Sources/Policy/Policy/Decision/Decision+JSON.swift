@@ -96,7 +96,7 @@ extension MetricSummary {
 
 extension JSONValue {
     /// Creates an object without the members whose value is `nil`.
-    static func fields(_ members: [(String, JSONValue?)]) -> JSONValue {
+    package static func fields(_ members: [(String, JSONValue?)]) -> JSONValue {
         .object(members.compactMap { key, value in value.map { Member(key, $0) } })
     }
 

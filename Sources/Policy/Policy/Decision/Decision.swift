@@ -1,3 +1,5 @@
+package import Core
+
 /// A scaling decision together with its complete input. The same policy and input always give the
 /// same outcome.
 package struct Decision: Equatable, Sendable {

@@ -1,3 +1,5 @@
+internal import Core
+
 /// A desired number of instances with its reason.
 package struct Proposal: Equatable, Sendable {
     package var source: Source
@@ -84,7 +86,7 @@ extension Proposal {
 /// too.
 func amount(_ value: Double) -> String { number((value - 1e-6).rounded(.up)) }
 
-func counted(_ value: Double, _ noun: String) -> String {
+package func counted(_ value: Double, _ noun: String) -> String {
     let amount = amount(value)
     return amount == "1" ? "1 \(noun)" : "\(amount) \(noun)s"
 }

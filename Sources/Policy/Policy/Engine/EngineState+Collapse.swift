@@ -1,3 +1,5 @@
+internal import Core
+
 /// The collapse guard. If many players disappear at once, the game has probably failed for them and
 /// they will return, so the guard prevents scale-in for a while.
 extension EngineState {

@@ -1,3 +1,4 @@
+internal import Core
 package import JSON
 
 /// The JSON form of the engine's state. Times are in milliseconds since 1970, because programs

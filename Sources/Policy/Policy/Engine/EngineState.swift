@@ -1,3 +1,5 @@
+package import Core
+
 /// Everything that a decision needs to know about the past.
 ///
 /// The history of the forecasters is not included, because each decision contains its forecast.

@@ -1,3 +1,5 @@
+internal import Core
+
 /// A policy prepared for decisions: references between policies are resolved and all rules are
 /// numbered.
 struct Plan: Equatable, Sendable {

@@ -1,4 +1,4 @@
-internal import Core
+package import Core
 
 /// Decides how many server instances should run.
 ///
@@ -21,7 +21,7 @@ package struct PolicyEngine: Sendable {
 
     /// An engine for a backtest, which MUST NOT be reloaded. It trains no forecast for a policy
     /// that can't use one.
-    init(replaying policy: ScalingPolicy) {
+    package init(replaying policy: ScalingPolicy) {
         self.init(policy)
         switch plan.active {
         case .thresholds, .target, .buffer, .fixed: forecasters = []

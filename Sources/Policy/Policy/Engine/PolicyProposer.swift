@@ -1,3 +1,5 @@
+internal import Core
+
 /// Computes the numbers of instances that a policy and the emergency rules ask for, before any hold,
 /// guard or limit.
 struct PolicyProposer {

@@ -1,3 +1,5 @@
+package import Core
+
 /// Finds the largest (or smallest) of the values of a recent period in a few steps. A value is
 /// dropped once a later one exceeds it, because it can then never be the result again.
 package struct StabilizationWindow: Equatable, Sendable {

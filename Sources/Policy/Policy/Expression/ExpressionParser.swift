@@ -1,4 +1,4 @@
-import YAML
+internal import YAML
 
 /// Parses the grammar that `Expression` documents.
 struct ExpressionParser {

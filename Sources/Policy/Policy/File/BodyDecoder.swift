@@ -1,4 +1,5 @@
-import YAML
+internal import Core
+internal import YAML
 
 /// Reads the entries of a policy file's section `policies`.
 struct BodyDecoder {

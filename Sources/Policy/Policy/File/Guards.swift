@@ -1,4 +1,4 @@
-import YAML
+internal import YAML
 
 /// The protections against scaling on bad data or in a bad situation.
 package struct Guards: Equatable, Sendable {

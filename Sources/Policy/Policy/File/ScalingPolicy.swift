@@ -57,7 +57,7 @@ package struct Capacity: Equatable, Sendable {
             survivesFailure: playersPerInstance == nil)
     }
 
-    func startTime(learned: Duration?) -> Duration {
+    package func startTime(learned: Duration?) -> Duration {
         startTime ?? learned ?? Self.unlearnedStartTime
     }
 }

@@ -1,4 +1,4 @@
-import YAML
+internal import YAML
 
 extension YAMLNode {
     /// Restores function calls that YAML has split.

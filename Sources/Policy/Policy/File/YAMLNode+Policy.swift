@@ -1,4 +1,4 @@
-import YAML
+internal import YAML
 
 /// Readers for the kinds of values that only policy files have.
 extension YAMLNode {

@@ -1,5 +1,5 @@
-import JSON
-import YAML
+internal import JSON
+internal import YAML
 
 extension YAMLNode {
     /// The tree as YAML in block style. Files that differ only in comments and layout give the same text.

@@ -1,3 +1,5 @@
+internal import Core
+
 /// Tracks the demand that disappeared suddenly and will probably return.
 ///
 /// An outage begins when the collapse guard becomes active, or with a smaller drop that neither

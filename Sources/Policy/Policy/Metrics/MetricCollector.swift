@@ -1,3 +1,5 @@
+package import Core
+
 /// Collects the servers' reports and summarises them, taking into account how old each value is and
 /// which servers do not report.
 ///

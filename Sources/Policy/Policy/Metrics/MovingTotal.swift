@@ -1,3 +1,5 @@
+internal import Core
+
 /// Adds up an amount that moves between servers with their rooms, such as the players.
 ///
 /// Servers report at different moments, and a dead one not at all. So the sum of the latest reports

@@ -1,5 +1,5 @@
-internal import Core
-import YAML
+package import Core
+internal import YAML
 
 /// The start times of a schedule, in cron's five fields: minute, hour, day of the month, month,
 /// weekday.

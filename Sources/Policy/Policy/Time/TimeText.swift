@@ -1,22 +1,22 @@
-internal import Core
+package import Core
 
 /// A parsed date with an optional time of day, in common formats: `2021-01-04T17:25:22.123+03:30`,
 /// `04.01.2021 17:25`, `1/4/2021 5:25 PM`. If the text does not show which number is the day, the
 /// caller decides.
-struct TimeText: Equatable {
+package struct TimeText: Equatable {
     /// The two numbers other than the year, in the order of the text.
-    let first: Int
-    let second: Int
-    let year: Int
-    let form: Form
+    package let first: Int
+    package let second: Int
+    package let year: Int
+    package let form: Form
     /// The time of day; `nil` if the text has none.
     let millisecondsOfDay: Int64?
     /// The offset in seconds east of UTC; `nil` if the text has none.
     let offset: Int?
 
-    var isDateOnly: Bool { millisecondsOfDay == nil }
+    package var isDateOnly: Bool { millisecondsOfDay == nil }
 
-    enum Form: Equatable {
+    package enum Form: Equatable {
         /// The year comes first, followed by month and day.
         case yearFirst
         /// The day comes first, because the numbers are separated by points.
@@ -26,7 +26,7 @@ struct TimeText: Equatable {
         case open
     }
 
-    init?(_ text: some StringProtocol) {
+    package init?(_ text: some StringProtocol) {
         guard text.utf8.count <= Self.bytesMax else { return nil }
         var scanner = DigitScanner(text)
         guard let one = scanner.number(1...4), let separator = scanner.any(of: "-/."),
@@ -52,7 +52,7 @@ struct TimeText: Equatable {
 
     /// Returns the time, or `nil` if the date does not exist. `order` is used only if the text does
     /// not show the order.
-    func moment(_ order: DateOrder) -> Moment? {
+    package func moment(_ order: DateOrder) -> Moment? {
         let isMonthFirst = form == .yearFirst || form == .open && order == .monthFirst
         let (month, day) = isMonthFirst ? (first, second) : (second, first)
         guard (1900...2999).contains(year), (1...12).contains(month),
@@ -151,4 +151,10 @@ private struct DigitScanner {
         guard hours.digits != 3, hour <= 18, minute < 60 else { return nil }
         return (hour * 3600 + minute * 60) * (sign == UInt8(ascii: "-") ? -1 : 1)
     }
+}
+
+/// The order of day and month in dates that end with the year.
+package enum DateOrder: String, CaseIterable, Sendable {
+    case dayFirst = "dmy"
+    case monthFirst = "mdy"
 }

@@ -1,3 +1,5 @@
+package import Core
+
 /// A time zone: its offsets from UTC and the times at which they change.
 package struct Zone: Equatable, Sendable {
     /// The name in the time zone database, such as `Asia/Tehran`.

@@ -1,4 +1,4 @@
-import Gossip
+internal import Gossip
 
 /// The limits of the admin port.
 package enum AdminLimits {

@@ -1,5 +1,5 @@
 package import Link
-package import Rooms
+package import RoomMessages
 
 /// The node behind the admin port: provides its reports and carries out operators' actions.
 ///
@@ -34,32 +34,4 @@ package protocol ClusterSource: Sendable {
 
     /// Adds an action that was carried out to the timeline, with the fields of its audit entry.
     func recordAction(_ fields: [String: String]) async
-}
-
-/// Why an action was refused, in one line for people.
-package struct AdminRefusal: Error, Equatable, Sendable {
-    package enum Code: String, Equatable, Sendable {
-        /// The request is malformed.
-        case invalid
-        /// The named node, key or room does not exist.
-        case notFound = "not_found"
-        /// The present state does not allow it.
-        case conflict
-        /// Temporarily impossible: there is no quorum, or the node is not ready.
-        case unavailable
-        /// No scaler runs in the cluster.
-        case noScaler = "no_scaler"
-        /// This mode or version does not support it.
-        case unsupported
-        /// The audit log can't be written, so no action is allowed.
-        case unaudited
-    }
-
-    package var code: Code
-    package var reason: String
-
-    package init(_ code: Code, _ reason: String) {
-        self.code = code
-        self.reason = reason
-    }
 }

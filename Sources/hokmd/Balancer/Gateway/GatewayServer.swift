@@ -1,6 +1,8 @@
 public import Core
 public import Gossip
+public import Keys
 public import Link
+internal import RoomMessages
 
 /// One event loop of a gateway, as a state machine without I/O: the players' sessions, and the
 /// views and frames that arrive from the cluster. `PlayerSessions` drives it in the product, and so

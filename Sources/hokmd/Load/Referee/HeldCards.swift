@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// The cards of one viewer in the current hand. It checks the private events `cards`, `burned` and
 /// `offer`: each must come when it is due, and agree with the earlier ones.

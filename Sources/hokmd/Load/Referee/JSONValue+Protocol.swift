@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 extension JSONValue {
     /// Whether this is an event that only one seat gets.

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// A room as the viewers of one protocol level have got it. Each level needs its own, since level 1
 /// gets other events about seats and skips versions.

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// Checks `events`: in order for each viewer, the same for all viewers, and by the rules.
 extension MatchReferee {

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// Checks `joined`: the seat, the token, and that the state agrees with the events so far.
 extension MatchReferee {

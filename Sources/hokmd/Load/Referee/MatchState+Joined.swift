@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// Reads the `state` of a `joined`, to start from it or to compare it.
 extension MatchState {

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// Applies the events between a deal and the first card: the hakem's call, and with two players the
 /// discards and draws.

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// Applies the events of play. Each function first checks that the event comes at the right time
 /// and follows the rules.

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// One viewer's seat among the others. It checks that the seat follows its player, and that the
 /// player gets the cards of only one seat in a match.

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// Digests of the latest hands at a table of level 2, to check replays and that no deal is used
 /// twice.

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// The rules that a table plays by: the standard ones, or house rules (docs/house-rules.md).
 struct RefereeRules: Equatable {

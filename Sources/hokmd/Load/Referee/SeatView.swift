@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// The current hand as one viewer sees it, with the viewer's own cards.
 ///

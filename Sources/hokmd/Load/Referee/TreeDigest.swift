@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// The 64-bit FNV-1a hash (Fowler, Noll, Vo) of a JSON tree. It leaves out the times that are left
 /// for a turn and until a rematch, since they differ between viewers.

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// A player or spectator, over all its connections.
 struct ViewerState {

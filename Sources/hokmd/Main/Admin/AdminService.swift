@@ -1,21 +1,25 @@
-import Admin
+internal import Admin
 internal import Core
-import Glibc
-import Gossip
-import Link
-import Logging
-import NIOCore
-import NIOPosix
-import Rooms
-import ServiceLifecycle
+internal import Glibc
+internal import Gossip
+internal import Link
+internal import Logging
+internal import Monitoring
+internal import NIOCore
+internal import NIOPosix
+internal import Rooms
+internal import ServiceLifecycle
 
 /// Runs a node's admin port, metrics and audit log. It starts before the game does and stops after
 /// it.
 actor AdminService: Service {
     private let settings: Settings
-    private let node: LocalNode
-    private let keyring: Keyring
     private let source: NodeAdminSource
+    private let queries: NodeQueries
+    private let sampling: NodeSampler.Needs
+    private let instruments: Instruments
+    private let certificates: Certificates
+    private let trail: AuditTrail
     private let log: Logger
     /// Whether the port and the audit log are still the old process's when this one starts.
     private let inherits: Bool
@@ -29,30 +33,35 @@ actor AdminService: Service {
     private static let handoverGrace = TimeAmount.milliseconds(250)
 
     init(
-        settings: Settings, node: LocalNode, keyring: Keyring, source: NodeAdminSource,
-        inherits: Bool, log: Logger
+        settings: Settings, source: NodeAdminSource, queries: NodeQueries,
+        sampling: NodeSampler.Needs,
+        instruments: Instruments, certificates: Certificates, audit: AuditTrail, inherits: Bool,
+        log: Logger
     ) {
         self.settings = settings
-        self.node = node
-        self.keyring = keyring
         self.source = source
+        self.queries = queries
+        self.sampling = sampling
+        self.instruments = instruments
+        self.certificates = certificates
+        trail = audit
         self.inherits = inherits
         self.log = log
-        let metrics = node.metrics
+        let metrics = instruments.metrics
         metrics.collect { await source.families() }
         metrics.collect { ProcessMetrics.current.families + Machine().families }
-        metrics.collect { node.audit?.families() ?? [] }
+        metrics.collect { audit.log?.families() ?? [] }
     }
 
     var isServing: Bool { stopServing != nil }
 
     func run() async throws {
-        node.loops.add(group)
+        instruments.loops.add(group)
         if !inherits { try await open(adopting: nil) }
         try? await gracefulShutdown()
         close()
         await stopServing.take()?(.zero)
-        node.loops.remove(group)
+        instruments.loops.remove(group)
         // The loop is not shut down, because the sampler may still get totals from another loop.
     }
 
@@ -60,7 +69,7 @@ actor AdminService: Service {
     func open(adopting descriptor: CInt?) async throws {
         let audit = try settings.auditLog.map { file in
             try AuditLog(
-                path: file.text, node: node.name, log: log, filesMax: settings.auditFiles)
+                path: file.text, node: queries.name, log: log, filesMax: settings.auditFiles)
         }
         do {
             try await serve(descriptor, audit)
@@ -94,38 +103,31 @@ actor AdminService: Service {
     }
 
     private func serve(_ descriptor: CInt?, _ audit: AuditLog?) async throws {
-        let gossip = source.gossip
+        let gossip = queries.gossip
         let isLocal = Loopback.includes(settings.admin.host)
-        let tls =
-            try isLocal
-            ? nil
-            : settings.certificate().map {
-                try PlayerTLS(
-                    $0, keyring: keyring, timeScale: gossip.timeScale, counted: node.counted,
-                    log: log)
-            }
-        if let tls { node.register(tls) }
-        let queries = NodeQueries(node: node, gossip: gossip)
-        node.reports.queries.onRequest { await queries.answerHere($0) }
-        let cluster = NodeClusterSource(queries: queries, courier: EventCourier(queries))
+        let tls = try isLocal ? nil : settings.certificate().map { try certificates.load($0) }
+        queries.acceptRequests()
+        let courier = EventCourier(queries, after: sampling.history.read(\.formerRun))
+        let cluster = NodeClusterSource(queries: queries, courier: courier, scaler: sampling.scaler)
         var configuration = AdminConfiguration(
             host: settings.admin.host, port: settings.admin.port,
             tokenFile: settings.adminTokenFile?.text, secure: tls?.secure)
         configuration.descriptor = descriptor
         configuration.isLocked = settings.isAdminLocked
-        configuration.unhealthyReason = { [node] in node.loops.hangReason }
-        if settings.auditsAtScaler { configuration.remoteAudit = ScalerAudit(queries: queries) }
+        configuration.unhealthyReason = { [instruments] in instruments.loops.hangReason }
+        configuration.remoteAudit = trail.remote
         let server = try await AdminServer.start(
             configuration,
-            group: group, source: source, cluster: cluster, metrics: node.metrics, audit: audit,
+            group: group, source: source, cluster: cluster, metrics: instruments.metrics,
+            audit: audit,
             log: log)
         if port < 0 { port = fcntl(server.descriptor, F_DUPFD_CLOEXEC, 0) }
         let address = HostPort(
             host: server.address.ipAddress ?? settings.admin.host,
             port: server.address.port ?? settings.admin.port)
         let refreshing = tls?.startReloading(gossip, on: group.next())
-        node.admin = address
-        node.audit = audit
+        source.adminAddress.withLock { $0 = address }
+        trail.log = audit
         // Gossip announces the port only if other nodes can reach it: when it listens on the
         // network, or when the whole cluster is on this machine.
         if !isLocal || gossip.snapshot.own.address.isLoopback {
@@ -133,13 +135,11 @@ actor AdminService: Service {
         }
         log.info("listening", metadata: ["admin": "\(address.text)"])
         audit?.note(AuditEvent("started", [("version", Hokmd.version)]))
-        let delivering = Task { await cluster.courier.run() }
+        let delivering = Task { await courier.run() }
         let auditor = audit.map { ClusterAuditor(audit: $0) }
         let subscription = gossip.subscribe { auditor?.record($0) }
-        let measuring = try await NodeSampler.start(
-            node, gossip: gossip, alarms: source.alarms,
-            connectionsMax: source.settings.gatewayLimits.connectionsMax, on: group.next())
-        stopServing = { [node] grace in
+        let measuring = try await NodeSampler.start(sampling, on: group.next())
+        stopServing = { [trail] grace in
             await server.stop(grace: grace)
             measuring.cancel()
             subscription.cancel()
@@ -147,7 +147,7 @@ actor AdminService: Service {
             audit?.note(AuditEvent("stopped"))
             delivering.cancel()
             await delivering.value
-            node.audit = nil
+            trail.log = nil
             await audit?.close()
         }
     }
@@ -175,33 +175,5 @@ private struct ClusterAuditor: Sendable {
 
     private func note(_ name: String, _ fields: [(key: String, value: String)]) {
         audit.note(AuditEvent(name, fields))
-    }
-}
-
-/// Connects the admin port of this node with the scalers and the other nodes.
-struct NodeClusterSource: ClusterSource {
-    let queries: NodeQueries
-    let courier: EventCourier
-
-    func answer(
-        _ query: NodeQuery, about name: String?
-    ) async throws(AdminRefusal) -> NodeQueries.Answer {
-        try await queries.answer(query, about: name)
-    }
-
-    func answer(_ action: MatchRequest.Action, aboutMatch id: String) async -> MatchAnswer {
-        await queries.answer(action, aboutMatch: id)
-    }
-
-    func recordAction(_ fields: [String: String]) async {
-        var fields = fields
-        // Every operator can read the timeline. Addresses stay in the audit log.
-        fields["from"] = nil
-        // The role `look` reads nothing about users, and a site may send thousands of these.
-        guard fields["action"]?.hasPrefix("users ") != true else { return }
-        if fields["action"] == AdminAction.drain(node: nil).name, fields["subject"] == nil {
-            fields["subject"] = queries.node.name
-        }
-        await courier.recordAction(fields)
     }
 }

@@ -1,34 +1,64 @@
-import Admin
+internal import Admin
 internal import Core
-import Game
-import Gateway
-import Gossip
-import Link
-import NIOCore
-import Platform
-import Policy
-import Rooms
-import Scaler
-import Synchronization
-import YAML
+internal import Game
+internal import Gateway
+internal import Gossip
+internal import Link
+internal import Monitoring
+internal import NIOCore
+internal import Platform
+internal import Policy
+internal import Rooms
+internal import Scaler
+internal import StoreRuntime
+internal import Synchronization
+internal import YAML
 
 /// Provides the reports of the admin port about this node and its cluster.
-struct NodeAdminSource: AdminSource {
-    let settings: Settings
-    let node: LocalNode
-    let gossip: GossipService
-    let output: LogOutput
-    let alarms: AlarmWatch
+final class NodeAdminSource: AdminSource {
+    private let settings: Settings
+    private let gossip: GossipService
+    private let game: RunningGame
+    private let scaler: ScalerRuntime?
+    private let reports: ReportStore
+    private let history: SharedHistory
+    private let alarms: AlarmWatch
+    private let actions: OperatorActions
+    private let output: LogOutput
+    /// Nil until the admin port listens.
+    let adminAddress = Mutex<HostPort?>(nil)
 
     /// After this time a node is ready without the store, since tables without a stake need none.
     private static let storeStartMax = Duration.seconds(10)
 
+    init(
+        settings: Settings, gossip: GossipService, game: RunningGame, scaler: ScalerRuntime?,
+        reports: ReportStore, history: SharedHistory, alarms: AlarmWatch, actions: OperatorActions,
+        output: LogOutput
+    ) {
+        self.settings = settings
+        self.gossip = gossip
+        self.game = game
+        self.scaler = scaler
+        self.reports = reports
+        self.history = history
+        self.alarms = alarms
+        self.actions = actions
+        self.output = output
+    }
+
+    private var name: String { gossip.snapshot.own.name }
+
+    private var finder: RoomFinder {
+        RoomFinder(gossip: gossip, service: game.parts?.rooms, reports: reports)
+    }
+
     func notReadyReason() async -> String? {
-        switch node.phase {
+        switch game.phase {
         case .starting: gossip.snapshot.refusal ?? "starting"
         case .stopping: "stopping"
         case .running:
-            await UnlinkedServer(gossip.snapshot, ownTotals())?.reason
+            await UnlinkedServer(gossip.snapshot, game.totals)?.reason
                 ?? gossip.snapshot.notReadyReason ?? storeReason
         }
     }
@@ -37,8 +67,8 @@ struct NodeAdminSource: AdminSource {
     private var storeReason: String? {
         guard let view = gossip.snapshot.view else { return nil }
         if view.awaitsImport, view.store?.replicas.isEmpty != true { return ImportReport.running }
-        guard let store = view.store, node.uptime < Self.storeStartMax else { return nil }
-        let isNew = store.replicas.first.map { $0.state == .founding } ?? (node.store != nil)
+        guard let store = view.store, history.uptime < Self.storeStartMax else { return nil }
+        let isNew = store.replicas.first.map { $0.state == .founding } ?? (game.store != nil)
         return isNew ? "the store is starting" : nil
     }
 
@@ -48,41 +78,41 @@ struct NodeAdminSource: AdminSource {
             var status = await status()
             status.survives = Survival(
                 gossip.snapshot, hasDatabase: status.storage?.database != nil)
-            status.migration = ImportReport(gossip.snapshot, node)
+            status.migration = game.importReport(in: gossip.snapshot)
             return status
         case .members: return await members()
-        case .rooms(let limit): return await rooms(limit: limit)
+        case .rooms(let limit):
+            await refreshOwnLoad()
+            return await finder.rooms(limit: limit)
         case .room(let code):
-            guard let room = await room(code) else {
+            guard let room = await finder.room(code) else {
                 throw AdminRefusal(.notFound, "there is no room \(code)")
             }
             return room
         case .keys: return await KeyActions(gossip: gossip).keys()
         case .logLevel: return LogLevelReport(level: output.level.text)
         case .scaling:
-            return node.scaler?.status?.report(at: .now)
-                ?? ScalingReport(scaler(in: gossip.snapshot))
+            return scaler?.status?.report(at: .now)
+                ?? ScalingReport(scalerSummary(in: gossip.snapshot))
         }
     }
 
-    func scalingTrace() async -> String? { await node.scaler?.trace() }
+    func scalingTrace() async -> String? { await scaler?.service?.trace() }
 
     func perform(_ action: AdminAction, by name: String?) async throws(AdminRefusal) -> String {
-        try await OperatorActions(settings: settings, node: node, gossip: gossip, output: output)
-            .perform(
-                action, by: name)
+        try await actions.perform(action, by: name)
     }
 
     private func status() async -> StatusReport {
         let (snapshot, unreadyReason) = (gossip.snapshot, await notReadyReason())
         await refreshOwnLoad()
-        let reading = ClusterReading(snapshot, node.reports)
-        let (load, alarms) = (reading.load, alarms.update(await ownTotals()))
+        let reading = ClusterReading(snapshot, reports)
+        let (load, alarms) = (reading.load, alarms.update(await game.totals))
         let connections = snapshot.participants.compactMap { reportedStatus(of: $0)?.connections }
         let now = SystemClock.nanoseconds
         var status = StatusReport(
-            cluster: snapshot.cluster, ownName: node.name, version: Hokmd.version,
-            mode: settings.mode.text, uptimeSeconds: Int(node.uptime / .seconds(1)),
+            cluster: snapshot.cluster, ownName: name, version: Hokmd.version,
+            mode: settings.mode.text, uptimeSeconds: Int(history.uptime / .seconds(1)),
             ready: unreadyReason == nil, unreadyReason: unreadyReason,
             quorum: snapshot.seesMajority,
             view: snapshot.view.map { summary(of: $0, in: snapshot) },
@@ -91,10 +121,10 @@ struct NodeAdminSource: AdminSource {
                 total: load.rooms, replicated: load.rooms - load.unreplicatedRooms,
                 unreplicated: load.unreplicatedRooms, paused: load.pausedRooms),
             players: load.players, capacity: load.capacity, connections: connections.reduce(0, +),
-            queue: load.queue, scaler: scaler(in: snapshot), addresses: addresses,
+            queue: load.queue, scaler: scalerSummary(in: snapshot), addresses: addresses,
             alarms: alarms.all.map { $0.reported(at: now) }, lastAlarm: alarms.lastEnded,
             now: RFC3339.text(nanoseconds: now))
-        let (seats, today) = node.history.withLock { $0.overview(reading) }
+        let (seats, today) = history.read { $0.overview(reading) }
         status.addOverview(reading, seats: seats, today: today)
         return status
     }
@@ -103,53 +133,48 @@ struct NodeAdminSource: AdminSource {
         let snapshot = gossip.snapshot
         await refreshOwnLoad()
         return MembersReport(
-            cluster: snapshot.cluster, ownName: node.name, quorum: snapshot.seesMajority,
+            cluster: snapshot.cluster, ownName: name, quorum: snapshot.seesMajority,
             members: snapshot.members.map { MembersReport.Member($0, summary(of: $0)) })
     }
 
     /// The metrics of the game, the cluster and the scaler.
     func families() async -> [MetricFamily] {
-        let reading = ClusterReading(gossip.snapshot, node.reports)
-        let today = node.history.withLock { $0.overview(reading).today }
+        let reading = ClusterReading(gossip.snapshot, reports)
+        let today = history.read { $0.overview(reading).today }
         var families = await status().families(roomsLostToday: today[.roomsLost])
         families += Collectors.gossip(gossip.counters)
-        families += node.scaler?.status?.families ?? []
-        families += node.clusterFigures.map(UsageCollectors.scaler) ?? []
+        families += scaler?.status?.families ?? []
+        families += scaler?.status?.figures.map(UsageCollectors.scaler) ?? []
         families += TrafficTotals.current.families
-        guard let game = node.game else { return families }
+        guard game.parts != nil else { return families }
         if let listener = game.listener {
             families += Collectors.gateway(
                 listener.counters, connections: listener.connections)
         }
-        let stored = node.store?.meter.totals
+        let stored = game.store?.meter.totals
         families += Collectors.store(rooms: stored?.rooms ?? 0, bytes: stored?.bytes ?? 0)
-        families += node.store?.families ?? []
-        if let database = node.store?.meter.database {
+        families += game.store?.families ?? []
+        if let database = game.store?.meter.database {
             families.append(
                 MetricFamily(
                     "hokmd_store_database_up", .gauge, "Whether this node can use PostgreSQL.",
                     database.isUsable ? 1 : 0))
         }
-        if let totals = try? await game.rooms?.totals().get() {
+        if let totals = await game.totals {
             families += Collectors.rooms(totals)
         }
         return families
     }
 
     /// Updates this node's own load report. Those of other servers may be up to a second old.
-    func refreshOwnLoad() async {
-        guard let totals = await ownTotals() else { return }
-        node.reports.store(
+    private func refreshOwnLoad() async {
+        guard let totals = await game.totals else { return }
+        reports.store(
             NodeReport.Load(
                 players: totals.counters.players, capacity: totals.capacity,
                 weight: settings.rooms.weight, rooms: totals.rooms,
                 unreplicatedRooms: totals.unreplicatedRooms, pausedRooms: totals.pausedRooms,
                 queue: totals.queueLength), of: gossip.snapshot.own.id)
-    }
-
-    /// The metrics of this node's rooms; nil if it runs none.
-    private func ownTotals() async -> RoomsTotals? {
-        try? await node.game?.rooms?.totals().get()
     }
 
     // MARK: Parts of reports
@@ -166,40 +191,41 @@ struct NodeAdminSource: AdminSource {
     /// The latest load report of a member; nil if the member is gone, because other servers have
     /// its rooms now.
     private func load(of member: ClusterMember) -> NodeReport.Load? {
-        member.status.isPresent ? node.reports.load(of: member.id) : nil
+        member.status.isPresent ? reports.load(of: member.id) : nil
     }
 
     /// The summary of a node. It is current for this node, and up to a second old for others.
     private func reportedStatus(of member: ClusterMember) -> NodeReport.Status? {
-        guard member.name == node.name else {
-            return member.status.isPresent ? node.reports.status(of: member.id) : nil
+        guard member.name == name else {
+            return member.status.isPresent ? reports.status(of: member.id) : nil
         }
-        var reportedStatus = node.reportedStatus(
-            cpu: nil, figures: node.reports.own?.status.figures)
-        reportedStatus.cpuPermille = node.reports.own?.status.cpuPermille
+        var reportedStatus = NodeReport.Status(
+            listener: game.listener, scaler: scaler?.status,
+            cpu: nil, figures: reports.own?.status.figures)
+        reportedStatus.cpuPermille = reports.own?.status.cpuPermille
         return reportedStatus
     }
 
     private func summary(of member: ClusterMember) -> NodeSummary {
         var summary = NodeSummary(
             member, load: load(of: member), status: reportedStatus(of: member))
-        if [.suspect, .failed].contains(member.status), let age = node.reports.age(of: member.id) {
-            let load = node.reports.load(of: member.id)
+        if [.suspect, .failed].contains(member.status), let age = reports.age(of: member.id) {
+            let load = reports.load(of: member.id)
             summary.silentSeconds = Int(age / .seconds(1))
             summary.before = NodeSummary.LastReport(
                 rooms: load?.rooms ?? 0,
                 players: load?.players ?? 0,
-                connections: node.reports.status(of: member.id)?.connections ?? 0)
+                connections: reports.status(of: member.id)?.connections ?? 0)
         }
         return summary
     }
 
     /// The state of the active scaler, on any node. If there is none, the state of this node's own
     /// scaler.
-    private func scaler(in snapshot: ClusterSnapshot) -> ScalerSummary? {
-        let own = node.scaler?.status
+    private func scalerSummary(in snapshot: ClusterSnapshot) -> ScalerSummary? {
+        let own = scaler?.status
         guard own?.report.isActing != true else { return own?.summary(at: .now) }
-        for member in snapshot.present where member.name != node.name {
+        for member in snapshot.present where member.name != name {
             guard let acting = reportedStatus(of: member)?.scaler else { continue }
             return ScalerSummary(
                 acting: member.name, policy: acting.policy.map { PolicySummary($0) },
@@ -213,8 +239,8 @@ struct NodeAdminSource: AdminSource {
     private var addresses: StatusReport.Addresses {
         let own = gossip.snapshot.own
         return StatusReport.Addresses(
-            players: node.game?.players?.address.text, gossip: own.address.description,
-            link: own.linkAddress?.description, admin: node.admin?.text)
+            players: game.parts?.players?.address.text, gossip: own.address.description,
+            link: own.linkAddress?.description, admin: adminAddress.withLock { $0?.text })
     }
 }
 

@@ -4,6 +4,7 @@ import Gateway
 import Glibc
 import Gossip
 import NIOCore
+import Platform
 import Synchronization
 
 /// The error of a command: one line for people, and an exit code from `sysexits.h` for programs.

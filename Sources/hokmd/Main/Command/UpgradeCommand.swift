@@ -1,8 +1,8 @@
-import ArgumentParser
+internal import ArgumentParser
 internal import Core
-import Glibc
-import NIOCore
-import YAML
+internal import Glibc
+internal import NIOCore
+internal import YAML
 
 /// `hokmd upgrade`: makes a balancer of this machine hand its players to a new process.
 struct UpgradeCommand: AsyncParsableCommand {

@@ -8,7 +8,7 @@ import ServiceLifecycle
 /// have ended.
 struct ClusterService: Service {
     let gossip: GossipService
-    let node: LocalNode
+    let succession: Succession
     let log: Logger
     /// Whether this node runs rooms. If it does, the rooms service reports when the node is ready;
     /// otherwise this service does.
@@ -37,7 +37,7 @@ struct ClusterService: Service {
         // The other nodes would otherwise wait for this one before they migrate.
         if case .notMigrated = failure { _ = await gossip.leave(drainTime: Self.drainTime) }
         if let failure { throw failure }
-        guard !node.isReplaced else { return }
+        guard !succession.isReplaced else { return }
         let missing = await gossip.leave(drainTime: Self.drainTime)
         if missing.isEmpty {
             log.info("left")

@@ -1,6 +1,7 @@
-import Admin
 import Gossip
+import Keys
 import Logging
+import Monitoring
 import NIOCore
 import ServiceLifecycle
 import UnixSignals
@@ -41,13 +42,108 @@ struct Daemon: Sendable {
         let output = LogOutput(format: settings.logFormat, level: settings.logLevel)
         LogWriter.standard.withLock { $0 = output.writer }
         let log = output.logger(label: "hokmd")
+        logStart(to: log)
+        if !isHidden { log.warning("core dumps", metadata: ["reason": "the kernel allows them"]) }
+        let connectionsMax = raiseDescriptors(log)
+        logCapacity(to: log)
+        let keyring = try KeyFile.keyring(of: settings)
+        let policy = settings.mode.hasScaler ? try ScalerRuntime.InitialPolicy(settings) : nil
+        try FilesCheck(settings: settings).requireUsable()
+        try settings.requireAddresses()
+        let store = try await StoreStart(settings, keyring: keyring, log: log)
+        let folder = settings.stateDirectory?.text
+        if let folder { ClockFile(folder: folder).load(log: log) }
+        // Before gossip starts: from then on the node is a member, and has to leave in order.
+        let signals = await Signals(log: log)
+        let inheritance = try await predecessor?.inherit(settings, connections: connectionsMax)
+        let gossip = try await startGossip(keyring, inheriting: inheritance?.gossip, log: log)
+        if let folder {
+            MachineFile(folder: folder).save()
+            ClockFile(folder: folder).keepSaving()
+        }
+        FirstProcess.reapOrphans(on: gossip.eventLoop)
+        MainNode.publishAddress(of: gossip, log: log)
+        if Lifeline.isHeld { try await Lifeline.watch(gossip) }
+        let start = NodeServices.Start(
+            settings: settings, reload: reload, keyring: keyring, gossip: gossip, store: store,
+            policy: policy,
+            inheritance: inheritance, manager: manager, output: output, log: log)
+        let services = NodeServices(start)
+        let outcome = await result {
+            try await serve(services, from: start, connectionsMax: connectionsMax, until: signals)
+        }
+        await services.scaler?.end()
+        if case .success = outcome { services.recent?.close() }
+        await gossip.close()
+        try outcome.get()
+        try requireDataHandedOn(by: services.game)
+        log.info("stopped")
+    }
+
+    /// Runs the services until a signal or a failure has stopped them.
+    private func serve(
+        _ services: NodeServices, from start: NodeServices.Start, connectionsMax: Int,
+        until signals: Signals
+    ) async throws {
+        let admin = services.makeAdmin(connectionsMax: connectionsMax)
+        var configuration = ServiceGroupConfiguration(
+            services: services.all(with: admin, connectionsMax: connectionsMax).map {
+                .init(service: $0, successTerminationBehavior: .gracefullyShutdownGroup)
+            }, logger: start.log)
+        configuration.maximumGracefulShutdownDuration = settings.replicaStopTimeMax
+        let group = ServiceGroup(configuration: configuration)
+        let parts = services.balancerParts(with: admin)
+        let upgrader = settings.mode == .balancer ? Upgrader(parts) : nil
+        // Outside the group of tasks, which would wait for its blocking calls.
+        Task { await runHandovers(parts, start.inheritance, upgrader, group) }
+        // The services have started by then.
+        start.gossip.eventLoop.scheduleTask(in: .seconds(1)) { StartupPages.release() }
+        try await withThrowingTaskGroup(of: Void.self) { tasks in
+            tasks.addTask {
+                await signals.run {
+                    services.supervisor?.reloading()
+                    services.reloader.run()
+                    services.supervisor?.reloaded()
+                } stop: { signal in
+                    await upgrader?.stop()
+                    services.supervisor?.stopping()
+                    if signal == .sigint { services.scaler?.endServersToo() }
+                    // Other servers start to take over the rooms now, while the players are
+                    // still being told to reconnect.
+                    start.gossip.update { $0.state = .draining }
+                    await group.triggerGracefulShutdown()
+                }
+            }
+            tasks.addTask { try await group.run() }
+            // The task that waits for signals never ends by itself. It is cancelled when the
+            // services have ended.
+            while try await tasks.next() != nil { tasks.cancelAll() }
+        }
+    }
+
+    /// Throws if the node has stopped with data that only its own disk has.
+    private func requireDataHandedOn(by game: RunningGame) throws(Failure) {
+        if game.parts?.importer?.hasFailedToDrain == true {
+            throw Failure(
+                .unavailable,
+                "the store has not imported this node's files in time; keep its state-dir, and start it again"
+            )
+        }
+        if game.store?.hasFailedToDrain == true {
+            throw Failure(
+                .unavailable,
+                "no other disk has copied the store in time; keep this node's state-dir")
+        }
+    }
+
+    /// Logs the start, and the settings that are not used as the operator may expect.
+    private func logStart(to log: Logger) {
         log.info(
             "starting",
             metadata: [
                 "mode": "\(settings.mode.text)", "node": "\(settings.nodeName)",
                 "version": "\(Hokmd.version)",
             ])
-
         if settings.timeScale != .real {
             log.warning("time is scaled", metadata: ["factor": "\(settings.timeScale.factor)"])
         }
@@ -76,120 +172,13 @@ struct Daemon: Sendable {
                 "admin port locked",
                 metadata: ["reason": "the scaler's admin-token-file is not on this machine"])
         }
-        if !isHidden { log.warning("core dumps", metadata: ["reason": "the kernel allows them"]) }
-        let connectionsMax = raiseDescriptors(log)
-        if let capacity, settings.mode.hasRooms {
-            log.info(
-                "capacity",
-                metadata: [
-                    "seats": "\(capacity.players)", "limit": "\(capacity.limitedBy.rawValue)",
-                ])
-        }
-        let keyring = try KeyFile.keyring(of: settings)
-        let policy = settings.mode.hasScaler ? try ScalerRuntime.InitialPolicy(settings) : nil
-        try FilesCheck(settings: settings).requireUsable()
-        try settings.requireAddresses()
-        let folder = settings.stateDirectory?.text
-        let storeURL = try settings.storeURL()
-        var storeStart = StoreStart()
-        if let folder {
-            storeStart = try await StoredState(folder: folder).check(
-                settings, keyring: keyring, log: log)
-            try DatabaseStart(settings: settings, keyring: keyring, folder: folder)
-                .run(with: storeURL, log: log)
-            ClockFile(folder: folder).load(log: log)
-        }
-        // Before gossip starts: from then on the node is a member, and has to leave in order.
-        let signals = await Signals(log: log)
-        let inheritance = try await predecessor?.inherit(settings, connections: connectionsMax)
-        let gossip = try await startGossip(keyring, inheriting: inheritance?.gossip, log: log)
-        if let folder {
-            MachineFile(folder: folder).save()
-            ClockFile(folder: folder).keepSaving()
-        }
-        let node = LocalNode(
-            name: gossip.snapshot.own.name, storeURL: storeURL)
-        let recent = folder.map {
-            RecentFile(folder: $0, node: node, isHandover: predecessor != nil)
-        }
-        SharedSettings(settings: settings).keepDigests(of: node)
-        node.loops.add(gossip.eventLoop)
-        node.metrics.collect { output.families }
-        FirstProcess.reapOrphans(on: gossip.eventLoop)
-        gossip.subscribe { node.isKeyFileStale = $0.snapshot.isKeyFileStale }
-        InvitationDesk(settings: settings, node: node, gossip: gossip).open(log: log)
-        MainNode.publishAddress(of: gossip, log: log)
-        let supervisor = manager.map {
-            Supervisor(
-                manager: $0, node: node, gossip: gossip, mode: settings.mode.text,
-                isMain: predecessor == nil)
-        }
-        let scaler = policy.map { policy in
-            ScalerRuntime(
-                settings, policy: policy, node: node, gossip: gossip, keyring: keyring, log: log)
-        }
-        if Lifeline.isHeld { try await Lifeline.watch(gossip) }
-        let (services, admin) =
-            services(
-                node, connectionsMax: connectionsMax, log: log, gossip: gossip, keyring: keyring,
-                output: output, supervisor: supervisor, storeStart: storeStart,
-                inheritance: inheritance)
-        var configuration = ServiceGroupConfiguration(
-            services: (services + (scaler.map { [$0] } ?? [])).map {
-                .init(service: $0, successTerminationBehavior: .gracefullyShutdownGroup)
-            }, logger: log)
-        configuration.maximumGracefulShutdownDuration = settings.replicaStopTimeMax
-        let group = ServiceGroup(configuration: configuration)
-        let parts = BalancerParts(
-            settings: settings, node: node, gossip: gossip, admin: admin, supervisor: supervisor,
-            log: log)
-        let upgrader = settings.mode == .balancer ? Upgrader(parts) : nil
-        // Outside the group of tasks, which would wait for its blocking calls.
-        Task { await runHandovers(parts, inheritance, upgrader, group) }
-        // The services have started by then.
-        gossip.eventLoop.scheduleTask(in: .seconds(1)) { StartupPages.release() }
-        let reloader = Reloader(
-            settings: settings, read: reload, output: output, log: log, gossip: gossip, node: node,
-            scaler: scaler)
-        let outcome = await result {
-            try await withThrowingTaskGroup(of: Void.self) { tasks in
-                tasks.addTask {
-                    await signals.run {
-                        supervisor?.reloading()
-                        reloader.run()
-                        supervisor?.reloaded()
-                    } stop: { signal in
-                        await upgrader?.stop()
-                        supervisor?.stopping()
-                        if signal == .sigint { scaler?.endServersToo() }
-                        // Other servers start to take over the rooms now, while the players are
-                        // still being told to reconnect.
-                        gossip.update { $0.state = .draining }
-                        await group.triggerGracefulShutdown()
-                    }
-                }
-                tasks.addTask { try await group.run() }
-                // The task that waits for signals never ends by itself. It is cancelled when the
-                // services have ended.
-                while try await tasks.next() != nil { tasks.cancelAll() }
-            }
-        }
-        await scaler?.end()
-        if case .success = outcome { recent?.close() }
-        await gossip.close()
-        try outcome.get()
-        if node.game?.importer?.hasFailedToDrain == true {
-            throw Failure(
-                .unavailable,
-                "the store has not imported this node's files in time; keep its state-dir, and start it again"
-            )
-        }
-        if node.store?.hasFailedToDrain == true {
-            throw Failure(
-                .unavailable,
-                "no other disk has copied the store in time; keep this node's state-dir")
-        }
-        log.info("stopped")
+    }
+
+    private func logCapacity(to log: Logger) {
+        guard let capacity, settings.mode.hasRooms else { return }
+        log.info(
+            "capacity",
+            metadata: ["seats": "\(capacity.players)", "limit": "\(capacity.limitedBy.rawValue)"])
     }
 
     /// Takes the node over, if there is an old process, and stops when a newer one has taken over.
@@ -204,7 +193,7 @@ struct Daemon: Sendable {
             predecessor?.report(error)
             Failure.exit(with: error)
         }
-        if predecessor != nil { await parts.node.store?.open() }
+        if predecessor != nil { await parts.game.store?.open() }
         guard let upgrader else { return }
         await upgrader.run()
         await group.triggerGracefulShutdown()
@@ -248,33 +237,4 @@ struct Daemon: Sendable {
         return gossip
     }
 
-    /// The node's services, in the order in which they start. They stop in reverse order.
-    private func services(
-        _ node: LocalNode, connectionsMax: Int, log: Logger, gossip: GossipService,
-        keyring: Keyring, output: LogOutput, supervisor: Supervisor?, storeStart: StoreStart,
-        inheritance: NodeInheritance?
-    ) -> (all: [any Service], admin: AdminService) {
-        var settings = settings
-        settings.gatewayLimits.connectionsMax = connectionsMax
-        let source = NodeAdminSource(
-            settings: settings, node: node, gossip: gossip, output: output,
-            alarms: AlarmWatch(
-                node: node, gossip: gossip, founders: settings.bootstrapExpect,
-                storesRooms: settings.rooms.durability != .off,
-                hasWebhookURL: settings.site.webhookURL != nil))
-        let cluster = ClusterService(
-            gossip: gossip, node: node, log: log, hasRooms: settings.mode.hasRooms,
-            storedView: storeStart.viewNumber)
-        let admin = AdminService(
-            settings: settings, node: node, keyring: keyring, source: source,
-            inherits: inheritance != nil, log: log)
-        let game = GameService(
-            settings: settings, node: node, log: log, gossip: gossip, keyring: keyring,
-            storeStart: storeStart, inheritance: inheritance?.players)
-        let follower = KeyFollower(settings: settings, gossip: gossip, reload: reload)
-        let all: [(any Service)?] = [
-            cluster, supervisor, admin, game, MainNode.isBeside ? follower : nil,
-        ]
-        return (all.compactMap { $0 }, admin)
-    }
 }

@@ -1,21 +1,31 @@
 import Admin
 import Gossip
+import Keys
 import Link
 import Logging
+import Monitoring
 import NIOCore
 import NIOPosix
 import PlayerProtocol
 import Rooms
 import ServiceLifecycle
 import Sockets
+import StoreMessages
+import StoreRuntime
 
 /// Runs what a node does for players: its storage, and its rooms, its gateway, or both.
 struct GameService: Service {
     let settings: Settings
-    let node: LocalNode
-    let log: Logger
-    let gossip: GossipService
+    let game: RunningGame
+    let queries: NodeQueries
     let keyring: Keyring
+    let reports: ReportStore
+    let instruments: Instruments
+    let certificates: Certificates
+    let revocations: RevocationFollower
+    let siteEvents: SiteEvents
+    let succession: Succession
+    let log: Logger
     let storeStart: StoreStart
     var inheritance: NodeInheritance.Players?
 
@@ -30,6 +40,8 @@ struct GameService: Service {
     /// The part of the stop time that an import leaves for the rooms and the store.
     private static let afterImportMin = Duration.seconds(10)
 
+    private var gossip: GossipService { queries.gossip }
+
     func run() async throws {
         guard let tokens = keyring.seatTokens else {
             throw Failure(.failed, "there is no locked memory for keys")
@@ -37,21 +49,17 @@ struct GameService: Service {
         await gossip.waitForView(within: Self.settlingMax)
         // The loop is not shut down, because the admin port may still ask it for its totals.
         let loop = SocketLoop()
-        node.loops.add(loop)
-        defer { node.loops.remove(loop) }
+        instruments.loops.add(loop)
+        defer { instruments.loops.remove(loop) }
         let store = try await makeStore(on: loop)
-        let importer = store.map {
-            Importer(
-                $0, found: storeStart.formerRooms, NodeQueries(node: node, gossip: gossip), log: log
-            )
-        }
+        let importer = store.map(makeImporter)
         // In a handover the old process has the store until this one has taken over.
         if inheritance == nil { await store?.open() }
         let importing = Task { await importer?.run() }
         defer { importing.cancel() }
-        let posting = Task { await node.siteEvents.run(NodeQueries(node: node, gossip: gossip)) }
+        let posting = Task { await siteEvents.run() }
         defer { posting.cancel() }
-        let following = Task { await node.revocations.run(NodeQueries(node: node, gossip: gossip)) }
+        let following = Task { await revocations.run() }
         defer { following.cancel() }
         var rooms: RoomsRuntime?
         var players: PlayersRuntime?
@@ -59,19 +67,20 @@ struct GameService: Service {
             if settings.mode.hasRooms {
                 rooms = try await RoomsRuntime.start(
                     settings, on: loop, tokens: tokens, keyring: keyring, gossip: gossip,
-                    node: node, log: log)
+                    reports: reports, counted: instruments.counted, log: log)
             }
             if let rooms {
-                await node.revocations.attach(rooms.service)
+                await revocations.attach(rooms.service)
                 await store?.attach(rooms.service)
             }
             players = try await startPlayers(rooms, tokens)
             let redirect = try await startRedirect(to: players)
-            node.markRunning(
-                LocalNode.Game(
-                    rooms: rooms?.service, players: players, store: store, importer: importer))
+            let parts = RunningGame.Parts(
+                rooms: rooms?.service, players: players, store: store, importer: importer)
+            game.phase = .running(parts)
+            // It throws if the task is cancelled, which the stop below considers.
             try? await gracefulShutdown()
-            node.markStopping()
+            game.phase = .stopping(parts)
             await redirect?.stop()
             // The task is cancelled if the node has failed, for example because it is fenced. No
             // view would take its rooms, and it must not go on serving them.
@@ -85,13 +94,26 @@ struct GameService: Service {
     /// Nil without a state directory.
     private func makeStore(on loop: SocketLoop) async throws -> StoreService? {
         guard let folder = settings.stateDirectory?.text else { return nil }
-        let disk = try StoreThread(
-            folder: folder, database: node.storeURL, settings, keyring: keyring, log: log
-        ) { [counted = node.counted] in counted.storeWrites.record($0) }
+        let options = StoreOptions(
+            folder: folder, database: storeStart.database,
+            bytesMax: settings.site.resultsSize.bytes,
+            site: try settings.makeWebhook(log: log), timeScale: settings.timeScale)
+        let disk = StoreThread(options, keyring: keyring, log: log) {
+            [counted = instruments.counted] in
+            counted.storeWrites.record($0)
+        }
         disk.meter.record(loss: storeStart.loss)
         return try await StoreService(
             disk, identity: settings.linkIdentity(.store, of: gossip), keyring: keyring,
             gossip: gossip, loop: loop, log: log)
+    }
+
+    private func makeImporter(for store: StoreService) -> Importer {
+        Importer(store, found: storeStart.formerRooms, queries, log: log) { room in
+            SavedRoom(
+                record: room.record, revision: room.revision, isExact: room.isExact,
+                savedAt: room.savedAt)
+        }
     }
 
     private func stop(
@@ -102,11 +124,11 @@ struct GameService: Service {
         let timeMax = hasStore ? settings.replicaStopTimeMax : settings.stopTimeMax
         let end = ContinuousClock.now + timeMax - Self.leavingTime
         var timeLeft: Duration { max(Self.closingMin, end - .now) }
-        let isReplaced = node.isReplaced
+        let isReplaced = succession.isReplaced
         if isReplaced { await store?.stop(within: timeLeft) }
         // The files go first: the links of a balancer end with its players.
         if isOrderly, !isReplaced {
-            await node.game?.importer?.drain(within: timeLeft - Self.afterImportMin)
+            await game.parts?.importer?.drain(within: timeLeft - Self.afterImportMin)
         }
         // Rooms that no server takes over stop first, so that no timer plays for their players.
         let parksFirst = isOrderly ? await rooms?.mustParkFirst ?? false : false
@@ -125,7 +147,7 @@ struct GameService: Service {
     private func startRedirect(to players: PlayersRuntime?) async throws -> RedirectServer? {
         guard let address = settings.redirectAddress, let players else { return nil }
         let isTLS = settings.playersTLS && settings.tlsCertificate != nil
-        let challenges = ACMEChallenges(NodeQueries(node: node, gossip: gossip))
+        let challenges = ACMEChallenges(queries)
         // The loop is not shut down, because a challenge's answer may still arrive there.
         let server = try await RedirectServer(
             host: address.host, port: address.port, isShared: inheritance != nil,
@@ -141,8 +163,10 @@ struct GameService: Service {
         _ rooms: RoomsRuntime?, _ tokens: SeatTokens
     ) async throws -> PlayersRuntime? {
         guard let address = settings.playersAddress else { return nil }
-        return try await PlayersRuntime.start(
-            settings, at: address, rooms: rooms?.service, tokens: tokens, keyring: keyring,
-            gossip: gossip, node: node, inheritance: inheritance, log: log)
+        let needs = PlayersRuntime.Needs(
+            settings: settings, gossip: gossip, keyring: keyring, tokens: tokens, reports: reports,
+            instruments: instruments, certificates: certificates, revocations: revocations,
+            rooms: rooms?.service, inheritance: inheritance, log: log)
+        return try await PlayersRuntime.start(at: address, needs)
     }
 }

@@ -1,9 +1,9 @@
 internal import Core
-import Glibc
-import Gossip
-import Logging
-import Platform
-import Synchronization
+internal import Glibc
+internal import Gossip
+internal import Logging
+internal import Platform
+internal import Synchronization
 
 /// Connects a machine's main node with the further servers that run beside it and share its key file.
 ///

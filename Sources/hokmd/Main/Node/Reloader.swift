@@ -1,7 +1,7 @@
-import Admin
 import Glibc
 import Gossip
 import Logging
+import Monitoring
 import Platform
 
 /// Reads the configuration again for SIGHUP, and applies what a running node can change.
@@ -12,21 +12,24 @@ struct Reloader: Sendable {
     let output: LogOutput
     let log: Logger
     let gossip: GossipService
-    let node: LocalNode
+    let audit: AuditTrail
+    let certificates: Certificates
+    let alarms: AlarmBoard
     let scaler: ScalerRuntime?
 
-    static func summary(ofWaiting options: [String]) -> String {
+    private static func summary(ofWaiting options: [String]) -> String {
         "The change of \(options.joined(separator: ", ")) takes effect only after a restart"
     }
 
     func run() {
         // Also needed if the configuration is refused: logrotate(8) sends SIGHUP after it has
         // renamed the log.
-        node.audit?.reopenIfNeeded()
+        audit.log?.reopenIfNeeded()
         var problem: String?
         do {
             let waiting = try apply(read())
-            node.waitingOptions.withLock { $0 = waiting }
+            alarms.post(
+                .restartNeeded, waiting.isEmpty ? nil : Self.summary(ofWaiting: waiting) + ".")
             if !waiting.isEmpty {
                 log.warning(
                     "changed, and in force after a restart only",
@@ -47,7 +50,7 @@ struct Reloader: Sendable {
         if new.keyFile != nil, new.keyFile == settings.keyFile { gossip.setKeyring(keyring) }
         output.level = new.logLevel
         scaler?.setDryRun(new.dryRun)
-        node.reloadCertificates()
+        certificates.reload()
         log.notice("reloaded", metadata: ["log-level": "\(new.logLevel.text)"])
         // A running node needs no seeds, and those of a further server follow the main node.
         let harmless: [PartialKeyPath<Settings>] = [\.logLevel, \.dryRun, \.join]

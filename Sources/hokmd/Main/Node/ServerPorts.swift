@@ -3,6 +3,7 @@ import Glibc
 import Gossip
 import Logging
 import NIOCore
+import Platform
 
 /// Chooses the ports of a machine's further server from `server-ports`, so that a firewall can open them.
 ///

@@ -1,11 +1,11 @@
 import Admin
-import ClusterStore
 import Gateway
 import Gossip
 import Link
 import NIOCore
 import PlayerProtocol
 import Rooms
+import StoreMessages
 import Synchronization
 
 /// Keeps this node's copy of the store's revocations, for its rooms and for its check of tokens.
@@ -21,6 +21,7 @@ final class RevocationFollower: Sendable {
         var authenticator: Authenticator?
     }
 
+    private let queries: NodeQueries
     private let state = Mutex(State())
 
     private static let interval = Duration.seconds(5)
@@ -31,6 +32,8 @@ final class RevocationFollower: Sendable {
     /// So long after the server has entered a view, users may play although the store does not answer. No match
     /// with a stake begins then, and a user who was removed loses the seat as soon as the store is back.
     private static let loadingMax = Duration.seconds(5)
+
+    init(_ queries: NodeQueries) { self.queries = queries }
 
     func attach(_ rooms: RoomsService) async { await update { $0.rooms = rooms } }
     func attach(_ authenticator: Authenticator) async {
@@ -44,7 +47,7 @@ final class RevocationFollower: Sendable {
         return .json(Array("{}".utf8))
     }
 
-    func run(_ queries: NodeQueries) async {
+    func run() async {
         let gossip = queries.gossip
         var (end, hasAnswer) = (ContinuousClock.now + Self.loadingMax, false)
         var last = Revocation(user: 0, time: 0, storedAt: -1)
@@ -63,7 +66,7 @@ final class RevocationFollower: Sendable {
                 if exchange(&source, with: primary.instance) != primary.instance {
                     last.storedAt = -1
                 }
-                isComplete = await read(from: primary, after: &last, queries)
+                isComplete = await read(from: primary, after: &last)
             }
             let wasLoaded = state.withLock { $0.isLoaded }
             if !wasLoaded, isComplete || end <= .now { await update { $0.isLoaded = true } }
@@ -76,7 +79,7 @@ final class RevocationFollower: Sendable {
 
     /// - Returns: whether this node has all revocations now.
     private func read(
-        from primary: ClusterMember, after last: inout Revocation, _ queries: NodeQueries
+        from primary: ClusterMember, after last: inout Revocation
     )
         async -> Bool
     {

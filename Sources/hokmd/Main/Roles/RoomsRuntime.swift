@@ -1,13 +1,15 @@
 internal import Core
-import Gateway
-import Gossip
-import Link
-import Logging
-import NIOCore
-import NIOPosix
-import PlayerProtocol
-import Rooms
-import Sockets
+internal import Gateway
+internal import Gossip
+internal import Keys
+internal import Link
+internal import Logging
+internal import Monitoring
+internal import NIOCore
+internal import NIOPosix
+internal import PlayerProtocol
+internal import Rooms
+internal import Sockets
 
 /// The rooms of a node, with the threads of the bots and the links to other nodes.
 struct RoomsRuntime {
@@ -21,7 +23,7 @@ struct RoomsRuntime {
 
     static func start(
         _ settings: Settings, on loop: SocketLoop, tokens: SeatTokens, keyring: Keyring,
-        gossip: GossipService, node: LocalNode, log: Logger
+        gossip: GossipService, reports: ReportStore, counted: NodeMetrics, log: Logger
     ) async throws -> RoomsRuntime {
         let listen = ServerPorts(settings: settings).link(beside: gossip.boundAddress.port)
         guard let address = try? listen.seed.ownAddress() else {
@@ -29,6 +31,10 @@ struct RoomsRuntime {
         }
         let botThreads = NIOThreadPool(numberOfThreads: max(1, Machine().threads / 2))
         botThreads.start()
+        let observer = RoomsService.Observer(
+            commit: { counted.commits.record($0) },
+            pause: { counted.record(pause: $0, in: counted.pauses) },
+            failover: { counted.record(pause: $0, in: counted.failovers) })
         var rooms = settings.rooms
         rooms.reportsResults = settings.site.webhookURL != nil
         do {
@@ -37,7 +43,7 @@ struct RoomsRuntime {
                 node: RoomsService.Node(
                     identity: settings.linkIdentity(.node, of: gossip), keyring: keyring,
                     timing: LinkTiming(region: gossip.snapshot.own.region), listen: address),
-                gossip: gossip, reports: node.reports, observer: node.observer, loop: loop,
+                gossip: gossip, reports: reports, observer: observer, loop: loop,
                 botWorkers: BotWorkers(pool: botThreads),
                 logger: log)
             log.info("listening", metadata: ["link": "\(service.linkAddress)"])

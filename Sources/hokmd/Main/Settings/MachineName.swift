@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import Gossip
+import Monitoring
 
 /// The name of the computer on which a node runs. Nodes with the same one may fail together.
 struct MachineName: SettingValue, Equatable {

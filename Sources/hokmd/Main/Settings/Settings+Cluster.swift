@@ -1,7 +1,8 @@
 internal import Core
-import Gossip
-import Link
-import Rooms
+internal import Gossip
+internal import Keys
+internal import Link
+internal import Rooms
 
 extension Settings {
     /// The options for this node's part in gossip.

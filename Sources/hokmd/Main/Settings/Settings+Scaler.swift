@@ -1,6 +1,6 @@
 import Glibc
 import Policy
-import Scaler
+import Provisioners
 
 extension Settings {
     /// The policy to start with: the configured file, or the one that is part of the program.

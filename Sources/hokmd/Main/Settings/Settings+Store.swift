@@ -1,15 +1,10 @@
 import Admin
 import Core
-import Delivery
+import Keys
 import Logging
-
-/// Where a node posts events, and which ones.
-struct SiteWebhook: Sendable {
-    let sender: WebhookSender
-    /// The address, as far as it is not secret.
-    let address: String
-    let events: Set<WebhookEvent>
-}
+import StorePostgres
+import StoreRuntime
+import StoreSQLite
 
 extension Settings {
     /// Whether this node can post events to the site.
@@ -45,36 +40,27 @@ extension Settings {
     }
 }
 
-extension StoreService {
-    var families: [MetricFamily] {
-        let totals = meter.totals
-        let storage = [
-            MetricFamily(
-                "hokmd_results_bytes", .gauge, "The size of this node's stored results.",
-                Double(totals.bytes)),
-            MetricFamily(
-                "hokmd_results_pruned_total", .counter,
-                "Results and events that were deleted for their age or for space.",
-                Double(totals.pruned)),
-        ]
-        guard site != nil else { return storage }
-        return storage + [
-            MetricFamily(
-                "hokmd_webhook_sender", .gauge, "Whether this node sends the webhooks.",
-                totals.isSender ? 1 : 0),
-            MetricFamily(
-                "hokmd_webhook_requests_total", .counter, "Requests to the site.", by: "outcome",
-                [
-                    ("accepted", Double(totals.acceptedRequests)),
-                    ("failed", Double(totals.failedRequests)),
-                ]),
-            MetricFamily(
-                "hokmd_webhook_undelivered_events", .gauge,
-                "Events that the site has not accepted.",
-                Double(totals.backlog?.count ?? 0)),
-            MetricFamily(
-                "hokmd_webhook_oldest_undelivered_seconds", .gauge,
-                "The age of the oldest of these events.", Double(totals.backlog?.ageSeconds ?? 0)),
-        ]
+extension Settings {
+    /// Nil without the option, and on a node that can't be a replica. Under systemd, a launched server has a state
+    /// directory and its scaler's configuration. It reads the file, which blocks.
+    func storeURL() throws(Failure) -> PostgresURL? {
+        guard let path = site.storeURLFile?.text, stateDirectory != nil, !isLaunched else {
+            return nil
+        }
+        do { return try PostgresURL(file: path) } catch {
+            throw Failure(.badConfiguration, "store-url-file \(path): \(error.reason)")
+        }
+    }
+
+    func postgresStore(
+        at url: PostgresURL, keyring: Keyring, timeLimit: Duration = PostgresSession.nodeTimeLimit
+    ) -> PostgresStore {
+        PostgresStore(
+            PostgresSession(url, timeLimit: timeLimit), sizeMax: site.resultsSize.bytes,
+            keyring: keyring)
+    }
+
+    func replicaFile(in folder: String, keyring: Keyring) -> ReplicaFile {
+        ReplicaFile(folder: folder, sizeMax: site.resultsSize.bytes, keyring: keyring)
     }
 }

@@ -1,10 +1,12 @@
-import Admin
-import Delivery
+import Core
 import Dispatch
 import Glibc
 import Gossip
+import Monitoring
 import Platform
 import PlayerProtocol
+import Synchronization
+import Text
 
 /// The options that must agree in a cluster. An invitation brings them, and the nodes compare them.
 struct SharedSettings: Sendable {
@@ -37,8 +39,6 @@ struct SharedSettings: Sendable {
 
     /// With their encoding, the files fit into one frame of gossip.
     private static let filesBytesMax = GossipLimits.frameBytesMax * 2 / 3
-    /// Nodes apply an edit of such a file within about this time.
-    private static let rereadInterval = DispatchTimeInterval.seconds(3)
 
     private static func row(_ path: PartialKeyPath<Settings>) -> Setting {
         guard let row = Settings.table.first(where: { $0.sets(path) }) else {
@@ -67,15 +67,8 @@ struct SharedSettings: Sendable {
         return (options, encoded)
     }
 
-    /// Keeps the node's digests current, in the background.
-    func keepDigests(of node: LocalNode, from start: DispatchTime = .now()) {
-        DispatchQueue.global().asyncAfter(deadline: start) {
-            let digests = digests
-            node.settingDigests.withLock { $0 = digests }
-            guard Self.compared.contains(where: { hasFiles($0.setting) }) else { return }
-            keepDigests(of: node, from: .now() + Self.rereadInterval)
-        }
-    }
+    /// Whether a compared option names a file, whose content may change.
+    var hasComparedFiles: Bool { Self.compared.contains { hasFiles($0.setting) } }
 
     /// See `NodeFigures.settings`. Files count by their content, without white space. This blocks.
     var digests: [UInt32] {
@@ -143,6 +136,31 @@ struct SharedSettings: Sendable {
         return (try? Folder.names(in: path))?.filter { !$0.hasPrefix(".") }.sorted().compactMap {
             name in
             read("\(path)/\(name)").map { ("\(setting.name)/\(name)", $0) }
+        }
+    }
+}
+
+/// Keeps the digests of a node's shared settings current, in the background.
+final class SettingDigests: Sendable {
+    private let shared: SharedSettings
+    private let latest = Mutex<[UInt32]>([])
+
+    /// Nodes apply an edit of such a file within about this time.
+    private static let rereadInterval = DispatchTimeInterval.seconds(3)
+
+    init(_ settings: Settings) {
+        shared = SharedSettings(settings: settings)
+        read(at: .now())
+    }
+
+    /// See `NodeFigures.settings`. They are empty until the files have been read.
+    var current: [UInt32] { latest.withLock { $0 } }
+
+    private func read(at time: DispatchTime) {
+        DispatchQueue.global().asyncAfter(deadline: time) { [self] in
+            let digests = shared.digests
+            latest.withLock { $0 = digests }
+            if shared.hasComparedFiles { read(at: .now() + Self.rereadInterval) }
         }
     }
 }

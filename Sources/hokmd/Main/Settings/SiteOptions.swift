@@ -1,5 +1,5 @@
-import Delivery
 import Gateway
+import StoreMessages
 import YAML
 
 /// The options that connect a node to a game site.

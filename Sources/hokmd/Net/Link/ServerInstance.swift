@@ -24,3 +24,15 @@ public struct ServerInstance: Hashable, Comparable, Sendable {
 extension View.Server {
     public var serverInstance: ServerInstance { ServerInstance(id: id, instance: instance) }
 }
+
+extension ServerInstance {
+    package func write(to writer: inout WireWriter) {
+        writer.fixed(id.rawValue)
+        writer.varint(instance)
+    }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        self.init(id: NodeID(rawValue: try reader.fixed()), instance: try reader.varint())
+    }
+}

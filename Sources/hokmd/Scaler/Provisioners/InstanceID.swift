@@ -5,6 +5,9 @@ internal import Policy
 package struct InstanceID: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let name: String
 
+    /// Gossip accepts no longer names.
+    package static let nameBytesMax = 64
+
     package init(_ name: String) {
         self.name = name
     }
@@ -15,7 +18,7 @@ package struct InstanceID: Hashable, Comparable, Sendable, CustomStringConvertib
 
     /// The number in a name that a scaler gave; nil for any other name.
     package func serial(prefix: String) -> UInt64? {
-        guard name.utf8.count <= ScalerLimits.nameBytesMax, name.hasPrefix(prefix) else {
+        guard name.utf8.count <= Self.nameBytesMax, name.hasPrefix(prefix) else {
             return nil
         }
         let digits = name.dropFirst(prefix.count)

@@ -1,3 +1,4 @@
+internal import Core
 internal import Policy
 
 /// Parses the output of an operator's `list` command: one server per line, as `NAME [SECONDS

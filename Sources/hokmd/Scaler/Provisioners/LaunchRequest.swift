@@ -15,7 +15,7 @@ package struct LaunchRequest: Equatable, Sendable {
     package var options: [String: String]
 
     /// The key in `options` for what the server inherits from the scaler.
-    static let inheritedOption = "instance-inherited"
+    package static let inheritedOption = "instance-inherited"
 
     package init(
         _ instance: InstanceID, version: String? = nil, labels: [String: String] = [:],

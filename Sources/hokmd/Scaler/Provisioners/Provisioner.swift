@@ -90,3 +90,20 @@ package enum ProvisionerError: Error, Equatable, Sendable, CustomStringConvertib
         }
     }
 }
+
+/// An instance in a provisioner's list.
+package struct ListedInstance: Equatable, Sendable {
+    package var id: InstanceID
+    /// When it was launched, if the provisioner knows it.
+    package var launchedAt: Moment?
+    /// The version that it runs, if the provisioner knows it.
+    package var version: String?
+    /// Whether the engine is emptying its machine. The scaler then replaces it, and drains it.
+    package var mustLeave = false
+
+    package init(id: InstanceID, launchedAt: Moment? = nil, version: String? = nil) {
+        self.id = id
+        self.launchedAt = launchedAt
+        self.version = version
+    }
+}

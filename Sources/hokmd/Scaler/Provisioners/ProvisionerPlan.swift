@@ -4,7 +4,7 @@ package import YAML
 /// All kinds of provisioners, each with its settings from `provisioner` in the policy file.
 ///
 /// To add a provisioner, implement `Provisioner` in this folder and add a case here. The compiler
-/// then points to the switches to extend, which are all in this file. Its name also goes into
+/// then points to the switches to extend, in this file and in `ScalerSettings`. Its name also goes into
 /// `ProvisionerChoice.Kind`, and its keys into config/policy.schema.json.
 package enum ProvisionerPlan: Equatable, Sendable {
     case process(Process)
@@ -57,27 +57,6 @@ package enum ProvisionerPlan: Equatable, Sendable {
         }
     }
 
-    /// The scaler's default settings, adjusted to what this provisioner can do.
-    package var scalerSettings: ScalerSettings {
-        var settings = ScalerSettings()
-        settings.outcomeWithin = max(settings.outcomeWithin, answersWithin)
-        switch self {
-        // Listing the processes of this machine costs very little.
-        case .process: settings.listEvery = .seconds(1)
-        case .command: settings.choosesVersion = true
-        case .systemd, .nomad: break
-        case .docker(let engine):
-            settings.choosesVersion = engine.image.version != nil
-            // A list takes the engine about a millisecond.
-            settings.listEvery = .seconds(2)
-        // An image's tag need not be the version that its server reports.
-        case .kubernetes: settings.choosesVersion = false
-        // Fargate may take half a minute from StopTask until it reports that the container exited.
-        case .ecs: settings.outcomeWithin = max(settings.outcomeWithin, .seconds(60))
-        }
-        return settings
-    }
-
     /// Why the provisioner can't launch a version of this name; nil if it can try.
     package func refusal(ofVersion version: String) -> String? {
         switch self {
@@ -95,7 +74,7 @@ package enum ProvisionerPlan: Equatable, Sendable {
     }
 
     /// Whether a running scaler can change the settings, which replaces the provisioner.
-    var isReloadable: Bool {
+    package var isReloadable: Bool {
         switch self {
         // Only the provisioner that started a child process collects its exit status.
         case .process: false

@@ -16,8 +16,6 @@ package enum ScalerLimits {
     /// The most bytes of a provisioner's error message, since it goes into logs and into the shared
     /// state.
     static let reasonBytesMax = 300
-    /// The most bytes of an instance's name. Gossip accepts no longer ones.
-    static let nameBytesMax = 64
     /// The most concurrent launches, and the most concurrent terminations: each may run a program
     /// that takes a while. The others wait, and the time in which a server has to become ready does
     /// not start yet.

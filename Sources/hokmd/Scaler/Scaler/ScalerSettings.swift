@@ -1,4 +1,5 @@
 internal import Gossip
+internal import Provisioners
 
 /// The settings of a scaler that are not part of its policy.
 package struct ScalerSettings: Equatable, Sendable {
@@ -46,4 +47,27 @@ package struct ScalerSettings: Equatable, Sendable {
     package var recordEvery = Duration.seconds(60)
 
     package init() {}
+}
+
+extension ProvisionerPlan {
+    /// The scaler's default settings, adjusted to what this provisioner can do.
+    package var scalerSettings: ScalerSettings {
+        var settings = ScalerSettings()
+        settings.outcomeWithin = max(settings.outcomeWithin, answersWithin)
+        switch self {
+        // Listing the processes of this machine costs very little.
+        case .process: settings.listEvery = .seconds(1)
+        case .command: settings.choosesVersion = true
+        case .systemd, .nomad: break
+        case .docker(let engine):
+            settings.choosesVersion = engine.image.version != nil
+            // A list takes the engine about a millisecond.
+            settings.listEvery = .seconds(2)
+        // An image's tag need not be the version that its server reports.
+        case .kubernetes: settings.choosesVersion = false
+        // Fargate may take half a minute from StopTask until it reports that the container exited.
+        case .ecs: settings.outcomeWithin = max(settings.outcomeWithin, .seconds(60))
+        }
+        return settings
+    }
 }

@@ -1,4 +1,4 @@
-public import Gossip
+public import Keys
 public import PlayerProtocol
 
 extension Keyring {

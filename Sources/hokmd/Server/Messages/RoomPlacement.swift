@@ -1,6 +1,7 @@
 public import Core
 public import Game
 public import Gossip
+public import Link
 
 /// Chooses a server for each new room: the one with the most free capacity in the player's
 /// region, and among the canaries for their share of the rooms.

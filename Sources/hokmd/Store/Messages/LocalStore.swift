@@ -1,4 +1,3 @@
-package import ClusterStore
 public import Link
 internal import NIOCore
 
@@ -9,20 +8,16 @@ package protocol LocalStore: AnyObject {
     func receive(_ batch: FrameBatch<StoreFrame>, on link: LinkID)
 }
 
+/// The server's end of that link. The caller must be on the event loop.
+package protocol LocalServer: AnyObject, Sendable {
+    var presentInstance: ServerInstance { get }
+
+    func attach(_ store: some LocalStore)
+    func storeLink(isUp: Bool)
+    func receive(fromStore batch: FrameBatch<StoreFrame>)
+}
+
 extension LinkID {
     /// The link between a server and the store of its own process.
     public static let local = LinkID(0)
-}
-
-/// The server's end of that link. The caller must be on the event loop.
-extension RoomsService {
-    package var presentInstance: ServerInstance { state.value.instance }
-
-    package func attach(_ store: some LocalStore) { state.value.store = store }
-
-    package func storeLink(isUp: Bool) { state.value.localStoreLink(isUp: isUp) }
-
-    package func receive(fromStore batch: FrameBatch<StoreFrame>) {
-        state.value.receiveLocally(.store(batch))
-    }
 }

@@ -1,5 +1,7 @@
+internal import Keys
+
 /// A message between a primary and another node with a disk. It may be lost, late or repeated.
-enum ReplicaMessage: Equatable, Sendable {
+package enum ReplicaMessage: Equatable, Sendable {
     case call(ReplicaCall)
     /// - Parameter progress: nil if the disk has failed.
     case answer(ticket: UInt64, instance: UInt64, progress: ReplicaProgress?)
@@ -10,33 +12,72 @@ enum ReplicaMessage: Equatable, Sendable {
 
 /// Asks for a disk's progress, after an update if there is one. The answer also confirms that the
 /// node has seen no later view.
-struct ReplicaCall: Equatable, Sendable {
-    var ticket: UInt64
-    var lineage: UInt64
-    var view: UInt64
-    var update: ReplicaUpdate?
+package struct ReplicaCall: Equatable, Sendable {
+    package var ticket: UInt64
+    package var lineage: UInt64
+    package var view: UInt64
+    package var update: ReplicaUpdate?
+
+    package init(ticket: UInt64, lineage: UInt64, view: UInt64, update: ReplicaUpdate?) {
+        self.ticket = ticket
+        self.lineage = lineage
+        self.view = view
+        self.update = update
+    }
 }
 
-struct ReplicaProgress: Equatable, Sendable {
+package struct ReplicaProgress: Equatable, Sendable {
     /// A refill has the rows up to `through`, as they were at `position`.
-    struct Draft: Equatable, Sendable {
-        var position: StorePosition
-        var through: StoreRow.Key?
+    package struct Draft: Equatable, Sendable {
+        package var position: StorePosition
+        package var through: StoreRow.Key?
+
+        package init(position: StorePosition, through: StoreRow.Key? = nil) {
+            self.position = position
+            self.through = through
+        }
     }
 
-    var disk = DiskState()
-    var draft: Draft?
+    package var disk = DiskState()
+    package var draft: Draft?
+
+    package init(disk: DiskState = DiskState(), draft: Draft? = nil) {
+        self.disk = disk
+        self.draft = draft
+    }
 }
 
 /// A step that brings a disk nearer to the primary's.
-struct ReplicaUpdate: Equatable, Sendable {
-    enum Step: Equatable, Sendable {
+package struct ReplicaUpdate: Equatable, Sendable {
+    package enum Step: Equatable, Sendable {
         case append([StoreBatch])
         /// Writes the changes since the draft's position, and further rows.
         case refill([StoreRow], to: ReplicaProgress.Draft, begins: Bool, isLast: Bool)
     }
 
     /// A disk with any other progress ignores the step. So a late one undoes nothing.
-    var expected: ReplicaProgress
-    var step: Step
+    package var expected: ReplicaProgress
+    package var step: Step
+
+    package init(expected: ReplicaProgress, step: Step) {
+        self.expected = expected
+        self.step = step
+    }
+}
+
+/// What a node with a database sends to the primary, and the primary to the other such nodes.
+package struct DatabaseReport: Equatable, Sendable {
+    package var instance: UInt64
+    package var view: UInt64
+    /// See `DatabaseExpectation.mark`.
+    package var mark: StorePosition?
+    /// Whether the sender's latest job has succeeded, a moment ago.
+    package var isUsable: Bool
+
+    package init(instance: UInt64, view: UInt64, mark: StorePosition?, isUsable: Bool) {
+        self.instance = instance
+        self.view = view
+        self.mark = mark
+        self.isUsable = isUsable
+    }
 }

@@ -1,5 +1,4 @@
-public import Delivery
-public import Game
+public import Core
 public import Link
 
 /// A request to the store. It is answered when its batch has committed, also if it only reads.
@@ -7,10 +6,10 @@ public enum StoreCommand: Equatable, Sendable {
     // From the server that owns the room.
 
     /// Stores a room together with its order, its result or another event.
-    case save(RoomCode, SavedRoom, SiteEntry?)
+    case save(RoomID, SavedRoom, SiteEntry?)
     /// Deletes a room that has ended, or that a server with `durability: off` runs.
-    case remove(RoomCode, instance: UInt64, SiteEntry?)
-    case load(RoomCode)
+    case remove(RoomID, instance: UInt64, SiteEntry?)
+    case load(RoomID)
     /// Returns the stored rooms that this server owns.
     case list(ServerInstance)
     /// Records that this server will run no room any more.
@@ -35,7 +34,7 @@ public enum StoreCommand: Equatable, Sendable {
     case barrier
 
     /// False if no player would notice a delay of some milliseconds.
-    var isUrgent: Bool {
+    package var isUrgent: Bool {
         switch self {
         case .save(_, let room, let event): room.isExact || event != nil
         case .remove(_, _, let event): event != nil
@@ -53,6 +52,6 @@ public enum StoreReply: Equatable, Sendable {
     /// Nothing has changed, because another room has the code.
     case codeTaken
     case room(SavedRoom?)
-    case rooms([RoomCode], stopped: [ServerInstance])
+    case rooms([RoomID], stopped: [ServerInstance])
     case entry(SiteEntry?)
 }

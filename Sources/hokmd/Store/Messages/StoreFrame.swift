@@ -1,5 +1,4 @@
 public import Core
-public import Game
 
 /// A message between a server and a node with a disk. Commands and replies count only in the view of
 /// their batch, and on their link.
@@ -18,7 +17,7 @@ public enum StoreFrame: Equatable, Sendable {
     case primary(PrimaryState)
     case reply(UInt64, StoreReply)
     /// Asks the owner of an order's room to store a result if the room is lost.
-    case check(id: String, RoomCode)
+    case check(id: String, RoomID)
 
     /// From a node of release 0.4.0 that tries to leave the store. The receiver ignores it.
     case leaving(step: UInt8)

@@ -1,5 +1,6 @@
-internal import Delivery
+internal import Core
 internal import JSON
+internal import StoreMessages
 
 /// The rows that follow from changed entries: the index of users, and the columns of the site's views.
 ///
@@ -35,7 +36,7 @@ struct DerivedRows {
 
     private mutating func add(_ result: JSONValue, of entry: SiteEntry) {
         let (id, winner) = (Self.text(.string(entry.key)), Self.integer(result["winner"]))
-        let end = result["ended_at"]?.string.map { _ in SiteEntry.text(seconds: entry.timestamp) }
+        let end = result["ended_at"]?.string.map { _ in RFC3339.text(seconds: entry.timestamp) }
         matches.append([
             "id": id, "room": Self.text(result["room"]), "pool": Self.text(result["pool"]),
             "reason": Self.text(result["reason"]), "winner": winner,

@@ -1,7 +1,6 @@
-package import ClusterStore
 internal import Glibc
 internal import Platform
-internal import StoreFile
+package import StoreMessages
 internal import SystemPackage
 
 /// The latest commit of the database that a node has learned of, in its state directory. Every method blocks.

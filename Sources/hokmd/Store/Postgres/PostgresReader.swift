@@ -1,7 +1,6 @@
-package import ClusterStore
-package import Delivery
-internal import Game
-package import StoreFile
+internal import Core
+internal import Keys
+package import StoreMessages
 
 /// Answers the queries of the site and the operator from PostgreSQL. It needs no claim.
 package struct PostgresReader: StoreReader {
@@ -105,7 +104,7 @@ package struct PostgresReader: StoreReader {
                 "SELECT code, sealed FROM hokmd.rooms WHERE code > $1 ORDER BY code LIMIT $2",
                 [.integer(code), limit]
             ).map { row throws(StoreFailure) in
-                try .room(RoomCode(row), store.seals.open(row.bytes(1), of: RoomCode(row)))
+                try .room(RoomID(row), store.seals.open(row.bytes(1), of: RoomID(row)))
             }
         }
         if found.isEmpty, let user {

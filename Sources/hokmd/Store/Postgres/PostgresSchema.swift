@@ -1,4 +1,4 @@
-internal import Delivery
+internal import StoreMessages
 
 /// Creates and migrates the schema `hokmd`, as a role without special rights.
 enum PostgresSchema {

@@ -1,5 +1,5 @@
-package import Delivery
 package import Link
+package import StoreMessages
 
 /// Runs statements on the schema `hokmd`. Every method blocks, and connects if necessary.
 ///

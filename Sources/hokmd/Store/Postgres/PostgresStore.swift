@@ -1,8 +1,6 @@
-package import ClusterStore
-package import Delivery
-package import Game
-package import Gossip
-internal import StoreFile
+package import Core
+package import Keys
+package import StoreMessages
 
 /// The store in PostgreSQL, as its primary uses it. Every method blocks.
 package final class PostgresStore: SharedStorage {
@@ -125,7 +123,7 @@ package final class PostgresStore: SharedStorage {
         return cache[key]
     }
 
-    package func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom? {
+    package func room(_ code: RoomID) throws(StoreFailure) -> SavedRoom? {
         guard case .room(let sealed)? = try value(.room(code.number)) else { return nil }
         return try seals.open(sealed, of: code)
     }
@@ -134,9 +132,9 @@ package final class PostgresStore: SharedStorage {
         if case .entry(let stored)? = try value(.entry(key)) { stored } else { nil }
     }
 
-    package func roomCodes() throws(StoreFailure) -> [RoomCode] {
+    package func roomCodes() throws(StoreFailure) -> [RoomID] {
         try fenced("SELECT code FROM hokmd.rooms WHERE hokmd.holds($1) ORDER BY code")
-            .map(RoomCode.init(_:))
+            .map(RoomID.init(_:))
     }
 
     package func revocation(of user: UInt64) throws(StoreFailure) -> Revocation? {
@@ -259,7 +257,7 @@ package final class PostgresStore: SharedStorage {
         needsReseal = true
     }
 
-    package func unreadableRooms() throws(StoreFailure) -> [RoomCode] {
+    package func unreadableRooms() throws(StoreFailure) -> [RoomID] {
         try rooms(notSealedWith: seals.prefixes)
     }
 
@@ -278,11 +276,11 @@ package final class PostgresStore: SharedStorage {
         needsReseal = false
     }
 
-    private func rooms(notSealedWith prefixes: [[UInt8]]) throws(StoreFailure) -> [RoomCode] {
+    private func rooms(notSealedWith prefixes: [[UInt8]]) throws(StoreFailure) -> [RoomID] {
         try fenced(
             "SELECT code FROM hokmd.rooms WHERE hokmd.holds($1) AND substr(sealed, 1, 4) <> ALL ($2)",
             [.array(prefixes)]
-        ).map(RoomCode.init(_:))
+        ).map(RoomID.init(_:))
     }
 }
 

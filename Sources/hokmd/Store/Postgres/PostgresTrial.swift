@@ -1,5 +1,4 @@
-package import ClusterStore
-package import Delivery
+package import StoreMessages
 
 /// Tries a database for `hokmd check`, and changes nothing in it.
 package struct PostgresTrial {

@@ -1,9 +1,6 @@
-internal import ClusterStore
-internal import Delivery
-internal import Game
-internal import Gossip
-internal import Store
-internal import StoreFile
+internal import Core
+internal import Keys
+internal import StoreMessages
 
 /// Seals and opens the rooms of a database.
 ///
@@ -21,12 +18,12 @@ struct RoomSeals {
         }
     }
 
-    mutating func seal(_ room: SavedRoom, of code: RoomCode) throws(StoreFailure) -> [UInt8] {
+    mutating func seal(_ room: SavedRoom, of code: RoomID) throws(StoreFailure) -> [UInt8] {
         guard !seals.isEmpty else { throw DatabaseObjection.otherKey.failure }
         return seals[0].seal(room.plainBytes, row: Int64(code.number))
     }
 
-    func open(_ sealed: [UInt8], of code: RoomCode) throws(StoreFailure) -> SavedRoom {
+    func open(_ sealed: [UInt8], of code: RoomID) throws(StoreFailure) -> SavedRoom {
         guard let seal = seals.first(where: { sealed.starts(with: $0.prefix) }) else {
             throw DatabaseObjection.otherKey.failure
         }
@@ -38,10 +35,10 @@ struct RoomSeals {
     }
 }
 
-extension RoomCode {
+extension RoomID {
     /// Decodes the first column.
     init(_ row: PostgresRow) throws(StoreFailure) {
-        guard let code = UInt32(exactly: row.bits(0)).flatMap(RoomCode.init(number:)) else {
+        guard let code = UInt32(exactly: row.bits(0)).flatMap(RoomID.init(number:)) else {
             throw .damaged("rooms", "\(row.integer(0))")
         }
         self = code

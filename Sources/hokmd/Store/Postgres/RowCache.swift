@@ -1,6 +1,5 @@
-internal import ClusterStore
-internal import Delivery
-internal import Game
+internal import Keys
+internal import StoreMessages
 
 /// The rows that a primary has lately read or written under one claim. No other process writes meanwhile.
 struct RowCache {

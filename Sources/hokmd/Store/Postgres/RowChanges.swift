@@ -1,6 +1,5 @@
-internal import ClusterStore
-internal import Delivery
-internal import StoreFile
+internal import Core
+internal import StoreMessages
 
 /// The changes of one commit, as the arguments of `hokmd.write` after the summary. Each key may occur once.
 struct RowChanges {

@@ -1,7 +1,5 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
-internal import StoreFile
+internal import StoreMessages
 
 /// The only row of `hokmd.store`.
 struct StoreRecord {

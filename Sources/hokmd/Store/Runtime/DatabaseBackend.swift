@@ -1,10 +1,9 @@
-import ClusterStore
-import Delivery
-import Game
-import Gossip
-import Link
-import Postgres
-import StoreFile
+internal import Keys
+internal import Link
+internal import StoreMessages
+internal import StorePostgres
+internal import StoreReplication
+internal import Text
 
 /// Runs a node's store on PostgreSQL, and keeps its mark in the state directory.
 final class DatabaseBackend: StoreBackend {

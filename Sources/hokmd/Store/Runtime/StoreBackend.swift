@@ -1,10 +1,9 @@
-import ClusterStore
 internal import Core
-import Delivery
-import Game
-import Gossip
-import Postgres
-import StoreFile
+internal import Keys
+internal import StoreMessages
+internal import StorePostgres
+internal import StoreReplication
+internal import StoreSQLite
 
 /// Where a node's store keeps its rows: in `store.db`, or in PostgreSQL. It reports to a `StoreMeter`. Only the
 /// store's thread uses it, and every method may block.

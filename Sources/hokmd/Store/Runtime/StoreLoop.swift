@@ -1,13 +1,11 @@
-import ClusterStore
 internal import Core
-import Delivery
-import Game
-import Gossip
-import Link
-import Logging
-import NIOCore
-import Rooms
-import Sockets
+internal import Gossip
+internal import Link
+internal import Logging
+internal import NIOCore
+internal import Sockets
+internal import StoreMessages
+internal import StoreReplication
 
 /// Runs a `StoreNode` on an event loop, with its links and its disk. Confined to that loop.
 final class StoreLoop: LocalStore {
@@ -31,7 +29,7 @@ final class StoreLoop: LocalStore {
     /// The servers to which the store needs links.
     private var servers: Set<NodeID> = []
     /// The server of this process, and its instance while it is linked.
-    private var local: (rooms: RoomsService, linked: ServerInstance?)?
+    private var local: (rooms: any LocalServer, linked: ServerInstance?)?
     private var timer: (task: Scheduled<Void>, deadline: Milliseconds)?
     private var submitted: (last: UInt64, answers: [UInt64: Answer]) = (0, [:])
     private var drained: EventLoopPromise<Void>?
@@ -107,7 +105,7 @@ final class StoreLoop: LocalStore {
 
     func endImport(in view: UInt64) { run { $0.endImport(in: view, now: $1) } }
 
-    func attach(_ rooms: RoomsService) {
+    func attach(_ rooms: any LocalServer) {
         local = (rooms, nil)
         rooms.attach(self)
         updateLocalLink()
@@ -115,7 +113,7 @@ final class StoreLoop: LocalStore {
 
     func updateLocalLink() {
         guard case .running = phase, let (rooms, linked) = local else { return }
-        let wanted = servers.contains(rooms.instance.id) ? rooms.presentInstance : nil
+        let wanted = servers.contains(rooms.presentInstance.id) ? rooms.presentInstance : nil
         guard wanted != linked else { return }
         if linked != nil {
             local?.linked = nil
@@ -231,27 +229,5 @@ final class StoreLoop: LocalStore {
             self.run { $0.advance(to: $1) }
         }
         timer = (task, next)
-    }
-}
-
-extension ClusterSnapshot {
-    /// The store's replicas, present or not, with the primary first.
-    var replicas: [NodeID] { view?.store?.replicas.map(\.node) ?? [] }
-
-    var presentReplicas: [ClusterMember] {
-        replicas.compactMap { self[$0] }.filter(\.status.isPresent)
-    }
-
-    /// The other disks that stay, and so can take over this node's data.
-    var heirs: [ClusterMember] {
-        participants.filter { $0.metadata.hasStoreDisk && $0.state != .draining && $0.id != own.id }
-    }
-    var replicaNames: [String] { replicas.map(name) }
-
-    /// A node that is back without its state directory counts too.
-    var absentReplicas: [NodeID] {
-        replicas.filter { id in
-            self[id].map { !$0.status.isPresent || !$0.metadata.hasStoreDisk } ?? true
-        }
     }
 }

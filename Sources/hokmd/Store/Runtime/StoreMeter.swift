@@ -1,14 +1,14 @@
-import ClusterStore
 internal import Core
-import Delivery
-import Link
-import Logging
-import Sockets
-import StoreFile
-import Synchronization
+package import Link
+internal import Logging
+internal import Sockets
+internal import StoreMessages
+internal import StoreReplication
+internal import StoreSQLite
+internal import Synchronization
 
 /// Collects the metrics and the problems of a node's store from its threads, and logs their changes.
-final class StoreMeter: Sendable {
+package final class StoreMeter: Sendable {
     private struct State {
         var status = StoreStatus()
         var results: StoreTotals
@@ -39,7 +39,7 @@ final class StoreMeter: Sendable {
     var status: StoreStatus { state.withLock { $0.status } }
 
     /// Nil with the built-in store.
-    var database: NodeFigures.Database? {
+    package var database: NodeFigures.Database? {
         state.withLock { state in
             var database = state.database
             if state.results.failure != nil { database?.isUsable = false }
@@ -53,7 +53,7 @@ final class StoreMeter: Sendable {
         set { state.withLock { $0.hasLeftDatabase = newValue } }
     }
 
-    var totals: StoreTotals {
+    package var totals: StoreTotals {
         var (totals, status) = (state.withLock { $0.results }, status)
         totals.isListed = status.isListed
         totals.isSender = status.isPrimary
@@ -89,7 +89,7 @@ final class StoreMeter: Sendable {
         if time > Self.slowWriteMin { state.withLock { $0.slowWrite = (time, .now) } }
     }
 
-    func record(loss: String?) {
+    package func record(loss: String?) {
         guard let loss else { return }
         update { ($0.discarded, $0.discardedAt) = (loss, .now) }
     }

@@ -1,16 +1,15 @@
-import ClusterStore
-import Delivery
-import Gossip
-import Link
-import Logging
-import NIOCore
-import Rooms
-import Sockets
-import StoreFile
-import Synchronization
+package import Gossip
+package import Keys
+package import Link
+package import Logging
+internal import NIOCore
+package import Sockets
+package import StoreMessages
+package import StoreReplication
+internal import Synchronization
 
 /// Runs queries on the rows of a node's store.
-protocol StoreReading: Sendable {
+package protocol StoreReading: Sendable {
     func read<Value: Sendable>(
         _ body: @escaping @Sendable (any StoreReader) throws(StoreFailure) -> Value
     ) async throws -> Value
@@ -18,7 +17,7 @@ protocol StoreReading: Sendable {
 
 /// Runs the store of a node with a state directory on one event loop: that of its rooms, if it has
 /// some.
-final class StoreService: StoreReading {
+package final class StoreService: StoreReading {
     private let state: NIOLoopBound<StoreLoop>
     let disk: StoreThread
     private let drainTimedOut = Atomic(false)
@@ -31,7 +30,7 @@ final class StoreService: StoreReading {
     private static let closingTimeMax = Duration.seconds(2)
     private static let notServing = StoreFailure("the store is changing its primary or replicas")
 
-    init(
+    package init(
         _ disk: StoreThread, identity: LinkIdentity, keyring: Keyring, gossip: GossipService,
         loop: SocketLoop, log: Logger
     ) async throws {
@@ -46,46 +45,46 @@ final class StoreService: StoreReading {
         }.get()
     }
 
-    var site: SiteWebhook? { disk.site }
-    var meter: StoreMeter { disk.meter }
-    var status: StoreStatus { disk.meter.status }
+    package var site: SiteWebhook? { disk.site }
+    package var meter: StoreMeter { disk.meter }
+    package var status: StoreStatus { disk.meter.status }
 
     // MARK: Start and stop
 
-    func open(within time: Duration = loadingMax) async {
+    package func open(within time: Duration = loadingMax) async {
         let hasFile = StoredState(folder: meter.totals.folder).hasStoreFile
         try? await wait(TimeAmount(time)) { $0.open(hasFile: hasFile, $1) }
     }
 
-    func attach(_ rooms: RoomsService) async {
+    package func attach(_ rooms: some LocalServer) async {
         try? await state.eventLoop.submit { self.state.value.attach(rooms) }.get()
     }
 
     /// Waits until another disk has this one's place. The node's server must have parked, and must
     /// keep its links, since it may relay for the replicas.
-    func drain(within time: Duration) async {
+    package func drain(within time: Duration) async {
         do { try await wait(TimeAmount(time)) { $0.drain($1) } } catch {
             drainTimedOut.store(true, ordering: .relaxed)
         }
     }
 
-    var hasFailedToDrain: Bool { drainTimedOut.load(ordering: .relaxed) }
+    package var hasFailedToDrain: Bool { drainTimedOut.load(ordering: .relaxed) }
 
-    func stop(within time: Duration) async {
+    package func stop(within time: Duration) async {
         try? await wait(TimeAmount(min(time, Self.closingTimeMax))) { $0.close($1) }
     }
 
     // MARK: Results
 
     /// Runs `body` on the disk's thread. Outside `committed`, it may see an uncommitted batch.
-    func read<Value: Sendable>(
+    package func read<Value: Sendable>(
         _ body: @escaping @Sendable (any StoreReader) throws(StoreFailure) -> Value
     ) async throws -> Value {
         try await perform { backend throws(StoreFailure) in try body(backend.reader) }
     }
 
     /// Returns nil if there is no database to which this node objects.
-    func recoverDatabase() async throws -> String? {
+    package func recoverDatabase() async throws -> String? {
         guard status.isPrimary else { throw Self.notServing }
         return try await perform { backend throws(StoreFailure) in
             try (backend as? DatabaseBackend)?.recover()
@@ -102,27 +101,27 @@ final class StoreService: StoreReading {
     ///
     /// The primary's disk may be one batch ahead. That batch has committed before the barrier, unless
     /// the view has changed.
-    func committed<Value>(_ reads: () async throws -> Value) async throws -> Value {
+    package func committed<Value>(_ reads: () async throws -> Value) async throws -> Value {
         guard let view = status.servingView else { throw Self.notServing }
         let value = try await reads()
         try await submit([.barrier], in: view)
         return value
     }
 
-    func post(_ event: SiteEntry) async throws { try await submit([.post(event)]) }
+    package func post(_ event: SiteEntry) async throws { try await submit([.post(event)]) }
 
     /// - Parameter isFirst: whether the events go before the backlog.
-    func resend(_ keys: [String], isFirst: Bool) async throws {
+    package func resend(_ keys: [String], isFirst: Bool) async throws {
         try await submit(keys.map { .resend($0, isFirst: isFirst) })
     }
 
     /// - Returns: how many of the events were undelivered.
-    func giveUp(_ keys: [String]) async throws -> Int {
+    package func giveUp(_ keys: [String]) async throws -> Int {
         try await submit(keys.map { .giveUp($0) }).count { $0 == .done }
     }
 
     /// Ends a pause that the site has asked for.
-    func resumeDeliveries() { disk.resumeDeliveries() }
+    package func resumeDeliveries() { disk.resumeDeliveries() }
 
     func endImport(in view: UInt64) {
         state.eventLoop.execute { self.state.value.endImport(in: view) }
@@ -130,7 +129,7 @@ final class StoreService: StoreReading {
 
     /// Throws unless this node serves in one view, which is `view` if given, until the last answer.
     @discardableResult
-    func submit(_ commands: [StoreCommand], in view: UInt64? = nil) async throws
+    package func submit(_ commands: [StoreCommand], in view: UInt64? = nil) async throws
         -> [StoreReply]
     {
         guard !commands.isEmpty else { return [] }

@@ -1,21 +1,21 @@
-import ClusterStore
 internal import Core
-import Delivery
-@preconcurrency import Dispatch
-import Game
-import Gossip
-import Link
-import Logging
-import NIOCore
-import Postgres
-import StoreFile
-import Synchronization
+@preconcurrency internal import Dispatch
+internal import Gossip
+package import Keys
+internal import Link
+package import Logging
+internal import NIOCore
+internal import StoreMessages
+internal import StorePostgres
+internal import StoreReplication
+internal import StoreSQLite
+internal import Synchronization
 
 /// Runs all work on a replica's file or database, in order and off the event loops. Its methods don't wait,
 /// except `foreignFiles`.
-final class StoreThread: Sendable {
+package final class StoreThread: Sendable {
     let site: SiteWebhook?
-    let meter: StoreMeter
+    package let meter: StoreMeter
     /// The latest commit in PostgreSQL that an earlier process has recorded.
     let formerMark: StorePosition?
     private let timeScale: TimeScale
@@ -30,26 +30,30 @@ final class StoreThread: Sendable {
         StoreFailure("the \(meter.database == nil ? "disk" : "database") does not answer")
     }
 
-    /// Reads the webhook's secret file, which blocks.
-    init(
-        folder: String, database: PostgresURL?, _ settings: Settings, keyring: Keyring, log: Logger,
+    package init(
+        _ options: StoreOptions, keyring: Keyring, log: Logger,
         observeWrite: @escaping @Sendable (Duration) -> Void
-    ) throws(Failure) {
-        site = try settings.makeWebhook(log: log)
-        let sizeMax = settings.site.resultsSize.bytes
-        (timeScale, self.log) = (settings.timeScale, log)
+    ) {
+        site = options.site
+        timeScale = options.timeScale
+        self.log = log
         meter = StoreMeter(
-            StoreTotals(folder: folder, bytesMax: sizeMax), hasWebhook: site != nil, log: log,
+            StoreTotals(folder: options.folder, bytesMax: options.bytesMax),
+            hasWebhook: site != nil, log: log,
             observeWrite: observeWrite)
-        formerMark = StoredState(folder: folder).databaseMark
-        meter.hasLeftDatabase = database == nil && formerMark != nil
-        if let database { meter.record(NodeFigures.Database(address: database.description)) }
+        formerMark = StoredState(folder: options.folder).databaseMark
+        meter.hasLeftDatabase = options.database == nil && formerMark != nil
+        if let database = options.database {
+            meter.record(NodeFigures.Database(address: database.description))
+        }
         makeBackend = { [meter, events = site?.events ?? []] in
-            guard let database else {
-                let file = settings.replicaFile(in: folder, keyring: keyring)
+            guard let database = options.database else {
+                let file = ReplicaFile(
+                    folder: options.folder, sizeMax: options.bytesMax, keyring: keyring)
                 return FileBackend(file, events: events, meter: meter)
             }
-            let store = settings.postgresStore(at: database, keyring: keyring)
+            let session = PostgresSession(database, timeLimit: PostgresSession.nodeTimeLimit)
+            let store = PostgresStore(session, sizeMax: options.bytesMax, keyring: keyring)
             return DatabaseBackend(store, events: events, meter: meter)
         }
         timer = DispatchSource.makeTimerSource(queue: queue)

@@ -1,6 +1,6 @@
 import Core
-import Link
 import PlayerProtocol
+import RoomMessages
 import Testing
 
 @testable import Gateway

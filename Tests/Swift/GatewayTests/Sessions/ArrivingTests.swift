@@ -3,6 +3,7 @@ import Game
 import Gossip
 import Link
 import PlayerProtocol
+import RoomMessages
 import Testing
 
 @testable import Gateway

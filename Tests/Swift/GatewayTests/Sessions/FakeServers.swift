@@ -1,9 +1,9 @@
 import Core
 import Game
 import Gossip
-import Link
 import PlayerProtocol
 import Requests
+import RoomMessages
 
 @testable import Gateway
 

@@ -1,8 +1,8 @@
 import Core
 import Game
 import Gossip
-import Link
 import PlayerProtocol
+import RoomMessages
 import Testing
 
 @testable import Gateway

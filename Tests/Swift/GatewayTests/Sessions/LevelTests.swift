@@ -1,7 +1,7 @@
 import Core
 import Game
-import Link
 import PlayerProtocol
+import RoomMessages
 import Testing
 
 @testable import Gateway

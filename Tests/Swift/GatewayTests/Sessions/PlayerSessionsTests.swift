@@ -1,9 +1,9 @@
 import Core
 import Game
 import Gossip
-import Link
 import NIOCore
 import PlayerProtocol
+import RoomMessages
 import Sockets
 import Testing
 

@@ -2,8 +2,8 @@ import Core
 import FaultInjection
 import Game
 import Gossip
-import Link
 import PlayerProtocol
+import RoomMessages
 import TestSupport
 import Testing
 

@@ -2,8 +2,8 @@ import Core
 import Game
 import Gossip
 import JSON
-import Link
 import PlayerProtocol
+import RoomMessages
 import Testing
 
 @testable import Gateway

@@ -1,8 +1,8 @@
 import Core
 import Game
-import Link
 import PlayerProtocol
 import Requests
+import RoomMessages
 import Testing
 
 @testable import Gateway

@@ -1,9 +1,10 @@
 import Core
-import Platform
 import TestSupport
 import Testing
 
 @testable import Gossip
+@testable import Keys
+@testable import Platform
 
 @Suite struct ViewCodecTests {
     private let view = View(

@@ -2,6 +2,7 @@ import Core
 import Testing
 
 @testable import Gossip
+@testable import Keys
 
 /// Regression tests for faults that the simulator found. The comments describe the former faults.
 @Suite struct FoundBySimulationTests {

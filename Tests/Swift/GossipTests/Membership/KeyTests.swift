@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Gossip
+@testable import Keys
 
 /// Tests of key changes, on virtual time.
 @Suite struct KeyTests {

@@ -2,6 +2,7 @@ import Core
 import Testing
 
 @testable import Gossip
+@testable import Keys
 
 /// Runs SWIM machines on virtual time, over a simulated network that loses, delays and repeats
 /// packets.

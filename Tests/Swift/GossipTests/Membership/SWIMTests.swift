@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import Gossip
+@testable import Keys
 
 @Suite struct SWIMTests {
     private func cluster(of count: Int, seed: UInt64, lossPercent: Int = 0) -> Network {

@@ -2,6 +2,7 @@ import Core
 import Testing
 
 @testable import Gossip
+@testable import Keys
 
 /// Tests of requests by TCP, each of which comes from another port.
 @Suite struct StreamTests {

@@ -4,6 +4,7 @@ import NIOCore
 import Testing
 
 @testable import Gossip
+@testable import Platform
 
 @Suite struct BoundSocketTests {
     /// socket(2) on a machine whose kernel was started without IPv6.

@@ -2,11 +2,12 @@ import Core
 import Glibc
 import NIOCore
 import NIOPosix
-import Platform
 import TestSupport
 import Testing
 
 @testable import Gossip
+@testable import Keys
+@testable import Platform
 
 /// Tests of key changes and of packets from outside the cluster, over real sockets.
 @Suite(.serialized) struct SealingShellTests {

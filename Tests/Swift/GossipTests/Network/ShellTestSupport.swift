@@ -7,6 +7,7 @@ import Synchronization
 import Testing
 
 @testable import Gossip
+@testable import Keys
 
 /// Thrown when an expected event does not arrive in time.
 struct TimedOut: Error, CustomStringConvertible {

@@ -1,8 +1,8 @@
 import Glibc
-import Platform
 import Testing
 
 @testable import Gossip
+@testable import Platform
 
 @Suite struct SpaceReserveTests {
     @Test(arguments: [(ENOSPC, 40_000, true), (ENOSPC, 1 << 20, false), (EIO, 1, false)])

@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import Gossip
+@testable import Keys
 
 /// Tests of nodes with incompatible versions. `Tests/System/Upgrade/incompatible` has those with processes.
 @Suite struct VersionTests {

@@ -4,11 +4,11 @@ import Glibc
 import Logging
 import NIOCore
 import NIOPosix
-import Platform
 import Synchronization
 import Testing
 
 @testable import Gossip
+@testable import Platform
 
 /// Tests that slow operations neither end nor delay anything else.
 @Suite struct WaitingTests {

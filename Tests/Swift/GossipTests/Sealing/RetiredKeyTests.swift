@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Gossip
+@testable import Keys
 
 /// Tests of the part of a removed key that is kept to open seat tokens.
 @Suite struct RetiredKeyTests {

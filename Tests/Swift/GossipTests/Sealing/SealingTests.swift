@@ -2,6 +2,7 @@ import Core
 import Testing
 
 @testable import Gossip
+@testable import Keys
 
 @Suite struct SealingTests {
     private let key = Key(bytes: [UInt8](repeating: 1, count: 32))!

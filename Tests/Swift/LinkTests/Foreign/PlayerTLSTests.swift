@@ -1,4 +1,4 @@
-import Gossip
+import Keys
 import Link
 import Sockets
 import TestSupport

@@ -1,5 +1,5 @@
 import COpenSSL
-import Gossip
+import Keys
 import Link
 import Sockets
 import Testing

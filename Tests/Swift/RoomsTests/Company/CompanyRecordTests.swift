@@ -5,6 +5,7 @@ import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 @Suite struct CompanyRecordTests {

@@ -1,8 +1,8 @@
 import Game
 import JSON
-import Link
 import PlayerProtocol
 import Requests
+import RoomMessages
 import Testing
 
 /// A client with its gateway's session. It builds its picture of the table from messages alone.

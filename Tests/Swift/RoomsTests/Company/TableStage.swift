@@ -6,6 +6,7 @@ import PlayerProtocol
 import Requests
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 /// Drives one room of level 2, and can move it to a new owner at any moment.

@@ -5,6 +5,7 @@ import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 /// Several servers and one gateway without sockets. Frames wait in queues. A test or a random

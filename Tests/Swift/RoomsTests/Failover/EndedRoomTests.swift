@@ -5,6 +5,7 @@ import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 /// A server returns with an old copy, and the room's later holders have none to offer.

@@ -5,6 +5,7 @@ import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 /// Bugs that `hokmd-simulate --cluster` found, each as the shortest sequence that shows it.

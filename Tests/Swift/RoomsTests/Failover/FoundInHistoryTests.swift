@@ -5,6 +5,7 @@ import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 /// Bugs with missed or forgotten views that `hokmd-simulate --cluster` found, each as the shortest

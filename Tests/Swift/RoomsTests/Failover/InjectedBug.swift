@@ -3,6 +3,7 @@ import Gossip
 import Link
 import PlayerProtocol
 
+@testable import RoomMessages
 @testable import Rooms
 
 /// A bug that is injected between the state machines, so that the product has no code for it. The

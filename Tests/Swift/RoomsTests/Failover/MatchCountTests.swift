@@ -5,6 +5,7 @@ import PlayerProtocol
 import Requests
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 @Suite struct MatchCountTests {

@@ -5,6 +5,7 @@ import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 /// Tests of rooms in a cluster that `hokmd recover` has continued without some servers.

@@ -4,6 +4,7 @@ import JSON
 import Link
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 /// Checks all frames that servers send against the invariants (docs/architecture.md).

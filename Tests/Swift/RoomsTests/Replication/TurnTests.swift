@@ -1,8 +1,8 @@
 import Game
-import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 @Suite struct TurnTests {

@@ -4,6 +4,7 @@ import Gossip
 import Testing
 
 @testable import Link
+@testable import RoomMessages
 @testable import Rooms
 
 @Suite struct PeerLinksTests {

@@ -1,13 +1,12 @@
 import Core
-import Delivery
 import Game
 import Gossip
 import JSON
-import Link
 import PlayerProtocol
 import Synchronization
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 extension MatchOrder {

@@ -2,10 +2,10 @@ import Core
 import FaultInjection
 import Game
 import JSON
-import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 @Suite struct ForfeitTests {

@@ -1,9 +1,9 @@
 import Game
 import JSON
-import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 @Suite struct MatchRecordTests {

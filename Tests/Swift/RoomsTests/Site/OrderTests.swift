@@ -1,10 +1,9 @@
-import Delivery
 import Game
 import JSON
-import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 @Suite struct OrderTests {

@@ -1,5 +1,4 @@
 import Core
-import Delivery
 import Game
 import Glibc
 import JSON

@@ -7,6 +7,7 @@ import PlayerProtocol
 import Requests
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 /// Servers and a store with one room of four players. Frames arrive at once. The test chooses the

@@ -1,13 +1,12 @@
-import ClusterStore
 import Core
 import Game
-import Gossip
 import Platform
+import StoreMessages
 import TestSupport
 import Testing
 
-@testable import Import
 @testable import Rooms
+@testable import StoreSQLite
 
 @Suite struct ImportedRoomTests {
     private let stage = DiskStage()

@@ -1,8 +1,8 @@
-import ClusterStore
 import Core
 import Game
 import Gossip
 import Link
+import StoreMessages
 import Testing
 
 @testable import Rooms

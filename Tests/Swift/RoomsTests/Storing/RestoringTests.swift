@@ -1,10 +1,10 @@
 import Core
 import Game
 import Gossip
-import Link
 import PlayerProtocol
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 @Suite struct RestoringTests {

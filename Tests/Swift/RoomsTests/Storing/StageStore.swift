@@ -1,10 +1,10 @@
-import ClusterStore
 import Core
-import Delivery
 import Game
 import Gossip
 import JSON
 import Link
+import StoreMessages
+import StoreReplication
 import Testing
 
 @testable import Rooms
@@ -124,7 +124,7 @@ final class StageStore {
     }
 
     /// Replaces the rooms of all disks, and leaves their positions as they are.
-    func replaceRooms(by rooms: [RoomCode: SavedRoom]) {
+    func replaceRooms(by rooms: [RoomID: SavedRoom]) {
         for disk in disks.values {
             let position = disk.contents.state.position!
             let rows = Set(disk.contents.rooms.keys).union(rooms.keys).map {
@@ -207,7 +207,7 @@ extension DiskStage {
         return (disks, servers)
     }
 
-    func storedRooms(of node: Node) -> [RoomCode: SavedRoom] {
+    func storedRooms(of node: Node) -> [RoomID: SavedRoom] {
         store.disks[node.id]?.contents.rooms ?? [:]
     }
 

@@ -1,4 +1,3 @@
-import ClusterStore
 import Core
 import Game
 import Gossip

@@ -1,12 +1,12 @@
-import ClusterStore
 import Core
 import Game
 import Gossip
 import JSON
-import Link
 import PlayerProtocol
+import StoreReplication
 import Testing
 
+@testable import RoomMessages
 @testable import Rooms
 
 @Suite struct StoredRoomTests {
@@ -122,7 +122,7 @@ import Testing
         stage.choose(servers + [new])
         stage.wait(100)
         #expect(new.server?.hasParked == true)
-        #expect(store.disks[disks[0].id]?.contents.rooms[stage.code]?.isExact == true)
+        #expect(store.disks[disks[0].id]?.contents.rooms[stage.code.id]?.isExact == true)
         #expect(new.server?.manager.counters.roomsTakenOver == 1)
         stage.restartAll()
         expect(before, isExact: true)
@@ -138,7 +138,7 @@ import Testing
         for _ in 0..<2 {
             stage.announce()
             stage.wait(100)
-            #expect(store.disks[disks[0].id]?.contents.rooms[stage.code]?.isExact == true)
+            #expect(store.disks[disks[0].id]?.contents.rooms[stage.code.id]?.isExact == true)
             stage.draining.remove(spare.instance)
         }
     }

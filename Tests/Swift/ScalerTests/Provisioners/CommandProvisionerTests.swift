@@ -2,6 +2,7 @@ import Core
 import Policy
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct CommandProvisionerTests {

@@ -3,6 +3,7 @@ import NIOPosix
 import Testing
 import YAML
 
+@testable import Provisioners
 @testable import Scaler
 
 /// Versions by name, for the provisioners that `EngineContract` does not cover.

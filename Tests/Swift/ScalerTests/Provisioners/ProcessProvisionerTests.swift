@@ -5,6 +5,7 @@ import NIOPosix
 import Platform
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct ProcessProvisionerTests {

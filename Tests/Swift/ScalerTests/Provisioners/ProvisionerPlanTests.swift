@@ -2,6 +2,7 @@ import Policy
 import Testing
 import YAML
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct ProvisionerPlanTests {

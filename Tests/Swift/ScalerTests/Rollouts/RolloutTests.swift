@@ -4,6 +4,7 @@ import Policy
 import TestSupport
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct RolloutTests {

@@ -1,6 +1,8 @@
+import Core
 import Link
 import Policy
 
+@testable import Provisioners
 @testable import Scaler
 
 /// Checks the scalers' actions against the true state of the simulated servers, which no scaler

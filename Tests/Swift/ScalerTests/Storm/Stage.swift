@@ -2,6 +2,7 @@ import Core
 import Gossip
 import Policy
 
+@testable import Provisioners
 @testable import Scaler
 
 /// Runs scalers over simulated servers, in steps of one virtual second. Answers to their calls may

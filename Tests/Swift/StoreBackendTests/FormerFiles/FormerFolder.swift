@@ -1,10 +1,8 @@
 import Glibc
-import Gossip
 import Platform
-import Store
 import TestSupport
 
-@testable import Import
+@testable import StoreSQLite
 
 /// A copy of the state directory that a node of release 0.3.0 has left.
 final class FormerFolder {

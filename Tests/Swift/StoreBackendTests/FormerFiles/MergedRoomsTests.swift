@@ -1,9 +1,8 @@
 import Core
-import Game
 import Link
 import Testing
 
-@testable import Import
+@testable import StoreSQLite
 
 @Suite struct MergedRoomsTests {
     private static let lineage: UInt64 = 1 << 40
@@ -14,7 +13,7 @@ import Testing
         _ number: UInt32, by writer: ServerInstance = first, batch: UInt64, epoch: UInt64 = 3
     ) -> FormerRoom {
         FormerRoom(
-            code: RoomCode(number: number)!, kind: .exact, writer: writer, sequence: batch,
+            code: RoomID(number: number)!, kind: .exact, writer: writer, sequence: batch,
             lineage: Self.lineage,
             epoch: epoch, revision: batch, savedAt: 1, record: [])
     }

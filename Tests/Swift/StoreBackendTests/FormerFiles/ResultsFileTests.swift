@@ -1,13 +1,10 @@
-import ClusterStore
 import Core
-import Delivery
 import FaultInjection
-import Game
-import Store
+import StoreMessages
 import TestSupport
 import Testing
 
-@testable import Import
+@testable import StoreSQLite
 
 @Suite struct ResultsFileTests {
     private let name = FormerFiles.resultsName
@@ -34,7 +31,7 @@ import Testing
         #expect(stored.map(\.stage) == [.order, .settled, .settled, .scheduled])
         let result = entries[1]
         #expect(result.webhookID == "msg_cadfe95eb22b77428e3c3ccc620254ed")
-        #expect(result.room == RoomCode("A6B16T") && result.ref == Array(#"{"stake":50}"#.utf8))
+        #expect(result.room == RoomID("A6B16T") && result.ref == Array(#"{"stake":50}"#.utf8))
         #expect(
             result.fingerprint == 7_310_978_973_383_566_417 && result.digest == entries[0].digest)
         let start =

@@ -1,9 +1,9 @@
-import Gossip
+import Keys
 import Platform
-import Store
+import StoreMessages
 import Testing
 
-@testable import Import
+@testable import StoreSQLite
 
 @Suite struct RoomsFileTests {
     private let name = FormerFiles.roomsName

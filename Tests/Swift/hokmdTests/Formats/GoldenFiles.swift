@@ -1,11 +1,12 @@
 import Core
 import NIOCore
-import Platform
 import TestSupport
 import Testing
 
 @testable import Gossip
+@testable import Keys
 @testable import Link
+@testable import Platform
 
 /// What the nodes of one release sent and stored, as `Tests/System/Upgrade/record` wrote it.
 struct GoldenFiles: Sendable, CustomTestStringConvertible {

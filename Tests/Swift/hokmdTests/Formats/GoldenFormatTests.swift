@@ -1,13 +1,13 @@
-import ClusterStore
 import Core
-import Delivery
 import Game
 import JSON
 import PlayerProtocol
+import StoreMessages
 import Testing
 
 @testable import Gossip
 @testable import Link
+@testable import RoomMessages
 @testable import Rooms
 
 /// Tests that this release reads what each supported release wrote, and writes the same bytes.

@@ -1,9 +1,10 @@
+import Core
 import Glibc
-import Platform
 import Policy
 import Testing
 
 @testable import Gossip
+@testable import Platform
 @testable import Scaler
 
 @Suite struct NewerHistoryTests {

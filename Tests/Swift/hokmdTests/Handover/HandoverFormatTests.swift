@@ -7,6 +7,7 @@ import Testing
 @testable import Gateway
 @testable import Gossip
 @testable import Link
+@testable import RoomMessages
 @testable import Sockets
 @testable import hokmd
 

@@ -1,6 +1,7 @@
 import Glibc
 import Testing
 
+@testable import Monitoring
 @testable import hokmd
 
 /// Copies of what `/proc` and `/sys` show on machines and in containers of several kinds.

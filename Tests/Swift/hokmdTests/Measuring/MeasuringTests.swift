@@ -1,6 +1,6 @@
-import Admin
 import Testing
 
+@testable import Monitoring
 @testable import hokmd
 
 @Suite struct MeasuringTests {

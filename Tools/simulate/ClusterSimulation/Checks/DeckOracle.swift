@@ -1,5 +1,6 @@
 internal import Game
 internal import Link
+internal import RoomMessages
 
 /// Knows the real cards of each table and checks that no seat receives one that it may not see
 /// (invariant R5).

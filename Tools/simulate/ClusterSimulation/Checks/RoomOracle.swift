@@ -3,6 +3,7 @@ internal import Game
 internal import Gossip
 internal import JSON
 internal import Link
+internal import RoomMessages
 internal import Rooms
 internal import Simulation
 

@@ -1,7 +1,6 @@
-internal import Delivery
 internal import Gossip
-internal import Link
-internal import Rooms
+internal import RoomMessages
+internal import StoreMessages
 
 // Descriptions of frames for the trace, without the content of rooms.
 extension PeerFrame {

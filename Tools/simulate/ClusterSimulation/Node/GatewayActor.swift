@@ -2,8 +2,10 @@ internal import Core
 internal import Game
 internal import Gateway
 internal import Gossip
+internal import Keys
 internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 internal import Simulation
 
 /// Drives the product's `GatewayServer` on a simulated node. It stands in for the players' WebSockets

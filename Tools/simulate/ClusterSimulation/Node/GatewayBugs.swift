@@ -1,4 +1,4 @@
-internal import Link
+internal import RoomMessages
 
 /// Injects the bugs of a gateway.
 final class GatewayBugs {

@@ -1,10 +1,10 @@
-internal import ClusterStore
 package import Core
 internal import Game
 internal import Gateway
 internal import Gossip
 internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 internal import Rooms
 package import Simulation
 

@@ -3,6 +3,7 @@ internal import Game
 internal import Gossip
 internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 internal import Rooms
 
 /// Injects bugs into a `RoomServer` from outside, by changing its events and its effects.

@@ -1,9 +1,9 @@
-internal import ClusterStore
 internal import Core
 internal import Game
 internal import Gossip
 internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 internal import Rooms
 internal import Simulation
 

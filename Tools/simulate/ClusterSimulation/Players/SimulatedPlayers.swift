@@ -2,6 +2,7 @@ package import Core
 internal import Game
 internal import Gossip
 internal import JSON
+internal import Keys
 internal import Link
 internal import PlayerProtocol
 internal import Referee

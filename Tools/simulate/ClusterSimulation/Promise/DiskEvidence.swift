@@ -1,10 +1,10 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
 internal import Game
 internal import Gossip
 internal import JSON
 internal import Simulation
+internal import StoreMessages
+internal import StoreReplication
 
 /// The two limits of the store's promise. The oracle excuses nothing else.
 enum Limit: String {
@@ -145,12 +145,12 @@ final class DiskEvidence {
         for newest in intact.isEmpty && !left.isEmpty ? left : [best] {
             for code in Set(wreck.rooms.keys).union(newest.rooms.keys)
             where wreck.rooms[code] != newest.rooms[code] {
-                lostRooms.insert(code)
+                lostRooms.insert(RoomCode(code))
             }
             for (key, stored) in wreck.entries where stored.entry.isOrder || stored.entry.isResult {
                 guard newest.entries[key]?.entry.covers(stored.entry) != true else { continue }
                 lostEntries.insert(key)
-                if let room = stored.entry.room { lostRooms.insert(room) }
+                if let room = stored.entry.room { lostRooms.insert(RoomCode(room)) }
             }
         }
         run.trace(

@@ -1,5 +1,4 @@
 internal import Core
-internal import Delivery
 internal import Game
 internal import JSON
 internal import Simulation
@@ -60,7 +59,7 @@ final class ResultPromise {
     func answered(_ id: String, room: RoomCode) {
         orderedRooms[id] = room
         expectOnDisks(
-            run.disks.facts[id]?.filter { $0.entry.room == room } ?? [],
+            run.disks.facts[id]?.filter { $0.entry.room == room.id } ?? [],
             "the order \(id) is answered")
     }
 

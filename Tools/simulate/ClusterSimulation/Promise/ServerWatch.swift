@@ -1,10 +1,10 @@
-internal import ClusterStore
 internal import Core
 internal import Game
 internal import Gossip
 internal import Link
 internal import Rooms
 internal import Simulation
+internal import StoreMessages
 
 /// Tells `RoomPromise` what one server has shown, restored and ended. From the frames on its links it
 /// takes whether the store answers that server.

@@ -2,6 +2,7 @@ internal import Core
 internal import Gossip
 internal import Link
 internal import Policy
+internal import Provisioners
 internal import Scaler
 internal import Simulation
 

@@ -1,6 +1,7 @@
 internal import Core
 internal import Gossip
 internal import Policy
+internal import Provisioners
 internal import Scaler
 internal import Simulation
 

@@ -2,9 +2,8 @@ internal import Core
 internal import Game
 internal import Gossip
 internal import JSON
-internal import Link
 internal import PlayerProtocol
-internal import Rooms
+internal import RoomMessages
 internal import Simulation
 
 /// One match that the site orders: its requests, its users, and the checks of R9 for the answers.

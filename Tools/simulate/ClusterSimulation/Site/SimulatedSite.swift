@@ -1,5 +1,4 @@
 internal import Core
-internal import Delivery
 internal import Game
 internal import Gossip
 internal import JSON

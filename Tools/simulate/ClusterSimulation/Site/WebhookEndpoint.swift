@@ -1,7 +1,7 @@
 internal import Core
-internal import Delivery
 internal import Gossip
 internal import Simulation
+internal import StoreReplication
 
 /// The site's receiver of webhooks, with its faults.
 final class WebhookEndpoint {

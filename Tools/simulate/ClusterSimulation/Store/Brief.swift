@@ -1,8 +1,7 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
 internal import Game
 internal import Gossip
+internal import StoreMessages
 
 /// Describes a value of the store for the trace, without records and empty fields. It uses
 /// reflection, because the contents of disk jobs are internal.

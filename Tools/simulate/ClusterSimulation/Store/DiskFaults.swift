@@ -1,4 +1,3 @@
-internal import ClusterStore
 internal import Core
 internal import Gossip
 internal import Simulation

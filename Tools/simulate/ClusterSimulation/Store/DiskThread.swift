@@ -1,9 +1,9 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
 internal import Game
 internal import Gossip
 internal import Simulation
+internal import StoreMessages
+internal import StoreReplication
 
 /// Stands in for the thread of a `StoreDisk`. Its jobs take time, and have their effect at their end.
 final class DiskThread {

@@ -1,9 +1,9 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
 internal import Game
-internal import Gossip
+internal import Keys
 internal import Simulation
+internal import StoreMessages
+internal import StoreReplication
 
 /// Stands in for PostgreSQL with a synchronous standby. It loses nothing, so the oracle excuses no loss.
 final class SimulatedDatabase {
@@ -82,12 +82,12 @@ final class SimulatedConnection: SharedStorage {
 
     func confirm() throws(StoreFailure) { _ = try rows }
     func prefetch(_ keys: [StoreRow.Key]) throws(StoreFailure) { try confirm() }
-    func unreadableRooms() -> [RoomCode] { [] }
+    func unreadableRooms() -> [RoomID] { [] }
 
     func header() throws(StoreFailure) -> StoreHeader { try rows.header() }
     func usage() throws(StoreFailure) -> StoreUsage { try rows.usage() }
-    func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom? { try rows.room(code) }
-    func roomCodes() throws(StoreFailure) -> [RoomCode] { try rows.roomCodes() }
+    func room(_ code: RoomID) throws(StoreFailure) -> SavedRoom? { try rows.room(code) }
+    func roomCodes() throws(StoreFailure) -> [RoomID] { try rows.roomCodes() }
     func entry(_ key: String) throws(StoreFailure) -> StoredEntry? { try rows.entry(key) }
 
     func revocation(of user: UInt64) throws(StoreFailure) -> Revocation? {

@@ -1,9 +1,9 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
 internal import Game
 internal import Gossip
 internal import Simulation
+internal import StoreMessages
+internal import StoreReplication
 
 /// The file `store.db` of one node, with the faults of its disk. It outlives the node's processes.
 final class SimulatedReplica {

@@ -1,11 +1,11 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
 internal import Game
 internal import Gossip
 internal import Link
 internal import Rooms
 internal import Simulation
+internal import StoreMessages
+internal import StoreReplication
 
 /// Drives the product's `StoreNode` on a simulated node with a durable disk. It stands in for the
 /// links to the servers, and for the requests to the site.

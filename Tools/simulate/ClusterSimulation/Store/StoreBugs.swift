@@ -1,9 +1,9 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
 internal import Game
 internal import Gossip
 internal import Link
+internal import StoreMessages
+internal import StoreReplication
 
 // Injects bugs into the store, by changing the views and frames that its parts receive.
 extension InjectedClusterBug {

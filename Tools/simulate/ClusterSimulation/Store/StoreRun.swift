@@ -1,10 +1,9 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
 internal import Game
 internal import Gossip
 internal import Link
 internal import Simulation
+internal import StoreMessages
 
 /// The store in a run: the nodes' files, their faults, the operator, and the oracle.
 final class StoreRun {

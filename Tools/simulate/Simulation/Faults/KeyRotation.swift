@@ -1,5 +1,5 @@
 internal import Core
-internal import Gossip
+internal import Keys
 
 /// An operator who rotates the cluster's keys during the faults: installs a key, makes it the
 /// primary, and removes an old key only when every node has the new one.

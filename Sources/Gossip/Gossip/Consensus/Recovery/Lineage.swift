@@ -32,3 +32,10 @@ extension View {
                 || store?.replicas.contains { $0.node == id && $0.instance == instance } == true)
     }
 }
+
+extension Lineage {
+    /// Whether both belong to one cluster, also across recoveries.
+    package static func areRelated(_ one: UInt64, _ other: UInt64) -> Bool {
+        one == other || supersedes(one, other) || supersedes(other, one)
+    }
+}

@@ -1,4 +1,5 @@
 internal import Core
+internal import Keys
 
 /// Changes this node's keyring: by an operator's order, from the key file, or to catch up with a
 /// member that has newer keys.

@@ -1,4 +1,5 @@
 public import Core
+internal import Keys
 
 extension NodeID {
     @_lifetime(reader: copy reader)

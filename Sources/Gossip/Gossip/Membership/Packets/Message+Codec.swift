@@ -1,4 +1,5 @@
 public import Core
+internal import Keys
 
 /// The binary encoding: a byte for the kind, then the fields. The reader checks a limit for every
 /// length.

@@ -1,4 +1,5 @@
 public import Core
+internal import Keys
 
 /// Encodes and seals outgoing packets, and fills their free space with news.
 struct PacketWriter: Sendable {

@@ -1,3 +1,5 @@
+internal import Keys
+
 /// The result of contacting one seed by TCP while this node can't join through it.
 public struct SeedFinding: Equatable, Sendable {
     /// The answer of the seed, or why there was none.

@@ -1,4 +1,5 @@
 internal import Core
+internal import Keys
 
 /// The content of a direct message or a broadcast. Its first byte gives the kind.
 enum Envelope {

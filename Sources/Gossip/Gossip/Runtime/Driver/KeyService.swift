@@ -1,4 +1,5 @@
 internal import Core
+public import Keys
 internal import Logging
 internal import NIOCore
 internal import Platform

@@ -1,4 +1,5 @@
 public import Core
+public import Keys
 internal import NIOCore
 internal import Synchronization
 

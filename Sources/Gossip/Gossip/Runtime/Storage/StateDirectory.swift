@@ -1,5 +1,6 @@
 internal import Core
 internal import Glibc
+internal import Keys
 internal import Platform
 internal import Synchronization
 

@@ -1,3 +1,4 @@
+package import Keys
 package import Platform
 
 /// The node that a state directory belongs to, as the file `owner` names it. A promise binds one

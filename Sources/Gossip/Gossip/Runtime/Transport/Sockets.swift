@@ -1,6 +1,7 @@
 internal import Core
 internal import Glibc
 internal import NIOCore
+internal import Platform
 
 /// The two sockets of a node's gossip, bound to the same address and port.
 ///

@@ -1,4 +1,5 @@
 internal import Core
+internal import Keys
 internal import Logging
 
 /// Records the nodes whose versions are incompatible with this one, for the log, the alarms and

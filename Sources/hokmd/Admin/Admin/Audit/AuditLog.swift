@@ -1,5 +1,6 @@
 internal import Core
 package import Logging
+package import Monitoring
 internal import NIOPosix
 internal import Platform
 internal import Synchronization

@@ -1,4 +1,5 @@
 internal import JSON
+internal import Link
 internal import NIOHTTP1
 
 /// A complete HTTP response.

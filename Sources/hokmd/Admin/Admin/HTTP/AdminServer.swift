@@ -1,9 +1,10 @@
 internal import Gateway
-internal import Gossip
 package import Logging
+package import Monitoring
 package import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
+internal import Platform
 
 /// The admin port: an HTTP/1.1 server on event loops that process no players' messages.
 package struct AdminServer: Sendable {

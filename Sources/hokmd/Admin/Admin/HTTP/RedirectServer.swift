@@ -1,9 +1,9 @@
 internal import Gateway
-internal import Gossip
 package import Logging
 package import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
+internal import Platform
 
 /// The plain HTTP port beside the player port. It answers one request on each connection, and has
 /// the admin port's defences against slow and numerous clients.

@@ -1,3 +1,4 @@
+internal import Link
 internal import Synchronization
 
 /// Stores responses for a short time, and lets requests for the same route share one computation.

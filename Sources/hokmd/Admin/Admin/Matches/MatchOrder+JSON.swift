@@ -1,9 +1,9 @@
-internal import Delivery
+internal import Core
 internal import Game
 internal import Gateway
 internal import JSON
 internal import PlayerProtocol
-internal import Rooms
+internal import RoomMessages
 internal import Text
 internal import YAML
 

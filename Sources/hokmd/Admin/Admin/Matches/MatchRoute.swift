@@ -1,5 +1,6 @@
 internal import JSON
-internal import Rooms
+internal import Link
+internal import RoomMessages
 
 /// A site's request about one match.
 struct MatchRoute: Hashable, Sendable {

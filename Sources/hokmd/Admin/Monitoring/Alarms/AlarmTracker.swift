@@ -1,3 +1,5 @@
+internal import Keys
+
 /// Tracks how long each cause of an alarm has lasted, and returns the alarms whose cause has lasted
 /// long enough.
 package struct AlarmTracker: Sendable {

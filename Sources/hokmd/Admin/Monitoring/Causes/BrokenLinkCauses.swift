@@ -1,10 +1,9 @@
-import Admin
-internal import Core
-import Gossip
+package import Core
+package import Gossip
 
 /// Finds the alarm about broken links. Every node computes it from the members' records, so it
 /// does not depend on a link.
-struct BrokenLinkCauses {
+package struct BrokenLinkCauses {
     /// The nodes that can't link to one server, all for the same reason.
     private struct Fault {
         let server: ClusterMember
@@ -39,7 +38,7 @@ struct BrokenLinkCauses {
     private let faults: [Fault]
     private let view: View?
 
-    init(_ snapshot: ClusterSnapshot) {
+    package init(_ snapshot: ClusterSnapshot) {
         view = snapshot.view
         let members = snapshot.participants.filter { $0.status == .alive }
         let reporting = members.filter { !$0.metadata.brokenLinks.isEmpty }
@@ -53,12 +52,12 @@ struct BrokenLinkCauses {
     }
 
     /// The first fault that has this node at one of its ends, as text for operators.
-    func reason(of node: NodeID) -> String? {
+    package func reason(of node: NodeID) -> String? {
         faults.first { $0.server.id == node || $0.nodes.contains { $0.id == node } }
             .map { String($0.text.dropLast()) }
     }
 
-    var all: [AlarmTracker.Cause] {
+    package var all: [AlarmTracker.Cause] {
         guard let first = faults.first else { return [] }
         var sentences = faults.prefix(Self.namesMax).map(\.text)
         if faults.count > Self.namesMax { sentences.append("More links are broken.") }

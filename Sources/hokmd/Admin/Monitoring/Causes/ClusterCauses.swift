@@ -1,23 +1,36 @@
-internal import Admin
-internal import Core
-internal import Gossip
+package import Core
+package import Gossip
 internal import Link
+internal import Text
 
 /// Finds the problems of a cluster, as one of its nodes sees it.
-struct ClusterCauses {
+package struct ClusterCauses {
     let snapshot: ClusterSnapshot
     let load: ClusterLoad
     let scaler: ScalerPresence
     /// How many nodes found the cluster together; 0 if this node only joins one.
     let founders: Int
     /// Failed servers whose places the scaler has filled.
-    var replaced: Set<NodeID> = []
+    let replaced: Set<NodeID>
     /// Whether a node stores the rooms on its disk.
-    var hasStore = false
+    let hasStore: Bool
     /// Whether this node has seen a balancer, which gossip may have forgotten since.
-    var hadBalancer = false
+    let hadBalancer: Bool
 
-    var all: [AlarmTracker.Cause] {
+    package init(
+        snapshot: ClusterSnapshot, load: ClusterLoad, scaler: ScalerPresence, founders: Int,
+        replaced: Set<NodeID> = [], hasStore: Bool = false, hadBalancer: Bool = false
+    ) {
+        self.snapshot = snapshot
+        self.load = load
+        self.scaler = scaler
+        self.founders = founders
+        self.replaced = replaced
+        self.hasStore = hasStore
+        self.hadBalancer = hadBalancer
+    }
+
+    package var all: [AlarmTracker.Cause] {
         membership + FailedNodes(snapshot: snapshot, replaced: replaced).causes + disks + rooms
             + versions
     }
@@ -139,13 +152,13 @@ struct ClusterCauses {
 }
 
 /// The total load of all servers of the cluster, from the latest report of each.
-struct ClusterLoad: Equatable {
-    var rooms = 0
-    var unreplicatedRooms = 0
-    var pausedRooms = 0
-    var players = 0
-    var capacity = 0
-    var queue = 0
+package struct ClusterLoad: Equatable {
+    package var rooms = 0
+    package var unreplicatedRooms = 0
+    package var pausedRooms = 0
+    package var players = 0
+    package var capacity = 0
+    package var queue = 0
 
     /// - Parameter members: the members that are present and belong to the cluster.
     init(of members: [ClusterMember], on reports: ReportStore) {

@@ -1,6 +1,6 @@
-import Admin
 internal import Core
-import Gossip
+internal import Gossip
+internal import Text
 
 /// Finds the alarms about failed nodes. They exclude nodes that left in order, and failed ones that
 /// an operator has removed with `hokmd forget`.

@@ -1,11 +1,15 @@
-import Admin
-import Gossip
+package import Gossip
 
 /// Determines whether a cluster that needs a scaler has an active one.
-struct ScalerPresence {
+package struct ScalerPresence {
     let snapshot: ClusterSnapshot
     /// The node with the active scaler, as far as this node knows.
     let acting: String?
+
+    package init(snapshot: ClusterSnapshot, acting: String?) {
+        self.snapshot = snapshot
+        self.acting = acting
+    }
 
     /// Why there is no active scaler; nil if there is one or none is needed.
     ///

@@ -1,16 +1,20 @@
-internal import Admin
-internal import Core
-internal import Gossip
+package import Core
+package import Gossip
 
 /// Finds out whether one machine or zone has all servers, and so both copies of every room.
 ///
 /// That is a warning only if the cluster has a node elsewhere. Otherwise it is the operator's choice.
-struct ServerSpread {
+package struct ServerSpread {
     let snapshot: ClusterSnapshot
     /// Returns a node's `NodeFigures.machine`, for nodes that announce no machine.
     let machine: (NodeID) -> UInt64?
 
-    var cause: AlarmTracker.Cause? {
+    package init(snapshot: ClusterSnapshot, machine: @escaping (NodeID) -> UInt64?) {
+        self.snapshot = snapshot
+        self.machine = machine
+    }
+
+    package var cause: AlarmTracker.Cause? {
         let nodes = snapshot.participants
         let servers = nodes.filter { snapshot.view?.server($0.id)?.state == .serving }
         // A single server has the alarm `rooms_unreplicated`.

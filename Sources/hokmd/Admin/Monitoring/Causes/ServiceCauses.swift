@@ -1,24 +1,37 @@
-import Admin
-import Core
-import Link
+internal import Core
+package import Link
 
 /// Finds the alarms that follow from the figures in the nodes' reports.
 ///
 /// Each node detects them itself, so no report contains them.
-struct ServiceCauses {
+package struct ServiceCauses {
     /// The resumes of the last half minute.
-    var resumes = (done: 0, failed: 0)
-    var lastMinute = ActivityCounts()
+    var resumes: (done: Int, failed: Int)
+    var lastMinute: ActivityCounts
     var slowest: (node: String, seconds: Double)?
     var override: ClusterFigures.Override?
     /// In milliseconds since 1970.
     var now: Int64
 
+    package init(
+        resumes: (done: Int, failed: Int) = (0, 0), lastMinute: ActivityCounts = ActivityCounts(),
+        slowest: (node: String, seconds: Double)? = nil, override: ClusterFigures.Override? = nil,
+        now: Int64
+    ) {
+        self.resumes = resumes
+        self.lastMinute = lastMinute
+        self.slowest = slowest
+        self.override = override
+        self.now = now
+    }
+
     private static let failedShareMax = 0.05
     /// Fewer errors in a minute are no rate, even if a quiet cluster had no other requests.
     private static let serverErrorsMin = 10
 
-    var all: [AlarmTracker.Cause] { [lockedOut, serverErrors, slow, overridden].compactMap { $0 } }
+    package var all: [AlarmTracker.Cause] {
+        [lockedOut, serverErrors, slow, overridden].compactMap { $0 }
+    }
 
     private var serverErrors: AlarmTracker.Cause? {
         let errors = lastMinute[.serverErrors]

@@ -1,17 +1,16 @@
-import Admin
-import Gossip
-import Link
+package import Gossip
+package import Link
 
 /// The latest reports of all members that are present and belong to this node's cluster.
-struct ClusterReading {
-    let load: ClusterLoad
-    let statuses: [(member: ClusterMember, status: NodeReport.Status)]
+package struct ClusterReading {
+    package let load: ClusterLoad
+    package let statuses: [(member: ClusterMember, status: NodeReport.Status)]
     /// Servers that take players.
-    var readyServers: Int { capacities.count }
+    package var readyServers: Int { capacities.count }
     /// The `capacity` of each of them; nil until it has reported.
     private let capacities: [Int?]
 
-    init(_ snapshot: ClusterSnapshot, _ reports: ReportStore) {
+    package init(_ snapshot: ClusterSnapshot, _ reports: ReportStore) {
         let members = snapshot.participants
         load = ClusterLoad(of: members, on: reports)
         statuses = members.compactMap { member in
@@ -24,12 +23,12 @@ struct ClusterReading {
         capacities = ready.map { reports.load(of: $0.id)?.capacity }
     }
 
-    var figures: [NodeFigures] { statuses.compactMap(\.status.figures) }
+    package var figures: [NodeFigures] { statuses.compactMap(\.status.figures) }
     /// The figures of the active scaler.
-    var scaling: ClusterFigures? { statuses.compactMap(\.status.cluster).first }
+    package var scaling: ClusterFigures? { statuses.compactMap(\.status.cluster).first }
 
     /// The server with the longest answer time, and that time.
-    var slowest: (node: String, seconds: Double)? {
+    package var slowest: (node: String, seconds: Double)? {
         statuses.compactMap { member, status in
             status.figures?.commitP99Seconds.map { (node: member.name, seconds: $0) }
         }.max { $0.seconds < $1.seconds }

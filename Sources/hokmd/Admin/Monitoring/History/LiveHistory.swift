@@ -1,6 +1,6 @@
-import Core
-import JSON
-import Link
+internal import Core
+internal import JSON
+internal import Link
 
 /// The last hour of the whole cluster as this node saw it.
 struct LiveHistory: Sendable {

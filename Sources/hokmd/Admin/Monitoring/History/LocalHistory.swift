@@ -1,12 +1,12 @@
-import Gossip
-import Link
+internal import Gossip
+package import Link
 
 /// What a node keeps in memory about its own past and that of its cluster.
-struct LocalHistory {
-    let formerRun: FormerRun?
+package struct LocalHistory {
+    package let formerRun: FormerRun?
     private(set) var live: LiveHistory
     private(set) var own = NodeHistory()
-    private(set) var activity = RecentActivity()
+    package private(set) var activity = RecentActivity()
     private var meter = ActivityMeter()
     private var losses = RoomLossMeter()
     /// From the last active scaler, so that the seats do not jump while no scaler acts.
@@ -92,7 +92,7 @@ struct LocalHistory {
     }
 
     /// The cluster's seats and today's counts, also while no scaler acts.
-    func overview(_ reading: ClusterReading) -> (seats: Int, today: ActivityCounts) {
+    package func overview(_ reading: ClusterReading) -> (seats: Int, today: ActivityCounts) {
         (reading.seats(perServer: seatsPerServer), reading.scaling?.today ?? activity.today)
     }
 }

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// The figures of this node over the last hour and the last day, in memory.
 struct NodeHistory: Sendable {

@@ -1,11 +1,11 @@
-import Gossip
-import Link
+internal import Gossip
+internal import Link
 
 /// How a node's previous run has ended.
-struct FormerRun: Equatable, Sendable {
+package struct FormerRun: Equatable, Sendable {
     /// The time from its last sign of life to this start.
-    var downSeconds: Int
-    var hasCrashed: Bool
+    package var downSeconds: Int
+    package var hasCrashed: Bool
     /// Whether the cluster had players then.
     var hadPlayers: Bool
 }

@@ -1,7 +1,7 @@
-import Link
+package import Link
 
 /// Sums up the cluster's activity as this node saw it: for today, and for the last minute.
-struct RecentActivity: Sendable {
+package struct RecentActivity: Sendable {
     /// Since midnight UTC, or since the node's start if that was later.
     private(set) var today = ActivityCounts()
     private var day = 0
@@ -21,12 +21,12 @@ struct RecentActivity: Sendable {
     }
 
     /// The resumes of the last half minute.
-    var resumes: (done: Int, failed: Int) {
+    package var resumes: (done: Int, failed: Int) {
         let counts = sum(within: Self.resumeWindow)
         return (counts[.resumesDone], counts[.resumesFailed])
     }
 
-    var lastMinute: ActivityCounts { sum(within: Self.window) }
+    package var lastMinute: ActivityCounts { sum(within: Self.window) }
 
     private func sum(within period: Duration) -> ActivityCounts {
         let now = recent.last?.uptime ?? .zero

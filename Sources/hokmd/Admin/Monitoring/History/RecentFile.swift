@@ -1,18 +1,19 @@
 internal import Core
-import Dispatch
-import Glibc
-import Platform
-import Synchronization
+internal import Dispatch
+internal import Glibc
+internal import Platform
+internal import Synchronization
 
 /// The file `recent` in a state directory, which carries the cluster's last hour over a restart.
 ///
 /// Its time of change is the node's last sign of life. The node sets that time every two seconds, and
 /// writes the content only twice a minute. A file that is missing or unreadable costs only figures.
-final class RecentFile: Sendable {
-    static let name = "recent"
+package final class RecentFile: Sendable {
+    package static let name = "recent"
 
     private let path: String
-    private let node: LocalNode
+    private let history: SharedHistory
+    private let isReplaced: @Sendable () -> Bool
     private let queue = DispatchQueue(label: "recent")
     private let isClosed = Atomic(false)
 
@@ -26,21 +27,26 @@ final class RecentFile: Sendable {
 
     /// Continues the node's history, and saves it from now on. It blocks.
     ///
-    /// - Parameter isHandover: whether the former process still runs.
-    init(folder: String, node: LocalNode, isHandover: Bool) {
-        (path, self.node) = ("\(folder)/\(Self.name)", node)
-        if let history = try? load(isHandover: isHandover) {
-            node.history.withLock { $0 = history }
-        }
+    /// - Parameters:
+    ///   - isHandover: whether the former process still runs.
+    ///   - isReplaced: whether a later process has the file now.
+    package init(
+        folder: String, history: SharedHistory, isHandover: Bool,
+        isReplaced: @escaping @Sendable () -> Bool
+    ) {
+        path = "\(folder)/\(Self.name)"
+        self.history = history
+        self.isReplaced = isReplaced
+        if let former = try? load(isHandover: isHandover) { history.restore(former) }
         beat(0)
     }
 
     /// Records that the node has stopped in order.
-    func close() {
+    package func close() {
         isClosed.store(true, ordering: .relaxed)
         let done = DispatchSemaphore(value: 0)
         queue.async { [self] in
-            if !node.isReplaced { write(hasStopped: true) }
+            if !isReplaced() { write(hasStopped: true) }
             done.signal()
         }
         _ = done.wait(timeout: .now() + Self.closingMax)
@@ -64,8 +70,8 @@ final class RecentFile: Sendable {
     /// - Parameter hadPlayers: what the file says.
     private func beat(_ count: Int, hadPlayers: Bool = false) {
         queue.asyncAfter(deadline: count == 0 ? .now() : .now() + Self.beatInterval) { [self] in
-            guard !isClosed.load(ordering: .relaxed), !node.isReplaced else { return }
-            let hasPlayers = node.history.withLock { $0.hasPlayers }
+            guard !isClosed.load(ordering: .relaxed), !isReplaced() else { return }
+            let hasPlayers = history.read { $0.hasPlayers }
             if count.isMultiple(of: Self.beatsPerWrite) || hasPlayers != hadPlayers {
                 write(hasStopped: false)
             } else {
@@ -76,11 +82,12 @@ final class RecentFile: Sendable {
     }
 
     private func write(hasStopped: Bool) {
-        let (live, hasPlayers) = node.history.withLock { ($0.live, $0.hasPlayers) }
+        let (live, hasPlayers) = history.read { ($0.live, $0.hasPlayers) }
         var writer = WireWriter()
         for byte in [Self.format, hasStopped ? 1 : 0, hasPlayers ? 1 : 0] { writer.byte(byte) }
         writer.count(Int(max(0, SystemClock.seconds)))
-        live.encode(to: &writer, uptime: node.uptime)
+        live.encode(to: &writer, uptime: history.uptime)
+        // The next beat tries again, and the store reports a disk that fails.
         try? AtomicFile.write(writer.bytes, to: path, draft: path + ".new")
         touch()
     }

@@ -1,6 +1,5 @@
-import Admin
-import Core
-import JSON
+internal import Core
+internal import JSON
 
 /// Keeps several series over a fixed number of equal steps. A new step replaces the oldest.
 struct SeriesRing<Sample>: Sendable {

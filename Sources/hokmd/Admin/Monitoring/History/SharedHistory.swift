@@ -1,27 +1,42 @@
-import Admin
-import Link
-import Platform
-import Synchronization
+package import Gossip
+package import Link
+internal import Platform
+internal import Synchronization
 
-extension LocalNode {
-    /// Answers a query about the past that this node keeps in memory.
-    func answer(_ query: NodeQuery) -> NodeAnswer {
-        let history = history.withLock { $0 }
-        let startedAt = Int((.nanoseconds(SystemClock.nanoseconds) - uptime) / .seconds(1))
-        let range = query.parameters["range"] ?? "24h"
-        switch query.topic {
-        case .history where range == "live":
-            return .json(history.live.json(source: name, startedAt: startedAt))
-        case .nodeHistory:
-            return history.own.json(range: range, source: name, startedAt: startedAt)
-                .map(NodeAnswer.json)
-                ?? .refused(.invalid, "the range of a node's history must be live or 24h")
-        case .history, .events, .costs, .policies, .scaling, .switchPolicy, .rollout,
-            .changeRollout, .audit, .matches, .webhooks, .testWebhook, .resendWebhook,
-            .giveUpWebhook, .runningMatches, .revoke, .revocations, .revoked, .erase, .revenue,
-            .challenge, .policyEdition, .backup,
-            .recoverDatabase, .formerRooms:
-            return .refused(.unavailable, "only a scaler has this information")
-        }
+/// The `LocalHistory` of this process, for all threads.
+package final class SharedHistory: Sendable {
+    private let node: String
+    private let began = ContinuousClock.now
+    private let state = Mutex(LocalHistory())
+
+    package init(node: String) { self.node = node }
+
+    package var uptime: Duration { ContinuousClock.now - began }
+
+    /// Reads the history, which must not take long.
+    package func read<Value: Sendable>(_ body: (LocalHistory) -> Value) -> Value {
+        state.withLock { body($0) }
+    }
+
+    func restore(_ history: LocalHistory) { state.withLock { $0 = history } }
+
+    /// Adds a sample, and returns an outage that it has found. Call it once a second.
+    package func record(_ snapshot: ClusterSnapshot, _ reports: ReportStore) -> Outage? {
+        let now = Int(SystemClock.nanoseconds / 1_000_000_000)
+        return state.withLock { $0.record(snapshot, reports, uptime: uptime, at: now) }
+    }
+
+    package func answerAboutLastHour() -> NodeAnswer {
+        .json(read(\.live).json(source: node, startedAt: startedAt))
+    }
+
+    package func answerAboutNode(range: String) -> NodeAnswer {
+        read(\.own).json(range: range, source: node, startedAt: startedAt).map(NodeAnswer.json)
+            ?? .refused(.invalid, "the range of a node's history must be live or 24h")
+    }
+
+    /// In seconds since 1970.
+    private var startedAt: Int {
+        Int((.nanoseconds(SystemClock.nanoseconds) - uptime) / .seconds(1))
     }
 }

@@ -1,4 +1,4 @@
-import Admin
+internal import Platform
 
 /// The control groups that limit this process: its own and those above it, in version 1 and 2.
 ///
@@ -6,7 +6,7 @@ import Admin
 /// group's path (cgroups(7), `/proc/self/cgroup`). In a container, the mount often shows only a
 /// part of the hierarchy, or the paths begin at the container's own group. Then the limits of the
 /// groups above it can't be read.
-struct ControlGroups {
+package struct ControlGroups {
     /// Folders in the unified hierarchy (version 2), and in those of the version 1 controllers. The
     /// process's own group is first.
     private let unified: [String]
@@ -15,7 +15,7 @@ struct ControlGroups {
 
     /// - Parameter root: the folder that contains `/proc` and `/sys`. Tests pass one with copies of
     ///   the files.
-    init(root: String = "") {
+    package init(root: String = "") {
         let mounts = Self.lines("\(root)/proc/self/mountinfo").compactMap(Mount.init)
         var unified: [String] = []
         var old: [Substring: [String]] = [:]
@@ -69,7 +69,7 @@ struct ControlGroups {
     }
 
     private static func lines(_ path: String) -> [Substring] {
-        TextFile.content(path, bytesMax: 1 << 20).split(separator: "\n")
+        File.content(path, bytesMax: 1 << 20).split(separator: "\n")
     }
 }
 
@@ -115,21 +115,21 @@ private struct Mount {
 
 /// The CPU and memory that this process may use. Control groups can limit it to less than the
 /// machine has.
-struct Machine {
+package struct Machine {
     /// CPU seconds per second, possibly a fraction of a core.
-    let cores: Double
+    package let cores: Double
     /// Nil if unknown.
-    let memoryBytes: Double?
+    package let memoryBytes: Double?
 
-    init(_ groups: ControlGroups = ControlGroups()) {
+    package init(_ groups: ControlGroups = ControlGroups()) {
         cores = min(MachineMetrics.cores, groups.cores ?? .infinity)
         memoryBytes = [MachineMetrics.memoryBytes, groups.memoryBytes].compactMap { $0 }.min()
     }
 
     /// The number of threads that can use all cores. A fraction of a core counts as one.
-    var threads: Int { max(1, Int(cores.rounded(.up))) }
+    package var threads: Int { max(1, Int(cores.rounded(.up))) }
 
-    var families: [MetricFamily] {
+    package var families: [MetricFamily] {
         let limits: [(String, String, Double?)] = [
             ("hokmd_cpu_limit_cores", "The cores of the control group or the machine.", cores),
             (

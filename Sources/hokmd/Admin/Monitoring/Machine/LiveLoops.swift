@@ -1,9 +1,9 @@
-import NIOCore
-import Synchronization
+package import NIOCore
+internal import Synchronization
 
 /// The event loops of this node. Health checks and the service manager's watchdog check with them
 /// that no loop is blocked.
-final class LiveLoops: Sendable {
+package final class LiveLoops: Sendable {
     private struct Entry {
         let loop: any EventLoop
         let heartbeat: RepeatedTask
@@ -16,7 +16,7 @@ final class LiveLoops: Sendable {
 
     private let all = Mutex<[ObjectIdentifier: Entry]>([:])
 
-    func add(_ group: some EventLoopGroup) {
+    package func add(_ group: some EventLoopGroup) {
         for loop in group.makeIterator() {
             let id = ObjectIdentifier(loop)
             let heartbeat = loop.scheduleRepeatedTask(
@@ -27,14 +27,14 @@ final class LiveLoops: Sendable {
     }
 
     /// Must be called before the loops shut down.
-    func remove(_ group: some EventLoopGroup) {
+    package func remove(_ group: some EventLoopGroup) {
         for loop in group.makeIterator() {
             all.withLock { $0.removeValue(forKey: ObjectIdentifier(loop)) }?.heartbeat.cancel()
         }
     }
 
     /// The text for a health check if a loop hangs; nil if all loops run.
-    var hangReason: String? {
+    package var hangReason: String? {
         let oldest = all.withLock { $0.values.lazy.map(\.ranAt).min() }
         guard let silence = oldest.map({ NIODeadline.now() - $0 }), silence > Self.silenceMax else {
             return nil
@@ -44,7 +44,7 @@ final class LiveLoops: Sendable {
 
     /// Completes on `loop` once each event loop has run a task. It never completes while one of
     /// them is blocked.
-    func probe(on loop: any EventLoop) -> EventLoopFuture<Void> {
+    package func probe(on loop: any EventLoop) -> EventLoopFuture<Void> {
         let turns = all.withLock { all in all.values.map { $0.loop.submit {} } }
         return EventLoopFuture.andAllComplete(turns, on: loop)
     }

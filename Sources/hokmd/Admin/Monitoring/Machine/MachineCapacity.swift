@@ -2,14 +2,14 @@
 ///
 /// The figure for the CPU is high on purpose. It can't be right for every processor and pace, and both the scaler
 /// and the overload limit find a lower limit by measuring.
-struct MachineCapacity {
-    enum Resource: String {
+package struct MachineCapacity {
+    package enum Resource: String {
         case cpu, memory
     }
 
-    let players: Int
+    package let players: Int
     /// The resource that runs out first.
-    let limitedBy: Resource
+    package let limitedBy: Resource
 
     /// The rooms run on one thread, so further cores add nothing to this.
     private static let playersPerCore = 100_000.0
@@ -20,7 +20,7 @@ struct MachineCapacity {
     /// A node that starts at all has room for so many.
     private static let playersMin = 100.0
 
-    init(cores: Double, memoryBytes: Double?) {
+    package init(cores: Double, memoryBytes: Double?) {
         let byCPU = min(cores, 1) * Self.playersPerCore
         let byMemory = ((memoryBytes ?? .infinity) - Self.idleBytes) / Self.playerBytes
         // Machines of one kind differ a little in their memory. With two digits they get equal shares.

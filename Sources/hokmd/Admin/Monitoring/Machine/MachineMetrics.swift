@@ -1,17 +1,17 @@
-import CKernel
-import Glibc
-import Platform
+internal import CKernel
+internal import Glibc
+internal import Platform
 
 /// Reads from the kernel what this process uses, and what the machine has.
-enum MachineMetrics {
+package enum MachineMetrics {
     /// The open file /proc/self/io. It MUST be opened before the process hides its memory:
     /// afterwards only root may open it.
-    static let ownIO = open("/proc/self/io", O_RDONLY | O_CLOEXEC)
+    package static let ownIO = open("/proc/self/io", O_RDONLY | O_CLOEXEC)
 
     /// Bytes that this process has read from disks and written to them since its start.
-    struct DiskTraffic: Equatable {
-        var read: Double
-        var written: Double
+    package struct DiskTraffic: Equatable {
+        package var read: Double
+        package var written: Double
 
         /// - Parameter text: the content of `/proc/self/io` (proc(5)). Its `rchar` and `wchar`
         ///   don't measure the network: they include files and exclude datagrams.
@@ -38,10 +38,10 @@ enum MachineMetrics {
 
     /// The CPU time of each thread in nanoseconds (the first field of schedstat); empty if the
     /// kernel does not provide it.
-    static var threadTimes: [String: UInt64] {
+    package static var threadTimes: [String: UInt64] {
         var times: [String: UInt64] = [:]
         for thread in (try? Folder.names(in: "/proc/self/task")) ?? [] {
-            let fields = TextFile.content("/proc/self/task/\(thread)/schedstat").split(
+            let fields = File.content("/proc/self/task/\(thread)/schedstat").split(
                 separator: " ")
             if let first = fields.first { times[thread] = UInt64(first) }
         }
@@ -56,8 +56,8 @@ enum MachineMetrics {
     }
 
     /// The start of the kernel's random boot ID; nil in the service's sandbox, which hides it.
-    static let bootID = UInt64(
-        TextFile.content("/proc/sys/kernel/random/boot_id").filter(\.isHexDigit).prefix(16),
+    package static let bootID = UInt64(
+        File.content("/proc/sys/kernel/random/boot_id").filter(\.isHexDigit).prefix(16),
         radix: 16)
 
     /// The number of cores that this process may run on.

@@ -1,22 +1,21 @@
-import Admin
 internal import Core
-import Gossip
-import Link
+internal import Link
+internal import Platform
 
 /// The bytes that this process has transferred since its start.
-struct TrafficTotals {
-    var received: Double
-    var sent: Double
+package struct TrafficTotals {
+    package var received: Double
+    package var sent: Double
     /// Nil if the kernel does not provide it.
-    var disk: MachineMetrics.DiskTraffic?
+    package var disk: MachineMetrics.DiskTraffic?
 
-    static var current: TrafficTotals {
+    package static var current: TrafficTotals {
         let network = TrafficMeter.totals
         return TrafficTotals(
             received: Double(network.received), sent: Double(network.sent), disk: .current)
     }
 
-    var families: [MetricFamily] {
+    package var families: [MetricFamily] {
         let totals: [(String, String, Double?)] = [
             ("network_receive", "Bytes received on sockets.", received),
             ("network_transmit", "Bytes sent on sockets.", sent),

@@ -88,7 +88,7 @@ package final class HistogramCell: Sendable {
 
     /// The samples: cumulative buckets, the sum and the count. The count is that of the last
     /// bucket, so that the two agree even while other threads record values.
-    static func samples(bounds: [Double], counts: [UInt64], sum total: Double)
+    package static func samples(bounds: [Double], counts: [UInt64], sum total: Double)
         -> [MetricFamily.Sample]
     {
         var samples: [MetricFamily.Sample] = []

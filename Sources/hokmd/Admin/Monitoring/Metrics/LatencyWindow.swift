@@ -1,6 +1,6 @@
 /// Calculates the 99th percentile of the commit times of the last ten seconds, from a histogram
 /// that only grows.
-struct LatencyWindow {
+package struct LatencyWindow {
     /// In seconds. A value is counted at the first bound that is not below it.
     private let bounds: [Double]
     /// The histogram's counts at the last samples, oldest first.
@@ -8,10 +8,10 @@ struct LatencyWindow {
 
     /// The number of samples, which are a second apart. The window is long enough for a few commits
     /// on a quiet server, and short enough to show changes quickly.
-    static let samplesMax = 10
+    package static let samplesMax = 10
     private static let share = 0.99
 
-    init(bounds: [Double]) {
+    package init(bounds: [Double]) {
         self.bounds = bounds
     }
 
@@ -19,7 +19,7 @@ struct LatencyWindow {
     ///
     /// - Parameter counts: the count for each bound, and last the count above all of them.
     /// - Returns: seconds, interpolated within the bucket; 0 if there was no commit.
-    mutating func add(_ counts: [UInt64]) -> Double {
+    package mutating func add(_ counts: [UInt64]) -> Double {
         defer {
             samples.append(counts)
             if samples.count > Self.samplesMax { samples.removeFirst() }

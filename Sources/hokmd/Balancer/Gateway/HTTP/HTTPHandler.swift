@@ -1,11 +1,11 @@
 internal import Core
-import Gossip
-import Link
-import Logging
-import NIOCore
-import NIOHTTP1
+internal import Gossip
+internal import Link
+internal import Logging
+internal import NIOCore
+internal import NIOHTTP1
 internal import Platform
-import Sockets
+internal import Sockets
 
 /// Handles HTTP/1.1 on a new connection until the connection closes or becomes a WebSocket.
 ///

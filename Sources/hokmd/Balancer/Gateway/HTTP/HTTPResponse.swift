@@ -1,4 +1,4 @@
-import NIOCore
+internal import NIOCore
 
 /// A complete HTTP/1.1 response.
 struct HTTPResponse: Equatable {

@@ -1,6 +1,6 @@
 internal import Game
 public import Link
-import NIOHTTP1
+internal import NIOHTTP1
 
 /// Maps the requests of the player port to responses.
 public struct Routes: Sendable {

@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import Keys
 internal import NIOHTTP1
 
 /// The checked opening handshake of a WebSocket client (RFC 6455 section 4.2.1).

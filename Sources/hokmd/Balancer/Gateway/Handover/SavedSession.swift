@@ -1,7 +1,7 @@
 internal import Core
 internal import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// A player's session as another process continues it. Its time limits begin anew there.
 struct SavedSession {

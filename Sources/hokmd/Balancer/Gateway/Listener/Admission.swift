@@ -1,7 +1,7 @@
 internal import Core
-import Gossip
-import NIOCore
-import Synchronization
+internal import Gossip
+internal import NIOCore
+internal import Synchronization
 
 /// Limits the number of open connections, in total and per address.
 ///

@@ -1,6 +1,6 @@
 internal import Glibc
-internal import Gossip
 package import NIOCore
+internal import Platform
 
 /// The reason why a port cannot be opened. The description is one line for the operator.
 public enum ListenError: Error, Equatable, CustomStringConvertible {

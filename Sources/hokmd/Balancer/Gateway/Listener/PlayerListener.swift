@@ -3,6 +3,7 @@ internal import Link
 public import Logging
 public import NIOCore
 internal import NIOHTTP1
+internal import Platform
 public import Sockets
 
 /// The port to which players connect.

@@ -1,8 +1,10 @@
 public import Core
 public import Gossip
+public import Keys
 public import Link
 public import Logging
 public import NIOCore
+public import RoomMessages
 public import Sockets
 
 /// Connects one event loop of a gateway to all servers: by a link to each server on another node,

@@ -1,7 +1,7 @@
 public import Core
 internal import Gossip
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// The WebSocket of one player. It forwards messages to the event loop's `SessionTable` and carries
 /// out the effects that the table returns.

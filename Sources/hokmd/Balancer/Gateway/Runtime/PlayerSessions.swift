@@ -1,10 +1,12 @@
 public import Core
 public import Game
 public import Gossip
+public import Keys
 public import Link
 public import NIOCore
 internal import Platform
 public import PlayerProtocol
+public import RoomMessages
 public import Sockets
 
 /// The players' sessions of one event loop. It drives a `GatewayServer` and sends the resulting

@@ -3,6 +3,7 @@ internal import Game
 internal import Gossip
 internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// A WebSocket that returns every message after it has travelled to the server that owns a room's
 /// code. Used for measurements.

@@ -1,8 +1,8 @@
 internal import Core
 internal import Game
 internal import Gossip
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// An echo connection whose messages travel to the server that owns a room's code and back. It
 /// measures the complete path of a message. The type does no I/O.

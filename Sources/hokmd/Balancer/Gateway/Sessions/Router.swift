@@ -2,6 +2,7 @@ public import Core
 public import Game
 public import Gossip
 public import Link
+internal import RoomMessages
 
 /// Decides which server a frame goes to. It uses the current view, the links of this event loop and
 /// the servers' load reports, and does no I/O.

@@ -1,8 +1,8 @@
 public import Core
 public import Game
 internal import Gossip
-public import Link
 public import PlayerProtocol
+public import RoomMessages
 
 /// An action that a session requires from the code that drives it.
 public enum SessionEffect: Equatable, Sendable {

@@ -1,8 +1,8 @@
 public import Core
 internal import Game
 internal import Gossip
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 // Keeps a player's session attached to its room when the room moves or its server dies.
 //

@@ -1,9 +1,9 @@
 internal import Core
 internal import Game
 internal import Gossip
-internal import Link
 internal import PlayerProtocol
 internal import Requests
+internal import RoomMessages
 
 // Handles the messages of players.
 extension SessionMachine {

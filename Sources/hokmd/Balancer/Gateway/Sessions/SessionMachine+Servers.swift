@@ -1,8 +1,8 @@
 public import Core
 internal import Game
 internal import Gossip
-public import Link
 internal import PlayerProtocol
+public import RoomMessages
 
 // Handles the frames of servers.
 extension SessionMachine {

@@ -1,8 +1,8 @@
 public import Core
 internal import Game
 internal import Gossip
-public import Link
 public import PlayerProtocol
+public import RoomMessages
 
 /// Keeps one player's session with a room, independent of the server that runs the room.
 ///

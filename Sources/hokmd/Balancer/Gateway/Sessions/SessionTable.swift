@@ -3,6 +3,7 @@ public import Game
 public import Gossip
 public import Link
 public import PlayerProtocol
+public import RoomMessages
 
 /// All player sessions of one event loop and their routes to the servers.
 ///

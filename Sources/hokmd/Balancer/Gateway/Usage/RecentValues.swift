@@ -1,4 +1,5 @@
 internal import Core
+internal import Keys
 
 /// A dictionary of limited size that forgets the entries which were not written for a while.
 ///

@@ -1,8 +1,8 @@
 internal import Core
-import Gossip
-import Link
-import NIOCore
-import Sockets
+internal import Gossip
+internal import Link
+internal import NIOCore
+internal import Sockets
 
 /// Reads a player's socket after the upgrade: parses frames and forwards messages to the session.
 final class WebSocketHandler<Session: WebSocketSession>: StreamReader {

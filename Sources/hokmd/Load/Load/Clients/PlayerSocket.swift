@@ -1,5 +1,6 @@
 internal import Glibc
 internal import JSON
+internal import Keys
 internal import NIOCore
 internal import Platform
 internal import Sockets

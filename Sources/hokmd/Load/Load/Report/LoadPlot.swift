@@ -1,6 +1,6 @@
 internal import Glibc
 internal import NIOCore
-import SVG
+internal import SVG
 
 /// Draws the course of a run as SVG. The upper diagram shows the number of players, the lower one
 /// the time from a move to its event on a logarithmic scale.

@@ -1,5 +1,5 @@
 internal import Core
-import Gossip
+internal import Gossip
 
 /// The drains that operators ordered on this node within the last seconds. Until gossip reports
 /// that a server is draining, the other nodes still count on it. This list prevents several quick

@@ -1,22 +1,34 @@
-import Admin
+internal import Admin
 internal import Core
-import Gossip
-import Logging
-import NIOCore
-import NIOPosix
-import Rooms
-import Scaler
-import YAML
+internal import Gossip
+internal import Keys
+internal import Link
+internal import Logging
+internal import NIOCore
+internal import NIOPosix
+internal import Rooms
+internal import Scaler
+internal import Synchronization
+internal import YAML
 
 /// Issues invitations, and gives the cluster's keys to a new node that presents one.
-struct InvitationDesk: Sendable {
-    let settings: Settings
-    let node: LocalNode
-    let gossip: GossipService
+final class InvitationDesk: Sendable {
+    private let settings: Settings
+    private let gossip: GossipService
+    private let audit: AuditTrail
+    private let scaler: ScalerRuntime?
+    private let book = Mutex(InvitationBook())
 
     static let defaultLifetime = "1h"
     /// A new node gets so many further addresses, in case the inviting node is down at its start.
     private static let membersMax = 4
+
+    init(settings: Settings, gossip: GossipService, audit: AuditTrail, scaler: ScalerRuntime?) {
+        self.settings = settings
+        self.gossip = gossip
+        self.audit = audit
+        self.scaler = scaler
+    }
 
     static func lifetime(_ text: String) throws(AdminRefusal) -> Duration {
         guard let time = Duration(text: text), time > .zero, time <= .seconds(86_400) else {
@@ -32,20 +44,21 @@ struct InvitationDesk: Sendable {
         guard settings.keyFile != nil else {
             throw AdminRefusal(
                 .conflict,
-                "\(node.name) has no key-file, so no other machine can join it; "
+                "\(gossip.snapshot.own.name) has no key-file, so no other machine can join it; "
                     + "create one with hokmd keygen, and restart the node with it")
         }
         guard let secret = Key.generate(), let keyring = try? await gossip.keyring() else {
             throw AdminRefusal(.unavailable, "the node is stopping, or has no locked memory left")
         }
-        let isIssued = node.invitations.withLock {
+        let isIssued = book.withLock {
             $0.issue(secret, for: lifetime, under: keyring, now: now)
         }
         guard isIssued else {
             throw AdminRefusal(.conflict, "\(InvitationBook.entriesMax) invitations are open")
         }
         let fields = [("invitation", Key.text(of: secret.id)), ("expires", expires)]
-        try? await audit?.record(AuditEvent("invitation issued", fields))
+        // The action `invite` is in the log already. This entry only adds the invitation's ID.
+        try? await audit.sink?.record(AuditEvent("invitation issued", fields))
         let address = gossip.snapshot.own.address
         // Shells expand the brackets of an IPv6 address.
         let word = address.isIPv4 ? "\(address)" : "'\(address)'"
@@ -54,8 +67,8 @@ struct InvitationDesk: Sendable {
 
     /// Answers the requests of new nodes from now on.
     func open(log: Logger) {
-        gossip.answerGuests { packet, source in
-            node.invitations.withLock { $0.request(in: packet) }.map { request in
+        gossip.answerGuests { [self] packet, source in
+            book.withLock { $0.request(in: packet) }.map { request in
                 Task { request.packet(with: await answer(request, from: source, log: log)) }
             }
         }
@@ -64,10 +77,11 @@ struct InvitationDesk: Sendable {
     private func answer(
         _ request: InvitationRequest, from source: Address, log: Logger
     ) async -> InvitationAnswer {
-        guard let keyring = try? await gossip.keyring(), audit != nil || settings.auditLog == nil
+        guard let keyring = try? await gossip.keyring(),
+            audit.sink != nil || settings.auditLog == nil
         else { return .refused("the node is stopping") }
         let members = gossip.snapshot.present
-        let refusal = node.invitations.withLock {
+        let refusal = book.withLock {
             $0.redeem(request, members: members.map(\.name), keyring: keyring, now: now)
         }
         let event = refusal == nil ? "invitation used" : "invitation refused"
@@ -78,28 +92,24 @@ struct InvitationDesk: Sendable {
             ] + (refusal.map { [("reason", $0)] } ?? [])
         log.notice("\(event)", metadata: Dictionary(fields.map { ($0, "\($1)") }) { $1 })
         do {
-            try await audit?.record(AuditEvent(event, fields))
+            try await audit.sink?.record(AuditEvent(event, fields))
         } catch { return .refused("the audit log cannot be written: \(error)") }
         if let refusal { return .refused(refusal) }
 
         var grant = InvitationGrant(keyring: keyring)
         var present = settings
         // A reload changes this option.
-        present.dryRun = node.scaler?.status?.isDryRun ?? settings.dryRun
+        present.dryRun = scaler?.status?.isDryRun ?? settings.dryRun
         let shared = SharedSettings(settings: present)
         guard let values = try? await NIOThreadPool.singleton.runIfActive({ shared.forInvitation })
         else { return .refused("the node is stopping") }
         (grant.options, grant.files) = values
         grant.configured = settings.configuredNames
-        grant.members = members.filter { $0.name != node.name && !$0.isLaunched }
+        grant.members = members.filter { $0.name != gossip.snapshot.own.name && !$0.isLaunched }
             .prefix(Self.membersMax).map { "\($0.address)" }
         return .granted(grant)
     }
 
     private var now: Instant { gossip.timeScale.instant(.now()) }
 
-    private var audit: (any AuditSink)? {
-        guard settings.auditsAtScaler else { return node.audit }
-        return ScalerAudit(queries: NodeQueries(node: node, gossip: gossip))
-    }
 }

@@ -1,7 +1,9 @@
-import Admin
+internal import Admin
 internal import Core
-import Gossip
-import YAML
+internal import Gossip
+internal import Keys
+internal import Link
+internal import YAML
 
 /// Changes the cluster's keys on all members.
 struct KeyActions {

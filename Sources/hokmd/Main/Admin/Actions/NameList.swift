@@ -1,6 +1,7 @@
 import Admin
 import Core
 import Gossip
+import Link
 import YAML
 
 /// The nodes that an operator names. Commas and spaces separate the names, so that a list can be

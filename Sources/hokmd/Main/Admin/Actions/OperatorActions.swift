@@ -10,23 +10,37 @@ import Synchronization
 import YAML
 
 /// Carries out operators' actions, on this node or by a message to the member that they are about.
-struct OperatorActions {
-    let settings: Settings
-    let node: LocalNode
-    let gossip: GossipService
-    let output: LogOutput
+final class OperatorActions: Sendable {
+    private let queries: NodeQueries
+    private let reports: ReportStore
+    private let game: RunningGame
+    private let invitations: InvitationDesk
+    private let output: LogOutput
+    private let drains = Mutex(DrainOrders())
 
+    init(
+        queries: NodeQueries, reports: ReportStore, game: RunningGame, invitations: InvitationDesk,
+        output: LogOutput
+    ) {
+        self.queries = queries
+        self.reports = reports
+        self.game = game
+        self.invitations = invitations
+        self.output = output
+    }
+
+    private var gossip: GossipService { queries.gossip }
     private var keys: KeyActions { KeyActions(gossip: gossip) }
-    private var users: UserOrders { UserOrders(queries: NodeQueries(node: node, gossip: gossip)) }
+    private var users: UserOrders { UserOrders(queries: queries) }
 
     func perform(_ action: AdminAction, by operatorName: String?) async throws(AdminRefusal)
         -> String
     {
         switch action {
-        case .drain(let name): return try drain(name ?? node.name)
+        case .drain(let name): return try drain(name ?? queries.name)
         case .forget(let name): return try forget(name)
         case .recover(let lost):
-            return try await RecoverAction(gossip: gossip, reports: node.reports).perform(
+            return try await RecoverAction(gossip: gossip, reports: reports).perform(
                 lost: lost)
         case .recoverDatabase: return try await orderStore(NodeQuery(.recoverDatabase))
         case .downgrade:
@@ -35,7 +49,7 @@ struct OperatorActions {
                 + "install 0.4.0 on all nodes, and run its hokmd downgrade"
         case .announce(let text): return announce(text)
         case .invite(let expires):
-            return try await InvitationDesk(settings: settings, node: node, gossip: gossip).issue(
+            return try await invitations.issue(
                 expires: expires)
         case .addKey(let text): return try await keys.addKey(text)
         case .useKey(let id): return try await keys.useKey(id)
@@ -71,7 +85,7 @@ struct OperatorActions {
     private func ids(_ list: String, in snapshot: ClusterSnapshot) throws(AdminRefusal) -> [NodeID]
     {
         let ids = try NameList([list]).ids(
-            in: snapshot, or: node.reports.awaitedServers(in: snapshot))
+            in: snapshot, or: reports.awaitedServers(in: snapshot))
         guard !ids.isEmpty else {
             throw AdminRefusal(.notFound, "there is no member \(quoted(list))")
         }
@@ -91,7 +105,7 @@ struct OperatorActions {
             }
             return member
         }
-        try node.drains.withLock { drains throws(AdminRefusal) in
+        try drains.withLock { drains throws(AdminRefusal) in
             var orders = drains
             for server in servers { try order(server, in: snapshot, to: &orders) }
             drains = orders
@@ -124,7 +138,7 @@ struct OperatorActions {
         for member in snapshot.present where ids.contains(member.id) {
             throw AdminRefusal(
                 .conflict,
-                member.name == node.name
+                member.name == queries.name
                     ? "\(member.name) is this node, and alive"
                     : "\(member.name) is \(member.status): drain it, or stop it")
         }
@@ -155,19 +169,19 @@ struct OperatorActions {
             throw AdminRefusal(
                 .unavailable, "too few voters are reachable: no scaler acts before they are back")
         }
-        let answer = try await NodeQueries(node: node, gossip: gossip).askActingScaler(query)
+        let answer = try await queries.askActingScaler(query)
         return (try? ActionReport(json: answer.json))?.done ?? "done"
     }
 
     private func orderStore(_ query: NodeQuery) async throws(AdminRefusal) -> String {
-        let answer = try await NodeQueries(node: node, gossip: gossip).answer(query, about: nil)
+        let answer = try await StoreQueries(queries: queries).ask(query)
         return (try? ActionReport(json: answer.json))?.done ?? "done"
     }
 
     private func announce(_ text: String) -> String {
         gossip.announce(Array(text.utf8))
         // Gossip delivers an announcement to the other nodes only.
-        _ = node.game?.rooms?.announce(text)
+        _ = game.parts?.rooms?.announce(text)
         return "announced"
     }
 }

@@ -2,6 +2,7 @@ import Core
 import Gossip
 import Link
 import NIOCore
+import Text
 
 /// Counts the rooms that a recovery loses: those in the last reports of the lost servers, less those
 /// that the surviving servers take over.

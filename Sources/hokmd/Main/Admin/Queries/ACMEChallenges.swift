@@ -1,4 +1,3 @@
-import Gossip
 import JSON
 import Link
 import NIOPosix

@@ -1,9 +1,10 @@
-import Admin
-import ClusterStore
+internal import Admin
 internal import Core
-import Delivery
-import PlayerProtocol
-import StoreFile
+internal import Keys
+internal import Link
+internal import PlayerProtocol
+internal import StoreMessages
+internal import StoreRuntime
 
 /// The answer to `GET /v1/backup`: some of the store's revocations and entries, in the order of their keys.
 ///

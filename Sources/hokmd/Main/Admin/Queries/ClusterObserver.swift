@@ -1,6 +1,8 @@
 internal import Core
-import Gossip
-import Link
+internal import Gossip
+internal import Link
+internal import Monitoring
+internal import Text
 
 /// Turns the changes that gossip reports into events for the timeline. It does no I/O.
 ///

@@ -1,10 +1,10 @@
-import Admin
 internal import Core
-import Gossip
-import Link
-import NIOCore
-import Platform
-import Synchronization
+internal import Gossip
+internal import Link
+internal import Monitoring
+internal import NIOCore
+internal import Platform
+internal import Synchronization
 
 /// Sends this node's events to every scaler, and repeats them until they are acknowledged.
 final class EventCourier: Sendable {
@@ -15,9 +15,8 @@ final class EventCourier: Sendable {
     /// How long the courier waits for an acknowledgement, and before it tries again.
     private static let retryInterval = Duration.seconds(1)
 
-    init(_ queries: NodeQueries) {
+    init(_ queries: NodeQueries, after formerRun: FormerRun?) {
         self.queries = queries
-        let formerRun = queries.node.history.withLock { $0.formerRun }
         observer.withLock { $0.formerRun = formerRun }
     }
 
@@ -40,7 +39,7 @@ final class EventCourier: Sendable {
     /// Adds an operator's action. It returns after one attempt to deliver it, so that the operator
     /// finds the action in the timeline at once.
     func recordAction(_ fields: [String: String]) async {
-        let (name, time) = (queries.node.name, SystemClock.nanoseconds)
+        let (name, time) = (queries.name, SystemClock.nanoseconds)
         let event = NodeEvent(
             key: "action:\(name):\(time)", milliseconds: time / 1_000_000, kind: .action,
             node: name, fields: fields)

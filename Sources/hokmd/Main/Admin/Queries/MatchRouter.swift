@@ -1,10 +1,10 @@
-import Admin
+internal import Admin
 internal import Core
-import Game
-import Gossip
-import Link
-import NIOCore
-import Rooms
+internal import Game
+internal import Gossip
+internal import Link
+internal import NIOCore
+internal import RoomMessages
 
 /// Takes a site's request to the server that owns the match's room, and repeats it through a
 /// failover. A repeat does no harm, since the owner looks the ID up before it acts.
@@ -45,17 +45,8 @@ extension NodeQueries {
         guard let view = gossip.snapshot.view else {
             return .refused("this node is not in a cluster yet")
         }
-        let router = MatchRouter(loop: gossip.eventLoop) { await askOwner($0, within: $1) }
+        let router = MatchRouter(loop: gossip.eventLoop) { await self.askOwner($0, within: $1) }
         return await router.answer(MatchRequest(id: id, action, lineage: view.lineage))
-    }
-
-    /// Answers a `NodeRequest.match` for the server of this node.
-    func answerHere(match bytes: [UInt8]) async -> NodeAnswer {
-        guard let request = try? MatchRequest(decoding: bytes.span.bytes) else {
-            return .refused(.unsupported, "\(node.name) can't read the request")
-        }
-        let answer = await node.game?.rooms?.answer(request)
-        return .json((answer ?? .unavailable("\(node.name) is starting")).encode())
     }
 
     private func askOwner(_ request: MatchRequest, within time: Duration) async -> MatchAnswer {

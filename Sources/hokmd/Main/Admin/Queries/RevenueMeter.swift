@@ -1,10 +1,10 @@
-import Delivery
 import Gossip
 import JSON
 import Link
 import Platform
 import Scaler
-import StoreFile
+import StoreMessages
+import StoreRuntime
 import Synchronization
 
 /// Sums an amount in the `ref` of the store's results of the last seven days.
@@ -77,44 +77,5 @@ struct RevenueMeter: Sendable {
             (totals.completed, totals.completedWithoutAmount) = (1, amount == nil ? 1 : 0)
         }
         return totals
-    }
-}
-
-extension NodeQueries {
-    /// The second includes the first, and stays below the time that a scaler has for its answer.
-    private static let countingTimeMax = Duration.seconds(1)
-    private static let revenueTimeMax = Duration.seconds(2)
-
-    /// A scaler's answer about costs, with the revenue from results if its policy names their field.
-    func addingRevenue(to answer: NodeAnswer) async -> NodeAnswer {
-        guard case .json(let json) = answer, var costs = try? CostsReport(json: json),
-            let field = costs.revenueField
-        else { return answer }
-        let (query, end) = (
-            NodeQuery(.revenue, ["field": field]), ContinuousClock.now + Self.revenueTimeMax
-        )
-        var totals: ResultTotals?
-        for replica in gossip.snapshot.presentReplicas where totals == nil && .now < end {
-            totals = try? await ResultTotals(json: ask(replica, query, within: end - .now).json)
-        }
-        costs.replaceEstimate(by: totals)
-        return .json(costs.encodedJSON)
-    }
-
-    /// Answers for the store of this node.
-    func revenue(in field: String) async -> NodeAnswer {
-        let unknown = NodeAnswer.refused(.unavailable, "\(node.name) has not counted all results")
-        guard let store = node.store, store.meter.totals.isListed else { return unknown }
-        var meter =
-            node.revenue.withLock { $0?.field == field ? $0 : nil } ?? RevenueMeter(field: field)
-        let totals: ResultTotals?
-        do {
-            totals = try await store.committed {
-                try await meter.totals(
-                    in: store, now: SystemClock.seconds, until: .now + Self.countingTimeMax)
-            }
-        } catch { return unknown }
-        node.revenue.withLock { [meter] in $0 = meter }
-        return totals.map { .json($0.encodedJSON) } ?? unknown
     }
 }

@@ -11,12 +11,12 @@ struct ScalerAudit: AuditSink {
     private static let title = "title"
 
     func record(_ event: AuditEvent) async throws {
-        var parameters = [Self.title: "\(queries.node.name) \(event.name)"]
+        var parameters = [Self.title: "\(queries.name) \(event.name)"]
         for (index, field) in event.fields.enumerated() {
             parameters["\(index)\(field.key)"] = field.value
         }
         do throws(AdminRefusal) {
-            _ = try await queries.answer(NodeQuery(.audit, parameters), about: nil)
+            _ = try await queries.askScalers(NodeQuery(.audit, parameters))
         } catch {
             // A recovery must be possible when all scalers are lost.
             guard event.fields.first?.value != AdminAction.recover(lost: []).name else { return }
@@ -24,15 +24,18 @@ struct ScalerAudit: AuditSink {
         }
     }
 
+    /// As in a local log, a note that can't be written stops nothing.
     func note(_ event: AuditEvent) { Task { try? await record(event) } }
 
     /// Writes the entry that a server has sent to this node.
-    static func answer(_ query: NodeQuery, on node: LocalNode) async -> NodeAnswer {
+    static func answer(_ query: NodeQuery, with audit: AuditLog?, on node: String) async
+        -> NodeAnswer
+    {
         var fields = query.parameters
         let title = fields.removeValue(forKey: title)?.split(separator: " ", maxSplits: 1) ?? []
         guard title.count == 2 else { return .refused(.invalid, "the entry has no title") }
-        guard let audit = node.audit else {
-            return .refused(.unavailable, "\(node.name) has none")
+        guard let audit else {
+            return .refused(.unavailable, "\(node) has none")
         }
         var event = AuditEvent(String(title[1]), [("server", String(title[0]))])
         for (key, value) in fields.sorted(by: { $0.key < $1.key }) {
@@ -41,6 +44,6 @@ struct ScalerAudit: AuditSink {
         do {
             try await audit.record(event)
             return .json(Array("{}".utf8))
-        } catch { return .refused(.unavailable, "\(node.name) reports: \(error)") }
+        } catch { return .refused(.unavailable, "\(node) reports: \(error)") }
     }
 }

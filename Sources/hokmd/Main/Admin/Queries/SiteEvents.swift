@@ -1,12 +1,11 @@
-import Admin
 internal import Core
-import Delivery
-import Gossip
-import JSON
-import Link
-import NIOCore
-import Platform
-import Scaler
+internal import JSON
+internal import Link
+internal import Monitoring
+internal import NIOCore
+internal import Platform
+internal import Scaler
+internal import StoreMessages
 
 /// Takes this node's events `scaling` and `alarm` to the store, and repeats each until it is stored.
 /// The primary decides whether the site wants it.
@@ -28,13 +27,13 @@ final class SiteEvents: Sendable {
         let text: String
     }
 
-    private let node: String
+    private let queries: NodeQueries
     private let queue = AsyncStream<SiteEntry>.makeStream(
         bufferingPolicy: .bufferingNewest(QueryLimits.eventsMax))
 
     private static let retryInterval = TimeAmount.seconds(1)
 
-    init(node: String) { self.node = node }
+    init(_ queries: NodeQueries) { self.queries = queries }
 
     func add(_ action: ScalerAction, _ outcome: ScalerAction.Outcome) {
         let (word, failure): (String, String?) =
@@ -62,17 +61,17 @@ final class SiteEvents: Sendable {
     private func add(_ event: WebhookEvent, _ data: some Encodable) {
         queue.continuation.yield(
             SiteEntry(
-                event, origin: "\(node) \(UInt64.random(in: 0 ... .max))",
+                event, origin: "\(queries.name) \(UInt64.random(in: 0 ... .max))",
                 time: UInt64(clamping: SystemClock.seconds), data: data.encodedJSON))
     }
 
     /// Delivers events until the task is cancelled.
-    func run(_ queries: NodeQueries) async {
+    func run() async {
         for await entry in queue.stream {
             var writer = WireWriter()
             entry.write(to: &writer)
             while !Task.isCancelled, queries.gossip.snapshot.hasWebhook {
-                if await post(writer.bytes, queries) { break }
+                if await post(writer.bytes) { break }
                 let pause = queries.gossip.eventLoop.scheduleTask(in: Self.retryInterval) {}
                 try? await pause.futureResult.get()
             }
@@ -80,7 +79,7 @@ final class SiteEvents: Sendable {
     }
 
     /// Returns false if the event must be sent again.
-    private func post(_ event: [UInt8], _ queries: NodeQueries) async -> Bool {
+    private func post(_ event: [UInt8]) async -> Bool {
         for replica in queries.gossip.snapshot.presentReplicas
         where replica.metadata.deliversResults {
             switch try? await queries.send(

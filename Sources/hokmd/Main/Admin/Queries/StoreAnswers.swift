@@ -1,14 +1,13 @@
-import Admin
-import ClusterStore
+internal import Admin
 internal import Core
-import Delivery
-import JSON
-import Link
-import NIOCore
-import Policy
-import Rooms
-import StoreFile
-import YAML
+internal import JSON
+internal import Link
+internal import NIOCore
+internal import Policy
+internal import Rooms
+internal import StoreMessages
+internal import StoreRuntime
+internal import YAML
 
 /// The answer to `GET /v1/webhooks`.
 struct WebhooksReport: Codable {

@@ -1,11 +1,11 @@
-import Admin
-import ClusterStore
+internal import Admin
 internal import Core
-import Delivery
-import Gossip
-import JSON
-import Link
-import NIOCore
+internal import Gossip
+internal import JSON
+internal import Link
+internal import NIOCore
+internal import StoreMessages
+internal import StoreRuntime
 
 /// Finds the replica that can answer a query, and answers for the store of this node.
 struct StoreQueries: Sendable {
@@ -33,14 +33,14 @@ struct StoreQueries: Sendable {
             ? try await test(from: senders) : try await askPrimary(query)
     }
 
-    func answerHere(_ query: NodeQuery) async -> NodeAnswer {
+    func answer(_ query: NodeQuery, with store: StoreService?) async -> NodeAnswer {
         if query == Self.learnersQuery {
-            let learners = queries.node.store?.status.learners ?? []
+            let learners = store?.status.learners ?? []
             return .json(["nodes": learners.map(queries.gossip.snapshot.name)].encodedJSON)
         }
         // A former primary would take the database from the present one.
         if query.topic == .recoverDatabase, !queries.gossip.snapshot.seesMajority {
-            return .refused(.unavailable, "\(queries.node.name) has no quorum")
+            return .refused(.unavailable, "\(queries.name) has no quorum")
         }
         // An answer or a backup would lack the results that are still in the nodes' files.
         if queries.gossip.snapshot.view?.awaitsImport == true,
@@ -48,19 +48,19 @@ struct StoreQueries: Sendable {
         {
             return .refused(.unavailable, ImportReport.running)
         }
-        guard let store = queries.node.store else { return noStore }
+        guard let store else { return noStore }
         return await StoreAnswers(
-            store: store, node: queries.node.name, loop: queries.gossip.eventLoop
+            store: store, node: queries.name, loop: queries.gossip.eventLoop
         )
         .answer(query)
     }
 
     /// Stores the event of a `NodeRequest.post`, if the site wants it.
-    func storeHere(_ event: [UInt8]) async -> NodeAnswer {
-        guard let store = queries.node.store else { return noStore }
+    func store(_ event: [UInt8], in store: StoreService?) async -> NodeAnswer {
+        guard let store else { return noStore }
         var reader = WireReader(event.span.bytes)
         guard let entry = try? SiteEntry(from: &reader), let type = entry.event, !entry.isResult
-        else { return .refused(.invalid, "\(queries.node.name) can't read the event") }
+        else { return .refused(.invalid, "\(queries.name) can't read the event") }
         if store.site?.events.contains(type) == true {
             do { try await store.post(entry) } catch { return noStore }
         }
@@ -68,7 +68,7 @@ struct StoreQueries: Sendable {
     }
 
     private var noStore: NodeAnswer {
-        .refused(.unavailable, "\(queries.node.name) stores no results")
+        .refused(.unavailable, "\(queries.name) stores no results")
     }
 
     /// Asks the store's primary, and repeats the query through a change of the view.
@@ -115,7 +115,7 @@ struct StoreQueries: Sendable {
         let undelivered = reports.compactMap(\.undelivered).max()
         return (
             WebhooksReport(undelivered: undelivered, keepers: reports).encodedJSON,
-            queries.node.name
+            queries.name
         )
     }
 
@@ -132,12 +132,6 @@ struct StoreQueries: Sendable {
         }
         let names = answers.map(\.node).joined(separator: ", ")
         let done = ["done": "the site has accepted a test event from \(names)"]
-        return (done.encodedJSON, queries.node.name)
+        return (done.encodedJSON, queries.name)
     }
-}
-
-extension ClusterSnapshot {
-
-    /// Whether a node posts events to a site, or did until it failed.
-    var hasWebhook: Bool { members.contains { $0.metadata.deliversResults && $0.status != .left } }
 }

@@ -1,10 +1,13 @@
 import Admin
-import Delivery
+import Core
 import JSON
 import Link
 import NIOCore
 import Platform
-import StoreFile
+import StoreMessages
+import StoreReplication
+import StoreRuntime
+import Text
 import YAML
 
 /// Carries out the commands `hokmd webhooks test`, `resend` and `give-up` with the store of this node.
@@ -23,7 +26,7 @@ struct WebhookActions {
         guard let webhook = store.site?.sender else { throw StoreFailure("no webhook-url") }
         struct Test: Encodable {
             let type = "test"
-            let timestamp = SiteEntry.text(seconds: UInt64(clamping: SystemClock.seconds))
+            let timestamp = RFC3339.text(seconds: UInt64(clamping: SystemClock.seconds))
             let data: [String: String]
         }
         let outcome = loop.makePromise(of: DeliveryOutcome.self)
@@ -58,7 +61,7 @@ struct WebhookActions {
             try await store.resend($0, isFirst: false)
         }
         store.resumeDeliveries()
-        let advice = rest.map { "; for the rest use --since \(SiteEntry.text(seconds: $0))" }
+        let advice = rest.map { "; for the rest use --since \(RFC3339.text(seconds: $0))" }
         return done("\(node) sends \(Quantities.counted(count, "event")) again\(advice ?? "")")
     }
 

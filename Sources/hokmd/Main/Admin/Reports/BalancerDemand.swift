@@ -1,5 +1,6 @@
 import Gossip
 import Link
+import Monitoring
 import Policy
 
 /// How many balancers the present players need. No scaler adds balancers, so the operator has to.

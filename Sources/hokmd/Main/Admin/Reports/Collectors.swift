@@ -1,6 +1,7 @@
 package import Gateway
 package import Gossip
 internal import Link
+package import Monitoring
 package import Rooms
 
 /// Converts the counters that the parts of the node already keep into metric families. Called for

@@ -1,4 +1,4 @@
-import Admin
+import Monitoring
 import Scaler
 
 /// The metrics of a scaler's rollouts.

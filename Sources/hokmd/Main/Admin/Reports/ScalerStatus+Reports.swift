@@ -1,7 +1,7 @@
-import Admin
 import Core
 import JSON
 import Link
+import Monitoring
 import Policy
 import Scaler
 

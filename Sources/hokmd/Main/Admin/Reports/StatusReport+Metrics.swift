@@ -1,4 +1,4 @@
-import Admin
+import Monitoring
 
 extension StatusReport {
     /// Metrics of the cluster, as this node sees it. They include servers that Prometheus does not

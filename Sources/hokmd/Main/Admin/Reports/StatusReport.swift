@@ -1,5 +1,7 @@
-import Admin
 import Link
+import Monitoring
+import StoreRuntime
+import StoreSQLite
 
 /// The answer to `/v1/status`: a node and its cluster as this node sees them.
 ///

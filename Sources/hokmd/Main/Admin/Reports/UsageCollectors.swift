@@ -1,5 +1,6 @@
 internal import Gateway
 package import Link
+package import Monitoring
 internal import Rooms
 
 /// Converts the counts of matches, visits and cost into metric families.

@@ -26,7 +26,7 @@ struct RunningMatchList {
         writer.endArray()
         writer.member("cursor", encoding: hasMore || page.count < all.count ? page.last?.id : nil)
         writer.endObject()
-        return (writer.bytes, queries.node.name)
+        return (writer.bytes, queries.name)
     }
 
     /// The first matches in the order of their IDs, without a gap.
@@ -63,13 +63,13 @@ struct RunningMatchList {
         return pages
     }
 
-    func answerHere(_ query: NodeQuery) async -> NodeAnswer {
+    func answer(_ query: NodeQuery, with rooms: RoomsService?) async -> NodeAnswer {
         var filter = RunningMatches.Filter(
             view: query.parameters["view"].flatMap { UInt64($0) } ?? 0)
         (filter.user, filter.after) = (query.parameters["user"], query.parameters["cursor"] ?? "")
         filter.state = query.parameters["state"].flatMap { $0 == "running" ? nil : $0 }
-        guard let page = try? await queries.node.game?.rooms?.matches(filter).get() else {
-            return .refused(.unavailable, "rooms are moving to \(queries.node.name)")
+        guard let page = try? await rooms?.matches(filter).get() else {
+            return .refused(.unavailable, "rooms are moving to \(queries.name)")
         }
         return .json(page.encodedJSON)
     }

@@ -1,10 +1,10 @@
 import Admin
-import ClusterStore
-import Delivery
+import Core
 import JSON
 import Link
 import Rooms
-import StoreFile
+import StoreMessages
+import StoreRuntime
 
 /// Answers the queries about users with the store, on its primary.
 struct UserActions {

@@ -1,12 +1,12 @@
 import Admin
-import ClusterStore
-import Gossip
 import JSON
 import Link
 import Platform
 import PlayerProtocol
 import Policy
 import Rooms
+import StoreMessages
+import Text
 import YAML
 
 /// Carries out a site's orders about a user, from the node whose admin port has received them.
@@ -20,7 +20,7 @@ struct UserOrders {
     func remove(_ user: String) async throws(AdminRefusal) -> String {
         let revocation = Revocation(
             user: Revocations.digest(of: user), time: UInt64(clamping: SystemClock.seconds))
-        _ = try await queries.answer(revocation.query(.revoke), about: nil)
+        _ = try await StoreQueries(queries: queries).ask(revocation.query(.revoke))
         let nodes = queries.gossip.snapshot.participants.filter { $0.modes != [.scaler] }
         let silent = await queries.askAll(
             nodes, revocation.query(.revoked), within: Self.noticeTimeMax
@@ -41,7 +41,7 @@ struct UserOrders {
         var (query, count, undelivered) = (NodeQuery(.erase, ["user": user]), 0, 0)
         let end = ContinuousClock.now + Self.erasingTimeMax
         repeat {
-            let answer = try await queries.answer(query, about: nil)
+            let answer = try await StoreQueries(queries: queries).ask(query)
             guard let step = try? UserActions.Erased(json: answer.json), .now < end else {
                 throw AdminRefusal(.unavailable, "not all events are erased yet; repeat this")
             }

@@ -1,12 +1,12 @@
-import Admin
 internal import Core
-import Delivery
-import Gossip
-import Link
-import Platform
-import Rooms
-import Scaler
-import Synchronization
+internal import Gossip
+internal import Link
+internal import Monitoring
+internal import Platform
+internal import Rooms
+internal import Scaler
+internal import StoreRuntime
+internal import Synchronization
 
 /// Determines the alarms of this node and of the whole cluster, and how long each has lasted.
 ///
@@ -40,11 +40,13 @@ final class AlarmWatch: Sendable {
         var previous = Alarms(ofCluster: [], ofNode: [], elsewhere: [])
     }
 
-    private let node: LocalNode
+    private let settings: Settings
     private let gossip: GossipService
-    private let founders: Int
-    private let storesRooms: Bool
-    private let hasWebhookURL: Bool
+    private let reports: ReportStore
+    private let history: SharedHistory
+    private let game: RunningGame
+    private let node: NodeCauses
+    private let siteEvents: SiteEvents
     private let trackers = Mutex(Trackers())
     private let hadBalancer = Atomic(false)
     private let replaced = Mutex<Set<NodeID>>([])
@@ -52,17 +54,17 @@ final class AlarmWatch: Sendable {
     /// Every node starts without a cluster. An alarm that ends this early is not kept as the last.
     private static let startTime = Duration.seconds(5)
 
-    /// - Parameters:
-    ///   - founders: how many nodes found the cluster together; 0 if this node only joins one.
-    ///   - storesRooms: false with `durability: off`.
     init(
-        node: LocalNode, gossip: GossipService, founders: Int, storesRooms: Bool = true,
-        hasWebhookURL: Bool = false
+        settings: Settings, gossip: GossipService, reports: ReportStore, history: SharedHistory,
+        game: RunningGame, node: NodeCauses, siteEvents: SiteEvents
     ) {
-        (self.storesRooms, self.hasWebhookURL) = (storesRooms, hasWebhookURL)
-        self.node = node
+        self.settings = settings
         self.gossip = gossip
-        self.founders = founders
+        self.reports = reports
+        self.history = history
+        self.game = game
+        self.node = node
+        self.siteEvents = siteEvents
     }
 
     /// Updates the alarms.
@@ -70,74 +72,19 @@ final class AlarmWatch: Sendable {
     /// - Parameter totals: the metrics of this node's rooms; nil if it runs none.
     func update(_ totals: RoomsTotals?) -> Alarms {
         let snapshot = gossip.snapshot
-        let members = snapshot.participants
-        let (reading, now) = (ClusterReading(snapshot, node.reports), SystemClock.nanoseconds)
-        if snapshot.members.contains(where: { $0.modes.contains(.balancer) }) {
-            hadBalancer.store(true, ordering: .relaxed)
-        }
-        var cluster = ClusterCauses(
-            snapshot: snapshot, load: reading.load,
-            scaler: ScalerPresence(snapshot: snapshot, acting: acting(among: members)),
-            founders: founders, replaced: replacedServers(snapshot, reading),
-            hasStore: reading.figures.contains { $0.store != nil },
-            hadBalancer: hadBalancer.load(ordering: .relaxed)
-        ).all
-        let digests = reading.statuses.map { ($0.member.name, $0.status.figures?.settings ?? []) }
-        if let cause = SharedSettings.disagreement(among: digests) { cluster.append(cause) }
-        let spread = ServerSpread(snapshot: snapshot) { id in
-            reading.statuses.first { $0.member.id == id }?.status.figures?.machine
-        }
-        if let cause = spread.cause { cluster.append(cause) }
-        let activity = node.history.withLock { $0.activity }
-        let service = ServiceCauses(
-            resumes: activity.resumes, lastMinute: activity.lastMinute, slowest: reading.slowest,
-            override: reading.scaling?.override, now: now / 1_000_000
-        ).all
-        var own = node.causes(slowDisk: snapshot.slowDisk)
-        if let broken = totals?.brokenRoomCause(on: node.name) { own.append(broken) }
+        let now = SystemClock.nanoseconds
         let store = StoreCauses(
-            snapshot: snapshot, status: node.store?.status, hasDatabase: node.storeURL != nil)
-        let database = node.store.map { DatabaseCauses(name: node.name, meter: $0.meter).all } ?? []
-        if let cause = store.ofCluster { cluster.append(cause) }
-        let stalled = store.ofNode.map { [$0] } ?? []
-        if let cause = ImportReport(snapshot, node)?.cause { cluster.append(cause) }
-        let expectsStore = storesRooms && snapshot.view?.awaitsImport != true
-        let storage = StorageCauses(snapshot: snapshot, rooms: expectsStore ? totals?.storage : nil)
-        let stored = node.store?.meter.totals
-        let results = ResultCauses(
-            name: node.name, store: stored, waitedFor: totals?.storage.resultsWaitedFor ?? 0)
-        // Gossip and the store may find the same fault of the disk.
-        for cause in database + stalled + storage.all + results.all
-        where !own.contains(where: { $0.alarm.name == cause.alarm.name }) {
-            own.append(cause)
-        }
-        let senders = snapshot.presentReplicas.filter(\.metadata.deliversResults).map(\.name)
-        if hasWebhookURL || snapshot.hasWebhook, snapshot.view?.store != nil, senders.isEmpty,
-            store.ofCluster == nil
-        {
-            // Gossip tells the other nodes only of a webhook-url on a node with a disk.
-            if snapshot.hasWebhook {
-                cluster.append(ResultCauses.withoutSender)
-            } else {
-                own.append(ResultCauses.withoutSender)
-            }
-        }
-        let links = BrokenLinkCauses(snapshot)
-        if links.reason(of: snapshot.own.id) == nil, let unlinked = UnlinkedServer(snapshot, totals)
-        {
-            own.append(.init(.unlinked, unlinked.reason))
-        }
-        for index in own.indices { own[index].alarm.node = node.name }
-        // Without another sender, the events wait for this node's disk. A node that stops loses
-        // sight of the cluster.
-        let isSender =
-            (stored?.isSender == true || (stored?.failure != nil && senders == [node.name]))
-            && snapshot.own.state != .draining
+            snapshot: snapshot, status: game.store?.status,
+            hasDatabase: game.store?.meter.database != nil)
+        let cluster = causesOfCluster(snapshot, store, now: now)
+        let own = causesOfNode(snapshot, store, totals)
         let others = causesElsewhere(snapshot)
-        let alarms = trackers.withLock { [own, cluster] trackers in
-            let (uptime, previous) = (node.uptime, trackers.previous)
+        let isSender = isSender(in: snapshot)
+        let alarms = trackers.withLock { trackers in
+            let uptime = history.uptime
+            let previous = trackers.previous
             var alarms = Alarms(
-                ofCluster: trackers.ofCluster.update(cluster + links.all + service, uptime: uptime),
+                ofCluster: trackers.ofCluster.update(cluster, uptime: uptime),
                 ofNode: trackers.ofNode.update(own, uptime: uptime),
                 elsewhere: trackers.elsewhere.update(others, uptime: uptime))
             if uptime > Self.startTime {
@@ -147,12 +94,93 @@ final class AlarmWatch: Sendable {
             }
             trackers.previous = alarms
             for (alarm, isRaised) in trackers.changes.update(alarms, isSender: isSender) {
-                node.siteEvents.add(alarm, isRaised: isRaised)
+                siteEvents.add(alarm, isRaised: isRaised)
             }
             return alarms
         }
-        node.reports.hasCriticalAlarm = alarms.all.first?.severity == .critical
+        reports.hasCriticalAlarm = alarms.all.first?.severity == .critical
         return alarms
+    }
+
+    private func causesOfCluster(_ snapshot: ClusterSnapshot, _ store: StoreCauses, now: Int64)
+        -> [AlarmTracker.Cause]
+    {
+        let reading = ClusterReading(snapshot, reports)
+        if snapshot.members.contains(where: { $0.modes.contains(.balancer) }) {
+            hadBalancer.store(true, ordering: .relaxed)
+        }
+        let cluster = ClusterCauses(
+            snapshot: snapshot, load: reading.load,
+            scaler: ScalerPresence(snapshot: snapshot, acting: actingScaler(in: snapshot)),
+            founders: settings.bootstrapExpect, replaced: replacedServers(snapshot, reading),
+            hasStore: reading.figures.contains { $0.store != nil },
+            hadBalancer: hadBalancer.load(ordering: .relaxed))
+        let digests = reading.statuses.map { ($0.member.name, $0.status.figures?.settings ?? []) }
+        let spread = ServerSpread(snapshot: snapshot) { id in
+            reading.statuses.first { $0.member.id == id }?.status.figures?.machine
+        }
+        let activity = history.read(\.activity)
+        let service = ServiceCauses(
+            resumes: activity.resumes, lastMinute: activity.lastMinute, slowest: reading.slowest,
+            override: reading.scaling?.override, now: now / 1_000_000)
+        let single = [
+            SharedSettings.disagreement(among: digests), spread.cause, store.ofCluster,
+            game.importReport(in: snapshot)?.cause,
+            snapshot.hasWebhook && lacksSender(snapshot, store) ? ResultCauses.withoutSender : nil,
+        ]
+        return cluster.all + single.compactMap { $0 } + BrokenLinkCauses(snapshot).all + service.all
+    }
+
+    private func causesOfNode(
+        _ snapshot: ClusterSnapshot, _ store: StoreCauses, _ totals: RoomsTotals?
+    ) -> [AlarmTracker.Cause] {
+        let name = snapshot.own.name
+        var causes = node.all(in: snapshot)
+        if let broken = totals?.brokenRoomCause(on: name) { causes.append(broken) }
+        var ofStore = game.store.map { DatabaseCauses(name: name, meter: $0.meter).all } ?? []
+        if let stalled = store.ofNode { ofStore.append(stalled) }
+        let expectsStore = settings.rooms.durability != .off && snapshot.view?.awaitsImport != true
+        ofStore +=
+            StorageCauses(snapshot: snapshot, rooms: expectsStore ? totals?.storage : nil).all
+        ofStore +=
+            ResultCauses(
+                name: name, store: game.store?.meter.totals,
+                waitedFor: totals?.storage.resultsWaitedFor ?? 0
+            ).all
+        // Gossip and the store may find the same fault of the disk.
+        for cause in ofStore where !causes.contains(where: { $0.alarm.name == cause.alarm.name }) {
+            causes.append(cause)
+        }
+        // Gossip tells the other nodes only of a webhook-url on a node with a disk.
+        if settings.site.webhookURL != nil, !snapshot.hasWebhook, lacksSender(snapshot, store) {
+            causes.append(ResultCauses.withoutSender)
+        }
+        let hasBrokenLink = BrokenLinkCauses(snapshot).reason(of: snapshot.own.id) != nil
+        if !hasBrokenLink, let unlinked = UnlinkedServer(snapshot, totals) {
+            causes.append(.init(.unlinked, unlinked.reason))
+        }
+        for index in causes.indices { causes[index].alarm.node = name }
+        return causes
+    }
+
+    private func senders(in snapshot: ClusterSnapshot) -> [NodeID] {
+        snapshot.presentReplicas.filter(\.metadata.deliversResults).map(\.id)
+    }
+
+    /// Whether all replicas run, and none of them has a `webhook-url`.
+    private func lacksSender(_ snapshot: ClusterSnapshot, _ store: StoreCauses) -> Bool {
+        snapshot.view?.store != nil && senders(in: snapshot).isEmpty && store.ofCluster == nil
+    }
+
+    /// Whether this node reports the changes of alarms to the site.
+    private func isSender(in snapshot: ClusterSnapshot) -> Bool {
+        // A node that stops loses sight of the cluster.
+        guard let stored = game.store?.meter.totals, snapshot.own.state != .draining else {
+            return false
+        }
+        // Without another sender, the events wait for this node's disk.
+        return stored.isSender
+            || (stored.failure != nil && senders(in: snapshot) == [snapshot.own.id])
     }
 
     /// A launched server that failed is replaced once as many servers are ready as the policy
@@ -169,16 +197,16 @@ final class AlarmWatch: Sendable {
         }
     }
 
-    private func acting(among members: [ClusterMember]) -> String? {
-        if node.scaler?.status?.report.isActing == true { return node.name }
-        return members.first {
-            $0.name != node.name && node.reports.status(of: $0.id)?.scaler != nil
+    private func actingScaler(in snapshot: ClusterSnapshot) -> String? {
+        if node.scaler?.status?.report.isActing == true { return snapshot.own.name }
+        return snapshot.participants.first {
+            $0.id != snapshot.own.id && reports.status(of: $0.id)?.scaler != nil
         }?.name
     }
 
     private func causesElsewhere(_ snapshot: ClusterSnapshot) -> [AlarmTracker.Cause] {
-        snapshot.present.filter { $0.name != node.name }.flatMap { member in
-            (node.reports.status(of: member.id)?.alarms ?? []).map { alarm in
+        snapshot.present.filter { $0.id != snapshot.own.id }.flatMap { member in
+            (reports.status(of: member.id)?.alarms ?? []).map { alarm in
                 AlarmTracker.Cause(
                     Alarm(
                         alarm.name, alarm.isCritical ? .critical : .warning, alarm.text,

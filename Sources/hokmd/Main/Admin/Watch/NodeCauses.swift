@@ -1,39 +1,44 @@
-import Admin
 import Core
 import Gossip
+import Monitoring
 import Platform
 import Policy
 import Rooms
 import Scaler
 import Sockets
 import Synchronization
+import Text
 
-extension LocalNode {
-    /// The problems of this node. If its scaler is the active one, the problems of scaling too.
-    func causes(slowDisk: SlowDisk?) -> [AlarmTracker.Cause] {
+/// Finds the problems of this node outside of its game and its store. If its scaler is the active one, it also
+/// finds the problems of scaling.
+struct NodeCauses: Sendable {
+    let scaler: ScalerRuntime?
+    let audit: AuditTrail
+    let certificates: Certificates
+    let board: AlarmBoard
+
+    func all(in snapshot: ClusterSnapshot) -> [AlarmTracker.Cause] {
+        let name = snapshot.own.name
         var causes = scaler?.status?.causes(at: .now) ?? []
-        if let fault = audit?.fault {
+        if let fault = audit.log?.fault {
             causes.append(
                 .init(
                     .auditNotWritable,
                     "The audit log cannot be written, and operators' actions are refused: \(fault)."
                 ))
         }
-        if isKeyFileStale {
+        if snapshot.isKeyFileStale {
             causes.append(
                 .init(
                     .keyFileNotWritten,
                     "The key-file cannot be written and lacks the key in use: write the key there by "
                         + "hand and reload, or this node may be locked out after a restart."))
         }
-        for (kind, reason) in fileProblems.withLock({ $0 }).sorted(by: { $0.1 < $1.1 }) {
-            causes.append(.advising(kind, "The last valid content stays in use: \(reason)."))
+        causes += board.causes
+        if let cause = certificates.validity?.cause(at: SystemClock.seconds) {
+            causes.append(cause)
         }
-        if let cause = certificateValidity?.cause(at: SystemClock.seconds) { causes.append(cause) }
-        if case let options = waitingOptions.withLock({ $0 }), !options.isEmpty {
-            causes.append(.advising(.restartNeeded, Reloader.summary(ofWaiting: options) + "."))
-        }
-        if let disk = slowDisk {
+        if let disk = snapshot.slowDisk {
             causes.append(
                 .advising(
                     .diskSlow,

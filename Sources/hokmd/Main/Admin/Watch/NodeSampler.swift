@@ -1,11 +1,11 @@
-internal import Admin
 internal import Core
 internal import Gateway
 internal import Gossip
 internal import Link
+internal import Monitoring
 internal import NIOCore
 internal import NIOPosix
-import Platform
+internal import Platform
 internal import Policy
 internal import Rooms
 internal import Scaler
@@ -14,11 +14,22 @@ internal import Synchronization
 /// Measures this node's load once a second and publishes it for the scalers. Must be used on its
 /// event loop only.
 final class NodeSampler {
-    private let node: LocalNode
-    private let gossip: GossipService
-    private let alarms: AlarmWatch
+    /// What the sampler reads and writes.
+    struct Needs: Sendable {
+        let gossip: GossipService
+        let game: RunningGame
+        let scaler: ScalerRuntime?
+        let counted: NodeMetrics
+        let digests: SettingDigests
+        let alarms: AlarmWatch
+        let audit: AuditTrail
+        let reports: ReportStore
+        let history: SharedHistory
+        let connectionsMax: Int
+    }
+
+    private let needs: Needs
     private let groups = ControlGroups()
-    private let connectionsMax: Int
     private var window = FiguresWindow()
     /// The outage before this node's start, until its scaler runs.
     private var earlyOutage: Outage?
@@ -29,26 +40,16 @@ final class NodeSampler {
 
     private static let interval = TimeAmount.seconds(1)
 
-    private init(node: LocalNode, gossip: GossipService, alarms: AlarmWatch, connectionsMax: Int) {
-        self.connectionsMax = connectionsMax
-        self.node = node
-        self.gossip = gossip
-        self.alarms = alarms
-        latency = LatencyWindow(bounds: node.counted.commits.bounds)
-        writeTimes = LatencyWindow(bounds: node.counted.storeWrites.bounds)
+    private init(_ needs: Needs) {
+        self.needs = needs
+        latency = LatencyWindow(bounds: needs.counted.commits.bounds)
+        writeTimes = LatencyWindow(bounds: needs.counted.storeWrites.bounds)
     }
 
     /// Starts to measure. Cancelling the returned task stops it.
-    static func start(
-        _ node: LocalNode, gossip: GossipService, alarms: AlarmWatch, connectionsMax: Int,
-        on loop: any EventLoop
-    ) async throws -> RepeatedTask {
-        let sampler = try await loop.submit {
-            NIOLoopBound(
-                NodeSampler(
-                    node: node, gossip: gossip, alarms: alarms, connectionsMax: connectionsMax),
-                eventLoop: loop)
-        }.get()
+    static func start(_ needs: Needs, on loop: any EventLoop) async throws -> RepeatedTask {
+        let sampler = try await loop.submit { NIOLoopBound(NodeSampler(needs), eventLoop: loop) }
+            .get()
         return loop.scheduleRepeatedAsyncTask(initialDelay: .zero, delay: interval) { _ in
             sampler.value.rooms(on: loop).map { sampler.value.measure($0) }
         }
@@ -56,14 +57,14 @@ final class NodeSampler {
 
     /// The metrics of this node's rooms; nil if it runs none or is stopping.
     private func rooms(on loop: any EventLoop) -> EventLoopFuture<RoomsTotals?> {
-        guard case .running(let game) = node.phase, let rooms = game.rooms else {
+        guard case .running(let parts) = needs.game.phase, let rooms = parts.rooms else {
             return loop.makeSucceededFuture(nil)
         }
         return rooms.totals().map { RoomsTotals?.some($0) }.hop(to: loop)
     }
 
     private func measure(_ rooms: RoomsTotals?) {
-        node.audit?.reopenIfNeeded()
+        needs.audit.log?.reopenIfNeeded()
         var values: [Metric: Double] = [:]
         let process = ProcessMetrics.current
         let machine = Machine(groups)
@@ -78,28 +79,29 @@ final class NodeSampler {
         }
         values[.networkIn] = traffic.received
         values[.networkOut] = traffic.sent
-        values[.responseTime] = latency.add(node.counted.commits.counts)
-        let connections = node.game?.listener?.connections
+        values[.responseTime] = latency.add(needs.counted.commits.counts)
+        let connections = needs.game.listener?.connections
         values[.connections] =
             connections.map(Double.init) ?? rooms.map { Double($0.counters.players) }
         if let rooms { measure(rooms, into: &values) }
-        let snapshot = gossip.snapshot
+        let snapshot = needs.gossip.snapshot
         let own = snapshot.own
         let figures = figures(of: own, rooms, traffic, commitP99: values[.responseTime])
-        node.reports.storeOwn(
+        needs.reports.storeOwn(
             NodeReport(
                 node: own.name, instance: own.instance,
                 values: Dictionary(
                     values.map { ($0.key.rawValue, $0.value) }, uniquingKeysWith: { $1 }),
-                status: node.reportedStatus(
-                    cpu: values[.cpu], process: process, alarms: alarms.update(rooms).ofNode,
+                status: NodeReport.Status(
+                    listener: needs.game.listener, scaler: needs.scaler?.status,
+                    cpu: values[.cpu], process: process, alarms: needs.alarms.update(rooms).ofNode,
                     figures: figures)))
-        node.reports.removeAll(olderThan: .seconds(60), except: Set(snapshot.members.map(\.id)))
-        let (node, now) = (node, Int(SystemClock.nanoseconds / 1_000_000_000))
-        let outage = node.history.withLock {
-            $0.record(snapshot, node.reports, uptime: node.uptime, at: now)
+        needs.reports.removeAll(olderThan: .seconds(60), except: Set(snapshot.members.map(\.id)))
+        let outage = needs.history.record(snapshot, needs.reports)
+        guard let scaler = needs.scaler?.service else {
+            earlyOutage = earlyOutage ?? outage
+            return
         }
-        guard let scaler = node.scaler else { return earlyOutage = earlyOutage ?? outage }
         for case let each? in [earlyOutage.take(), outage] { scaler.record(each) }
     }
 
@@ -107,31 +109,32 @@ final class NodeSampler {
     private func figures(
         of own: ClusterMember, _ rooms: RoomsTotals?, _ traffic: TrafficTotals, commitP99: Double?
     ) -> NodeFigures {
-        let listener = node.game?.listener
+        let listener = needs.game.listener
         var figures = NodeFigures(
-            instance: own.instance, uptimeSeconds: Int(node.uptime / .seconds(1)),
+            instance: own.instance, uptimeSeconds: Int(needs.history.uptime / .seconds(1)),
             totals: ActivityCounts(rooms: rooms?.counters ?? RoomCounters(), gateway: listener))
         figures.commitP99Seconds = commitP99 == 0 ? nil : commitP99
         figures.machine = MachineMetrics.bootID
-        figures.downSeconds = node.history.withLock { $0.formerRun?.downSeconds }
-        figures.policy = node.scaler?.status?.edition
-        figures.settings = node.settingDigests.withLock { $0 }
-        figures.database = node.store?.meter.database
+        figures.downSeconds = needs.history.read { $0.formerRun?.downSeconds }
+        figures.policy = needs.scaler?.status?.edition
+        figures.settings = needs.digests.current
+        figures.database = needs.game.store?.meter.database
         figures.spectators = rooms?.spectators ?? 0
         figures.pausedPlayers = rooms?.pausedPlayers ?? 0
-        figures.connectionsMax = listener == nil ? 0 : connectionsMax
+        figures.connectionsMax = listener == nil ? 0 : needs.connectionsMax
         figures.awaitedServers = rooms?.storage.awaitedServers ?? []
-        let writeP99 = writeTimes.add(node.counted.storeWrites.counts)
-        if let store = node.store?.meter.totals, store.isListed {
+        let writeP99 = writeTimes.add(needs.counted.storeWrites.counts)
+        if let store = needs.game.store?.meter.totals, store.isListed {
             // The store does not record which rooms run. In these cases any may wait to be restored.
-            let view = gossip.snapshot.view
+            let view = needs.gossip.snapshot.view
             let mayWait = view?.servers.isEmpty == true || view?.store?.departed.isEmpty == false
             figures.store = NodeFigures.Store(
                 rooms: store.rooms, orphans: mayWait ? store.rooms : 0, bytes: store.bytes,
                 writeP99Seconds: writeP99 == 0 ? nil : writeP99)
         }
         window.add(
-            traffic, pause: node.counted.takeLongestPause(), uptime: node.uptime, to: &figures)
+            traffic, pause: needs.counted.takeLongestPause(), uptime: needs.history.uptime,
+            to: &figures)
         return figures
     }
 
@@ -144,7 +147,8 @@ final class NodeSampler {
         let now = ContinuousClock.now
         var threads = MachineMetrics.threadTimes
         // The comparison of policies uses only spare time. As load, it would cause a scale-out.
-        let idle = node.scaler?.idleThread.flatMap { threads.removeValue(forKey: $0) } ?? 0
+        let idle =
+            needs.scaler?.service?.idleThread.flatMap { threads.removeValue(forKey: $0) } ?? 0
         let cpu = cpu - Double(idle) / 1e9
         defer { last = (now, cpu, threads) }
         guard let last else { return }

@@ -1,30 +1,28 @@
-import Admin
 import Gateway
 import Link
+import Monitoring
 import Policy
 import Scaler
 
-/// Creates the summary of this node that every other node receives.
-extension LocalNode {
-    /// Nil unless this node has the active scaler.
-    var clusterFigures: ClusterFigures? { scaler?.status?.figures }
-
+extension NodeReport.Status {
+    /// The summary of this node that every other node receives.
+    ///
     /// - Parameters:
     ///   - cpu: the share of the available CPU time, from 0 to 1; nil if it was not measured.
     ///   - alarms: alarms about this node, which the others can't detect themselves.
-    func reportedStatus(
-        cpu: Double?, process: ProcessMetrics = .current, alarms: [Alarm] = [],
-        figures: NodeFigures? = nil
-    ) -> NodeReport.Status {
-        NodeReport.Status(
-            connections: game?.listener?.connections ?? 0,
+    init(
+        listener: PlayerListener?, scaler: ScalerStatus?, cpu: Double?,
+        process: ProcessMetrics = .current, alarms: [Alarm] = [], figures: NodeFigures?
+    ) {
+        self.init(
+            connections: listener?.connections ?? 0,
             cpuPermille: cpu.map { Int(($0 * 1_000).rounded()) },
-            memoryBytes: process.residentBytes, scaler: scaler?.status?.digest,
+            memoryBytes: process.residentBytes, scaler: scaler?.digest,
             alarms: alarms.map {
                 AlarmDigest(
                     name: $0.name, isCritical: $0.severity == .critical, text: $0.text,
                     ageSeconds: $0.ageSeconds)
-            }, figures: figures, cluster: clusterFigures)
+            }, figures: figures, cluster: scaler?.figures)
     }
 }
 

@@ -1,7 +1,8 @@
-import Admin
 internal import Core
-import Gossip
-import Rooms
+internal import Gossip
+internal import Monitoring
+internal import Rooms
+internal import Text
 
 /// Finds the problems with storing and restoring the rooms of this node.
 struct StorageCauses {

@@ -1,4 +1,5 @@
 import Gossip
+import Monitoring
 import Rooms
 
 /// A server that is a member of the cluster but gets no rooms, because a link to another node is

@@ -1,11 +1,12 @@
-import Admin
-import ArgumentParser
+internal import Admin
+internal import ArgumentParser
 internal import Core
-import Glibc
-import Gossip
-import JSON
-import Platform
-import PlayerProtocol
+internal import Glibc
+internal import Gossip
+internal import JSON
+internal import Platform
+internal import PlayerProtocol
+internal import Text
 
 /// `hokmd backup`: writes all that a lost machine needs to one file, while its node runs.
 struct BackupCommand: ParsableCommand {

@@ -1,7 +1,6 @@
 internal import Core
-import Delivery
-import Glibc
-import Platform
+internal import Glibc
+internal import Platform
 
 /// Format 1 of a backup: the line `hokmd backup 1`, and then chunks.
 ///
@@ -48,7 +47,7 @@ enum BackupFile {
     static let format = 1
 
     static func isBackup(_ path: String) -> Bool {
-        TextFile.content(path, bytesMax: title.utf8.count) == title
+        File.content(path, bytesMax: title.utf8.count) == title
     }
 
     /// Writes to a draft beside the file, and replaces the file only with a whole backup.

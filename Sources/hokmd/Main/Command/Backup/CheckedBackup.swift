@@ -1,9 +1,8 @@
-import ClusterStore
 internal import Core
-import Delivery
-import Glibc
-import Platform
-import StoreFile
+internal import Glibc
+internal import Platform
+internal import StoreMessages
+internal import StoreSQLite
 
 /// A backup whose every chunk is intact.
 struct CheckedBackup {

@@ -1,7 +1,7 @@
 import Admin
 import Glibc
-import Gossip
 import JSON
+import Keys
 import Platform
 import Scaler
 

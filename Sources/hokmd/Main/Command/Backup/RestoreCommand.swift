@@ -1,8 +1,9 @@
 import Admin
 import ArgumentParser
-import Delivery
+import Core
 import Glibc
 import Platform
+import StoreMessages
 import Text
 
 /// `hokmd restore`: makes a fresh machine the node of a backup.
@@ -134,7 +135,7 @@ struct RestoreCommand: ParsableCommand {
 
     private func list(_ orders: [SiteEntry], of manifest: BackupFile.Manifest) throws(Failure) {
         guard !orders.isEmpty, let folder = manifest.stateFolder else { return }
-        let lines = orders.map { "\($0.key)\t\(SiteEntry.text(seconds: $0.time))\n" }.joined()
+        let lines = orders.map { "\($0.key)\t\(RFC3339.text(seconds: $0.time))\n" }.joined()
         let path = "\(folder)/open-matches.tsv"
         try OwnedFile(private: path).write(Array(lines.utf8))
         print(

@@ -1,7 +1,7 @@
-import ClusterStore
-import Delivery
 import Gossip
-import Postgres
+import StoreMessages
+import StorePostgres
+import StoreRuntime
 
 /// Connects to the database of `store-url-file`, times a commit, and tests whether the node would accept its data.
 struct DatabaseCheck {

@@ -1,11 +1,12 @@
 import Admin
 import Core
 import Glibc
-import Gossip
+import Keys
 import Link
 import Platform
 import Policy
 import Sockets
+import Text
 
 /// Checks the files and folders that the configuration names.
 struct FilesCheck {

@@ -1,11 +1,12 @@
-import Admin
-import CKernel
+internal import Admin
+internal import CKernel
 internal import Core
-import Gateway
-import Glibc
-import Gossip
-import NIOCore
-import Platform
+internal import Gateway
+internal import Glibc
+internal import Gossip
+internal import Keys
+internal import NIOCore
+internal import Platform
 
 /// Checks what a node needs from the machine: ports, limits, the clock and randomness.
 struct MachineCheck {
@@ -130,7 +131,7 @@ struct MachineCheck {
     /// Checks how many players' connections the kernel queues until the node accepts them.
     private var acceptQueue: [CheckFinding] {
         // Some sandboxes hide the file.
-        let digits = TextFile.content("/proc/sys/net/core/somaxconn").filter { !$0.isWhitespace }
+        let digits = File.content("/proc/sys/net/core/somaxconn").filter { !$0.isWhitespace }
         guard settings.playersAddress != nil, let allowed = Int(digits) else { return [] }
         return [Self.acceptQueue(allowed: allowed)]
     }

@@ -1,6 +1,6 @@
 import Glibc
 import Policy
-import Scaler
+import Provisioners
 
 /// Checks whether the scaler may start and stop its servers through systemd.
 struct ProvisionerCheck {

@@ -1,5 +1,5 @@
 import Glibc
-import Gossip
+import Keys
 import Platform
 
 /// The cluster key of nodes that have no key file: one for each user and cluster on this machine.

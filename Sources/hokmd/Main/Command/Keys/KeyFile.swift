@@ -1,4 +1,4 @@
-import Gossip
+import Keys
 import Platform
 
 /// Reads and creates the file with the cluster's keys.

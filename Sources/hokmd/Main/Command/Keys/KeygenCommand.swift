@@ -1,6 +1,6 @@
 import ArgumentParser
-import Gossip
 import JSON
+import Keys
 
 /// `hokmd keygen`: creates a key for the nodes of a cluster.
 struct KeygenCommand: ParsableCommand {

@@ -3,6 +3,7 @@ import Glibc
 import Load
 import NIOCore
 import Platform
+import Text
 
 /// `hokmd load continuity`: starts a test cluster, and plays in it while servers are killed,
 /// drained, added and scaled.

@@ -1,5 +1,6 @@
 import Load
 import NIOCore
+import Text
 
 /// Formats the report of a load test for people.
 struct LoadScreen {

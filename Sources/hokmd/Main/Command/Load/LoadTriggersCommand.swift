@@ -5,6 +5,7 @@ import Load
 import NIOCore
 import NIOPosix
 import Policy
+import Text
 import YAML
 
 /// `hokmd load triggers`: creates the load that triggers each rule of a scaling policy, and checks

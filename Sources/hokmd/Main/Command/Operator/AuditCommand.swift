@@ -2,6 +2,7 @@ import Admin
 import ArgumentParser
 import Glibc
 import Platform
+import Text
 
 /// `hokmd audit`: lists and checks audit logs.
 struct AuditCommand: ParsableCommand {

@@ -1,5 +1,6 @@
 import Admin
 import ArgumentParser
+import Text
 
 /// `hokmd audit list`: prints the entries of an audit log that match a filter.
 struct AuditListCommand: ParsableCommand {

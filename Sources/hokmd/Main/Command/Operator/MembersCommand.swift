@@ -1,4 +1,5 @@
 import ArgumentParser
+import Monitoring
 
 /// `hokmd members`: lists the members of the cluster as gossip knows them.
 struct MembersCommand: ParsableCommand {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Core
 import Policy
 import Scaler
 import YAML

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Game
+import Text
 
 /// `hokmd rooms`: lists the rooms with their servers and the state of their matches.
 struct RoomsCommand: ParsableCommand {

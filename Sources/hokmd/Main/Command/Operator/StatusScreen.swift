@@ -1,4 +1,5 @@
-import Admin
+import Monitoring
+import Text
 
 /// Formats a node's status as one screen of text.
 struct StatusScreen {

@@ -1,6 +1,7 @@
 import Admin
 import ArgumentParser
 import Policy
+import Text
 
 /// `hokmd webhooks`: shows, tests and repeats the delivery of events to the site.
 struct WebhooksCommand: ParsableCommand {

@@ -1,4 +1,6 @@
 import ArgumentParser
+import Backtest
+import Core
 import Glibc
 import JSON
 import Policy

@@ -1,6 +1,7 @@
 import ArgumentParser
 import JSON
 import Policy
+import Text
 
 /// `hokmd policy check`: checks whether the scaler would accept a policy file.
 struct PolicyCheckCommand: ParsableCommand {

@@ -1,5 +1,6 @@
 import Glibc
 import Policy
+import Provisioners
 import Scaler
 import YAML
 

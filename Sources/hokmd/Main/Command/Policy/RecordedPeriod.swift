@@ -1,5 +1,6 @@
+import Backtest
+import Core
 import JSON
-import Policy
 import Scaler
 
 /// The part of a scaler's history that `hokmd policy backtest` replays.

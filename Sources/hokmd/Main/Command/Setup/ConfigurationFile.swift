@@ -1,6 +1,7 @@
 import Glibc
-import Gossip
+import Keys
 import Platform
+import Text
 
 /// A node's configuration file, for the commands that change it.
 struct ConfigurationFile {

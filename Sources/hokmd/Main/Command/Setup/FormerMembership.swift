@@ -1,10 +1,9 @@
 import Glibc
 import Gossip
-import Import
+import Monitoring
 import Platform
 import Scaler
-import Store
-import StoreFile
+import StoreSQLite
 
 /// Puts aside what ties a stopped machine to its cluster. No data is deleted.
 struct FormerMembership {

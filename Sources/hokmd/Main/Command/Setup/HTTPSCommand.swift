@@ -2,8 +2,8 @@ import Admin
 import ArgumentParser
 import Gateway
 import Glibc
-import Gossip
 import NIOCore
+import Platform
 import YAML
 
 /// `hokmd https`: gets a certificate through certbot, and moves the package's service to port 443.
@@ -103,7 +103,7 @@ struct HTTPSCommand: ParsableCommand {
 
     private func obtainCertificate(webroot: String) throws(Failure) {
         // An earlier release may have stored such a certificate.
-        let hasTestCertificate = TextFile.content(Self.renewal).split(separator: "\n").contains {
+        let hasTestCertificate = File.content(Self.renewal).split(separator: "\n").contains {
             $0.hasPrefix("server") && $0.firstRange(of: "staging") != nil
         }
         let policy =

@@ -1,6 +1,7 @@
 import Admin
 import ArgumentParser
-import Gossip
+import Keys
+import Link
 import Platform
 
 /// `hokmd invite`: prints the command that joins another machine to this node's cluster.

@@ -2,7 +2,9 @@ import Admin
 import ArgumentParser
 import Gateway
 import Gossip
+import Keys
 import NIOCore
+import Platform
 
 /// `hokmd join`: makes this machine a node of the cluster that issued an invitation.
 struct JoinCommand: ParsableCommand {

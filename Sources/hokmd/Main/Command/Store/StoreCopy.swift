@@ -1,6 +1,6 @@
-import ClusterStore
-import Delivery
-import StoreFile
+import Keys
+import StoreMessages
+import Text
 
 /// Reads all rows of a store page by page, to copy them or to compare them, and shows its progress.
 struct StoreCopy {

@@ -1,12 +1,12 @@
-import ClusterStore
 internal import Core
-import Delivery
-import Glibc
-import Gossip
-import Platform
-import Postgres
-import Store
-import StoreFile
+internal import Glibc
+internal import Gossip
+internal import Keys
+internal import Platform
+internal import StoreMessages
+internal import StorePostgres
+internal import StoreRuntime
+internal import StoreSQLite
 
 /// Copies the store of a stopped replica to PostgreSQL, or back. Every method blocks.
 ///

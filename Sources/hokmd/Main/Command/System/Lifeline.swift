@@ -3,7 +3,7 @@ import Gossip
 import NIOCore
 import NIOPosix
 import Platform
-import Scaler
+import Provisioners
 
 /// Stops a server when the scaler that launched it exits. The server's standard input is a pipe
 /// from the scaler, which closes when that process ends for any reason.

@@ -75,6 +75,6 @@ struct PortOwner: CustomStringConvertible {
     }
 
     private static func lines(_ file: String) -> [Substring] {
-        TextFile.content("/proc/\(file)", bytesMax: bytesMax).split(separator: "\n")
+        File.content("/proc/\(file)", bytesMax: bytesMax).split(separator: "\n")
     }
 }

@@ -28,11 +28,6 @@ enum TextFile {
         }
     }
 
-    /// The start of a file as text; empty if it can't be read.
-    static func content(_ path: String, bytesMax: Int = 64 << 10) -> String {
-        String(decoding: (try? File.read(path, bytesMax: bytesMax)) ?? [], as: UTF8.self)
-    }
-
     /// Reads at most `bytesMax` bytes of the file.
     static func read(_ path: String, bytesMax: Int) throws(SettingsError) -> [UInt8] {
         do { return try File.read(path, bytesMax: bytesMax) } catch {

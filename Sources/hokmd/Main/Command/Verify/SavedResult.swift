@@ -1,6 +1,6 @@
 import Game
 import JSON
-import Rooms
+import RoomMessages
 
 /// A match's result as a site has saved it. Reading it checks its seeds against their commitments,
 /// its score and winner against its hands, and all of it against its record.

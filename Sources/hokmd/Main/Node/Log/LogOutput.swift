@@ -1,6 +1,6 @@
-import Admin
 import Glibc
 import Logging
+import Monitoring
 import Platform
 import Synchronization
 

@@ -1,10 +1,10 @@
 internal import Core
-import Dispatch
-import Glibc
-import Logging
-import Platform
-import Policy
-import Scaler
+internal import Dispatch
+internal import Glibc
+internal import Logging
+internal import Platform
+internal import Policy
+internal import Scaler
 
 /// The file `clock` in a state directory, which carries `NodeClock` over a restart. It has the
 /// seconds since 1970 as text.

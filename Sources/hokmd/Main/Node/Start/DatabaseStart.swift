@@ -1,11 +1,11 @@
-import ClusterStore
 internal import Core
-import Delivery
-import Gossip
-import Logging
-import Postgres
-import Store
-import StoreFile
+internal import Gossip
+internal import Keys
+internal import Logging
+internal import StoreMessages
+internal import StorePostgres
+internal import StoreRuntime
+internal import StoreSQLite
 
 /// Ends a start for which `store-url-file` was set or removed, but the data was not moved. Every method blocks.
 ///
@@ -79,30 +79,5 @@ struct DatabaseStart {
 
     private func refusal(_ reason: String) -> Failure {
         Failure(.badConfiguration, "state directory \(folder): \(reason)")
-    }
-}
-
-extension Settings {
-    /// Nil without the option, and on a node that can't be a replica. Under systemd, a launched server has a state
-    /// directory and its scaler's configuration. It reads the file, which blocks.
-    func storeURL() throws(Failure) -> PostgresURL? {
-        guard let path = site.storeURLFile?.text, stateDirectory != nil, !isLaunched else {
-            return nil
-        }
-        do { return try PostgresURL(file: path) } catch {
-            throw Failure(.badConfiguration, "store-url-file \(path): \(error.reason)")
-        }
-    }
-
-    func postgresStore(
-        at url: PostgresURL, keyring: Keyring, timeLimit: Duration = PostgresSession.nodeTimeLimit
-    ) -> PostgresStore {
-        PostgresStore(
-            PostgresSession(url, timeLimit: timeLimit), sizeMax: site.resultsSize.bytes,
-            keyring: keyring)
-    }
-
-    func replicaFile(in folder: String, keyring: Keyring) -> ReplicaFile {
-        ReplicaFile(folder: folder, sizeMax: site.resultsSize.bytes, keyring: keyring)
     }
 }

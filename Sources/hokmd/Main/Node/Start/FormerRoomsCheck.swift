@@ -1,18 +1,15 @@
-import Gossip
-import Import
+import Keys
 import Logging
 import NIOCore
 import NIOPosix
-import Store
+import StoreMessages
+import StoreRuntime
+import StoreSQLite
+import Text
 
 /// Reads `rooms.db` for the import, and ends a start that would lose its rooms. It runs before gossip, so
 /// such a start changes nothing, and the next one has all rooms.
 struct FormerRoomsCheck {
-    struct Found: Sendable {
-        var rooms = FormerRooms()
-        /// Why rooms are missing.
-        var loss: String?
-    }
 
     let settings: Settings
     let keyring: Keyring
@@ -23,7 +20,7 @@ struct FormerRoomsCheck {
     private static let patience = Duration.seconds(10)
     private static let retryInterval = TimeAmount.milliseconds(200)
 
-    func run(log: Logger) async throws(Failure) -> Found {
+    func run(log: Logger) async throws(Failure) -> FoundRooms {
         let end = ContinuousClock.now + Self.patience
         var logged: StoreProblem?
         while true {
@@ -43,7 +40,7 @@ struct FormerRoomsCheck {
                 let loss = file.loss.map {
                     "\($0.description(for: FormerFiles.roomsName)); \(Quantities.counted(rooms, "room")) could be read"
                 }
-                return Found(rooms: file.rooms, loss: loss)
+                return FoundRooms(rooms: file.rooms, loss: loss)
             }
             throw refusal(
                 .badConfiguration,

@@ -1,8 +1,8 @@
-import Delivery
+import Core
 import Glibc
 import Gossip
 import Platform
-import Store
+import StoreSQLite
 
 /// The file `machine` in a state directory, which tells the original from a clone. Every call blocks.
 ///
@@ -45,7 +45,7 @@ struct MachineFile {
     }
 
     private var stored: [String] {
-        TextFile.content(folder + "/machine").split(separator: "\n").map(String.init)
+        File.content(folder + "/machine").split(separator: "\n").map(String.init)
     }
 
     private var traits: [String] {
@@ -53,11 +53,11 @@ struct MachineFile {
         let cards = ((try? Folder.names(in: "/sys/class/net")) ?? []).map { "/sys/class/net/\($0)" }
             .filter {
                 access($0 + "/device", F_OK) == 0
-                    && TextFile.content($0 + "/addr_assign_type") == "0\n"
+                    && File.content($0 + "/addr_assign_type") == "0\n"
             }
-            .map { TextFile.content($0 + "/address") }
+            .map { File.content($0 + "/address") }
         let lock = (try? File.identity(folder + "/lock")) ?? 0
-        return (["\(lock)", TextFile.content("/etc/machine-id")] + cards.sorted()).map {
+        return (["\(lock)", File.content("/etc/machine-id")] + cards.sorted()).map {
             String(ShortHash.number(of: Array("hokmd \($0)".utf8)), radix: 16)
         }
     }

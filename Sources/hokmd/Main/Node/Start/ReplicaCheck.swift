@@ -1,8 +1,8 @@
-import ClusterStore
 import Glibc
 import Gossip
-import Store
-import StoreFile
+import Keys
+import StoreMessages
+import StoreSQLite
 
 /// Ends a start whose settings would cost the data of the node's replica. It runs before gossip.
 /// Faults of the disk end no start: the node votes meanwhile, and the store waits or replaces it.

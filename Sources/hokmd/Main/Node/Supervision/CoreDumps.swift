@@ -1,5 +1,5 @@
 import CKernel
-import Scaler
+import Provisioners
 
 /// Prevents core dumps, which would write keys and players' cards to a file.
 enum CoreDumps {

@@ -10,7 +10,7 @@ enum FirstProcess {
     /// small init programs for containers.
     static var endsContainer: Bool {
         guard wasStartedByIt else { return isThisProcess }
-        let name = String(TextFile.content("/proc/1/comm").dropLast())
+        let name = String(File.content("/proc/1/comm").dropLast())
         return ["docker-init", "podman-init", "tini", "catatonit", "dumb-init"].contains(name)
     }
 

@@ -1,5 +1,5 @@
 internal import Core
-import Gossip
+internal import Gossip
 
 /// Decides which status messages the service manager receives, and when. It does no I/O.
 ///

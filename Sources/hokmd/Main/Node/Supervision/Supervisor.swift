@@ -1,15 +1,18 @@
 internal import Core
-import Gossip
-import Link
-import NIOCore
-import ServiceLifecycle
-import Synchronization
+internal import Gossip
+internal import Link
+internal import Monitoring
+internal import NIOCore
+internal import ServiceLifecycle
+internal import Synchronization
 
 /// Reports this node's state to the service manager. It sends the watchdog's heartbeat only after
 /// all event loops have run a task, so the heartbeats stop when one of them is blocked.
 final class Supervisor: Service {
     let manager: ServiceManager
-    private let node: LocalNode
+    private let game: RunningGame
+    private let loops: LiveLoops
+    private let reports: ReportStore
     private let gossip: GossipService
     private let mode: String
     private let state: Mutex<State>
@@ -29,11 +32,14 @@ final class Supervisor: Service {
     private static let unsentMax = 64
 
     init(
-        manager: ServiceManager, node: LocalNode, gossip: GossipService, mode: String,
+        manager: ServiceManager, game: RunningGame, loops: LiveLoops, reports: ReportStore,
+        gossip: GossipService, mode: String,
         isMain: Bool = true
     ) {
         self.manager = manager
-        self.node = node
+        self.game = game
+        self.loops = loops
+        self.reports = reports
         self.gossip = gossip
         self.mode = mode
         state = Mutex(
@@ -83,16 +89,16 @@ final class Supervisor: Service {
             return effects.contains(.probe)
         }
         guard mustProbe else { return }
-        node.loops.probe(on: gossip.eventLoop).whenComplete { _ in
+        loops.probe(on: gossip.eventLoop).whenComplete { _ in
             self.perform { $0.probeCompleted() }
         }
     }
 
     private var condition: Supervision.Condition {
         let snapshot = gossip.snapshot
-        let isRunning = if case .starting = node.phase { false } else { true }
-        var summary = "\(mode) \(node.name) is ready"
-        if let load = node.reports.load(of: snapshot.own.id) {
+        let isRunning = if case .starting = game.phase { false } else { true }
+        var summary = "\(mode) \(snapshot.own.name) is ready"
+        if let load = reports.load(of: snapshot.own.id) {
             summary += "; rooms \(load.rooms), players \(load.players)"
         }
         summary += "; nodes \(snapshot.present.count) of \(snapshot.members.count)"

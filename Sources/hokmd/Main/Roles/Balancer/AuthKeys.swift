@@ -1,8 +1,8 @@
-import Admin
 import Core
 import Gateway
 import Gossip
 import Logging
+import Monitoring
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -28,7 +28,7 @@ final class AuthKeys: Sendable {
     private let site: SiteOptions
     private let url: AuthKeysURL?
     private let timeScale: TimeScale
-    private let node: LocalNode
+    private let alarms: AlarmBoard
     private let log: Logger
     private let state = Mutex(State())
     private let isReading = Atomic(false)
@@ -40,9 +40,11 @@ final class AuthKeys: Sendable {
     private static let audienceWarning =
         "public keys without auth-audience also admit the tokens that their owner signs for other services"
 
-    init(_ settings: Settings, node: LocalNode, log: Logger) async throws(SettingsError) {
+    init(_ settings: Settings, alarms: AlarmBoard, revocations: RevocationFollower, log: Logger)
+        async throws(SettingsError)
+    {
         (site, url, timeScale) = (settings.site, AuthKeysURL(settings), settings.timeScale)
-        (self.node, self.log) = (node, log)
+        (self.alarms, self.log) = (alarms, log)
         var names = Authenticator.ClaimNames()
         (names.user, names.name) = (
             site.authUserClaim?.text ?? names.user, site.authNameClaim?.text ?? names.name
@@ -50,7 +52,7 @@ final class AuthKeys: Sendable {
         authenticator = Authenticator(
             mode: site.auth, keys: VerificationKeys(), issuer: site.authIssuer?.text,
             audience: site.authAudience?.text, names: names)
-        await node.revocations.attach(authenticator)
+        await revocations.attach(authenticator)
         if let path = site.authKeysFile?.text {
             let content = AuthKeysFile.read(path)
             let keys = try content.get().keys()
@@ -151,7 +153,7 @@ final class AuthKeys: Sendable {
             body(&state)
             authenticator.keys = state.file.keys.adding(state.url.keys)
             let problem = state.file.problem ?? state.url.problem
-            node.fileProblems.withLock { $0[.authKeysRefused] = problem }
+            alarms.post(.authKeysRefused, refusal: problem)
             guard site.authAudience == nil,
                 state.file.keys.hasPublicKey || state.url.keys.hasPublicKey,
                 !exchange(&state.hasWarned, with: true)

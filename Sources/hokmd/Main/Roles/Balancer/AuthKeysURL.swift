@@ -1,4 +1,4 @@
-import Delivery
+import Core
 import Game
 import Gateway
 import HTTPClient

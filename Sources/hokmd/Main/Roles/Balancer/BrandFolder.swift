@@ -1,6 +1,6 @@
-import Admin
 import Gateway
 import Logging
+import Monitoring
 import Synchronization
 
 /// Loads the operator's brand into the web client, and again whenever its folder changes.
@@ -37,7 +37,7 @@ final class BrandFolder: Sendable {
     }
 
     /// Reads the folder, which blocks. If it is missing or invalid, the previous brand stays.
-    func reloadIfChanged(on node: LocalNode) {
+    func reloadIfChanged(reportingTo alarms: AlarmBoard) {
         latest.withLockIfAvailable { latest in
             let files = Result { () throws(BrandError) in try BrandFiles(folder: path) }
             guard files != latest else { return }
@@ -45,10 +45,10 @@ final class BrandFolder: Sendable {
             do throws(BrandError) {
                 try apply(files.get())
                 log.notice("brand reloaded")
-                node.fileProblems.withLock { $0[.brandRefused] = nil }
+                alarms.post(.brandRefused, refusal: nil)
             } catch {
                 log.error("brand refused", metadata: ["reason": "\(error)"])
-                node.fileProblems.withLock { $0[.brandRefused] = error.description }
+                alarms.post(.brandRefused, refusal: error.description)
             }
         }
     }

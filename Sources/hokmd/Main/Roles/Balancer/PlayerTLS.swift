@@ -1,8 +1,9 @@
-import Admin
 import Gateway
 import Gossip
+import Keys
 import Link
 import Logging
+import Monitoring
 import NIOCore
 import NIOPosix
 import Platform

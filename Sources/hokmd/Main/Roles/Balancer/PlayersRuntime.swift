@@ -1,11 +1,14 @@
 internal import Core
 internal import Gateway
 internal import Gossip
+internal import Keys
 internal import Link
 internal import Logging
+internal import Monitoring
 internal import NIOCore
 internal import NIOPosix
 internal import PlayerProtocol
+internal import RoomMessages
 internal import Rooms
 internal import Sockets
 internal import Synchronization
@@ -18,118 +21,114 @@ struct PlayersRuntime {
     let address: HostPort
     let acmeWebroot: String?
     private let group: SocketLoopGroup
-    private let links: GatewayLoops
+    private let links = GatewayLoops()
     private let report: CounterReport
     private let reporting: RepeatedTask
     private let refreshing: RepeatedTask?
     private let moderating: RepeatedTask
     private let live: LiveLoops
     private let rooms: RoomsService?
-    private let numbers: GatewayNumbers
+    private let numbers = GatewayNumbers()
     private let generation: UInt8
 
     /// How often refusals are logged.
     private static let reportInterval = TimeAmount.seconds(60)
-    /// How often the files of the word filter, the brand and the auth keys are read.
-    private static let moderationInterval = Duration.seconds(2)
 
-    /// - Parameter rooms: the rooms of this process; nil if it runs none.
-    static func start(
-        _ settings: Settings, at players: HostPort, rooms: RoomsService?, tokens: SeatTokens,
-        keyring: Keyring, gossip: GossipService, node: LocalNode,
-        inheritance: NodeInheritance.Players?, log: Logger
-    ) async throws -> PlayersRuntime {
-        let group = SocketLoopGroup(
-            count: inheritance?.listeners.count
-                ?? (settings.loops == 0 ? Machine().threads : settings.loops))
-        let loops = GatewayLoops()
-        let numbers = GatewayNumbers()
-        do {
-            let tls = try (settings.playersTLS ? settings.certificate() : nil).map {
-                try PlayerTLS(
-                    $0, keyring: keyring, timeScale: gossip.timeScale,
-                    usesOwnRecords: settings.tlsOwnRecords, counted: node.counted,
-                    log: log)
-            }
-            if let tls { node.register(tls) }
-            let moderation = Moderation(limits: settings.gatewayLimits)
-            let words = try settings.wordFilterPath.map {
-                try WordFilterFile(path: $0, moderation: moderation, log: log)
-            }
-            let keys =
-                settings.checksTokens ? try await AuthKeys(settings, node: node, log: log) : nil
-            if let keys { node.metrics.collect { [keys.metric] } }
-            var limits = settings.gatewayLimits
-            limits.overload = settings.rooms.overload
-            if keys != nil { limits.gameMessageBytesMax += Authenticator.tokenBytesMax }
-            var routes = Routes(
-                origins: settings.originPolicy, echo: settings.echo,
-                notReadyReason: { gossip.snapshot.notReadyReason })
-            routes.site = settings.webSite
-            let brand = try settings.brandPath.map {
-                try BrandFolder(path: $0, site: routes.site, log: log)
-            }
-            routes.unhealthyReason = { node.loops.hangReason }
-            routes.loads = { node.reports.loads(within: RoomServer.reportInterval * 3) }
-            let listener = try await PlayerListener.start(
-                host: players.host, port: players.port, inherited: inheritance?.listeners,
-                group: group,
-                limits: limits,
-                routes: routes,
-                timeScale: gossip.timeScale, secure: tls?.secure, log: log
-            ) { loop in
-                let number = numbers.next()
-                var identity = settings.linkIdentity(.gateway, of: gossip)
-                identity.loop = UInt16(clamping: number.rawValue)
-                if let inheritance {
-                    identity.instance = inheritance.linkInstance
-                    identity.loop &+= UInt16(inheritance.generation) &* GatewayLinks.loopsPerProcess
-                }
-                let local = rooms.map { InProcessServer(rooms: $0, gateway: number) }
-                let links = try GatewayLinks(
-                    eventLoop: loop.eventLoop, identity: identity, keyring: keyring,
-                    gossip: gossip, reports: node.reports, local: local, logger: log)
-                let sessions = PlayerSessions(
-                    loop: loop, servers: links, tokens: tokens, hold: loop.limits.holdTimeMax,
-                    moderation: moderation, authenticator: keys?.authenticator ?? .off)
-                rooms?.register(number, sessions.port(of: links.own))
-                if inheritance != nil { links.keepInstance() }
-                links.start(sessions)
-                loops.add(links, on: loop.eventLoop)
-                return sessions
-            }
-            let address = HostPort(
-                host: listener.address.ipAddress ?? players.host,
-                port: listener.address.port ?? players.port)
-            log.info(
-                "listening",
-                metadata: ["players": "\(address.text)", "tls": tls == nil ? "no" : "yes"])
-            gossip.update { $0.playerPort = UInt16(clamping: address.port) }
-            let report = CounterReport(listener: listener, log: log)
-            let reporting = group.next().scheduleRepeatedTask(
-                initialDelay: reportInterval, delay: reportInterval
-            ) { _ in report.log() }
-            let moderating = group.next().scheduleRepeatedTask(
-                initialDelay: .zero, delay: gossip.timeScale.amount(moderationInterval)
-            ) { _ in
-                moderation.expire(now: gossip.timeScale.instant(.now()))
-                if let words { NIOThreadPool.singleton.submit { _ in words.reloadIfChanged() } }
-                if let brand {
-                    NIOThreadPool.singleton.submit { _ in brand.reloadIfChanged(on: node) }
-                }
-                keys?.refresh()
-            }
-            node.loops.add(group)
-            return PlayersRuntime(
-                listener: listener, address: address, acmeWebroot: settings.acmeWebroot?.text,
-                group: group, links: loops, report: report,
-                reporting: reporting, refreshing: tls?.startReloading(gossip, on: group.next()),
-                moderating: moderating, live: node.loops, rooms: rooms, numbers: numbers,
-                generation: inheritance?.generation ?? 0)
-        } catch {
+    /// What the gateway needs of the node.
+    struct Needs: Sendable {
+        let settings: Settings
+        let gossip: GossipService
+        let keyring: Keyring
+        let tokens: SeatTokens
+        let reports: ReportStore
+        let instruments: Instruments
+        let certificates: Certificates
+        let revocations: RevocationFollower
+        /// The rooms of this process; nil if it runs none.
+        let rooms: RoomsService?
+        let inheritance: NodeInheritance.Players?
+        let log: Logger
+    }
+
+    static func start(at players: HostPort, _ needs: Needs) async throws -> PlayersRuntime {
+        let loops = needs.settings.loops == 0 ? Machine().threads : needs.settings.loops
+        let group = SocketLoopGroup(count: needs.inheritance?.listeners.count ?? loops)
+        do { return try await PlayersRuntime(at: players, on: group, needs) } catch {
             try? await group.shutdownGracefully()
             throw error
         }
+    }
+
+    private init(at players: HostPort, on group: SocketLoopGroup, _ needs: Needs) async throws {
+        let settings = needs.settings
+        let gossip = needs.gossip
+        let tls = try (settings.playersTLS ? settings.certificate() : nil).map {
+            try needs.certificates.load($0, usesOwnRecords: settings.tlsOwnRecords)
+        }
+        let files = try await SiteFiles(
+            settings, alarms: needs.instruments.alarms, revocations: needs.revocations,
+            log: needs.log)
+        if let keys = files.keys { needs.instruments.metrics.collect { [keys.metric] } }
+        var limits = settings.gatewayLimits
+        limits.overload = settings.rooms.overload
+        if files.keys != nil { limits.gameMessageBytesMax += Authenticator.tokenBytesMax }
+        var routes = Routes(
+            origins: settings.originPolicy, echo: settings.echo,
+            notReadyReason: { gossip.snapshot.notReadyReason })
+        routes.site = files.site
+        routes.unhealthyReason = { needs.instruments.loops.hangReason }
+        routes.loads = { needs.reports.loads(within: RoomServer.reportInterval * 3) }
+        listener = try await PlayerListener.start(
+            host: players.host, port: players.port, inherited: needs.inheritance?.listeners,
+            group: group, limits: limits, routes: routes, timeScale: gossip.timeScale,
+            secure: tls?.secure, log: needs.log
+        ) { [links, numbers] loop in
+            try Self.makeSessions(on: loop, number: numbers.next(), addingTo: links, files, needs)
+        }
+        address = HostPort(
+            host: listener.address.ipAddress ?? players.host,
+            port: listener.address.port ?? players.port)
+        needs.log.info(
+            "listening",
+            metadata: ["players": "\(address.text)", "tls": tls == nil ? "no" : "yes"])
+        gossip.update { [port = address.port] in $0.playerPort = UInt16(clamping: port) }
+        report = CounterReport(listener: listener, log: needs.log)
+        reporting = group.next().scheduleRepeatedTask(
+            initialDelay: Self.reportInterval, delay: Self.reportInterval
+        ) { [report] _ in report.log() }
+        moderating = files.startReloading(on: group.next(), timeScale: gossip.timeScale)
+        live = needs.instruments.loops
+        live.add(group)
+        refreshing = tls?.startReloading(gossip, on: group.next())
+        self.group = group
+        acmeWebroot = settings.acmeWebroot?.text
+        rooms = needs.rooms
+        generation = needs.inheritance?.generation ?? 0
+    }
+
+    /// Creates the sessions of one event loop, with their links to the servers.
+    private static func makeSessions(
+        on loop: ConnectionLoop, number: GatewayID, addingTo all: GatewayLoops, _ files: SiteFiles,
+        _ needs: Needs
+    ) throws -> PlayerSessions {
+        var identity = needs.settings.linkIdentity(.gateway, of: needs.gossip)
+        identity.loop = UInt16(clamping: number.rawValue)
+        if let inheritance = needs.inheritance {
+            identity.instance = inheritance.linkInstance
+            identity.loop &+= UInt16(inheritance.generation) &* GatewayLinks.loopsPerProcess
+        }
+        let local = needs.rooms.map { InProcessServer(rooms: $0, gateway: number) }
+        let links = try GatewayLinks(
+            eventLoop: loop.eventLoop, identity: identity, keyring: needs.keyring,
+            gossip: needs.gossip, reports: needs.reports, local: local, logger: needs.log)
+        let sessions = PlayerSessions(
+            loop: loop, servers: links, tokens: needs.tokens, hold: loop.limits.holdTimeMax,
+            moderation: files.moderation, authenticator: files.keys?.authenticator ?? .off)
+        needs.rooms?.register(number, sessions.port(of: links.own))
+        if needs.inheritance != nil { links.keepInstance() }
+        links.start(sessions)
+        all.add(links, on: loop.eventLoop)
+        return sessions
     }
 
     /// The servers to which every event loop has a link.

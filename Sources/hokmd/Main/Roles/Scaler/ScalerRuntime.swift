@@ -1,15 +1,18 @@
-import Admin
+internal import Admin
 internal import Glibc
-import Gossip
-import Link
-import Logging
-import NIOCore
-import NIOPosix
-import Policy
-import Scaler
-import ServiceLifecycle
-import Sockets
-import Synchronization
+internal import Gossip
+internal import Keys
+internal import Link
+internal import Logging
+internal import Monitoring
+internal import NIOCore
+internal import NIOPosix
+internal import Policy
+internal import Provisioners
+internal import Scaler
+internal import ServiceLifecycle
+internal import Sockets
+internal import Synchronization
 
 /// The scaler of a node, with its event loop, its threads and its provisioner. It stops before the
 /// other services, so that it does not act on a cluster that this node is leaving. Launched servers
@@ -17,7 +20,10 @@ import Synchronization
 final class ScalerRuntime: Service {
     private let settings: Settings
     private let policy: InitialPolicy
-    private let node: LocalNode
+    private let reports: ReportStore
+    private let instruments: Instruments
+    private let audit: AuditTrail
+    private let siteEvents: SiteEvents
     private let gossip: GossipService
     private let keyring: Keyring
     private let log: Logger
@@ -59,12 +65,16 @@ final class ScalerRuntime: Service {
     }
 
     init(
-        _ settings: Settings, policy: InitialPolicy, node: LocalNode, gossip: GossipService,
-        keyring: Keyring, log: Logger
+        _ settings: Settings, policy: InitialPolicy, gossip: GossipService, keyring: Keyring,
+        reports: ReportStore, instruments: Instruments, audit: AuditTrail, siteEvents: SiteEvents,
+        log: Logger
     ) {
         self.settings = settings
         self.policy = policy
-        self.node = node
+        self.reports = reports
+        self.instruments = instruments
+        self.audit = audit
+        self.siteEvents = siteEvents
         self.gossip = gossip
         self.keyring = keyring
         self.log = log
@@ -73,6 +83,11 @@ final class ScalerRuntime: Service {
         disk.start()
         processes.start()
     }
+
+    /// Nil until the scaler runs.
+    var service: ScalerService? { running.withLock { $0.service } }
+
+    var status: ScalerStatus? { service?.status }
 
     func run() async throws {
         // Links use this node's instance number, which is final only now.
@@ -95,13 +110,12 @@ final class ScalerRuntime: Service {
         if policy.provisioner.type == .systemd { writeInheritedOptions() }
         let loop = SocketLoop()
         let service = try await ScalerService.start(
-            options, gossip: gossip, reports: node.reports, loop: loop, disk: disk, log: log)
-        node.loops.add(loop)
+            options, gossip: gossip, reports: reports, loop: loop, disk: disk, log: log)
+        instruments.loops.add(loop)
         running.withLock {
             $0.service = service
             service.setDryRun($0.isDryRun)
         }
-        node.scaler = service
         log.info(
             "scaler runs",
             metadata: [
@@ -124,7 +138,7 @@ final class ScalerRuntime: Service {
     }
 
     /// Reads the policy file again.
-    func reload() { running.withLock { $0.service }?.reload() }
+    func reload() { service?.reload() }
 
     func setDryRun(_ isDryRun: Bool) {
         running.withLock {
@@ -169,23 +183,24 @@ final class ScalerRuntime: Service {
     }
 
     private var ports: ScalerPorts {
-        let (node, hasAudit) = (node, settings.auditLog != nil)
+        let hasAudit = settings.auditLog != nil
+        let counted = instruments.counted
         return ScalerPorts(
-            auditAction: { event, fields in
-                guard let audit = node.audit else {
+            auditAction: { [audit] event, fields in
+                guard let audit = audit.log else {
                     // The admin service opens the audit log a moment after the start.
                     if hasAudit { throw Failure(.failed, "the audit log is not open yet") }
                     return
                 }
                 try await audit.record(AuditEvent(event, fields))
             },
-            auditEvent: { event, fields in node.audit?.note(AuditEvent(event, fields)) },
-            count: { action, outcome in
-                node.siteEvents.add(action, outcome)
+            auditEvent: { [audit] event, fields in audit.log?.note(AuditEvent(event, fields)) },
+            count: { [siteEvents] action, outcome in
+                siteEvents.add(action, outcome)
                 switch outcome {
-                case .done: node.counted.scalings.add()
-                case .failed: node.counted.scalingFailures.add()
-                case .unknown: node.counted.scalingsUnknown.add()
+                case .done: counted.scalings.add()
+                case .failed: counted.scalingFailures.add()
+                case .unknown: counted.scalingsUnknown.add()
                 }
             },
             provisioner: { self.makeProvisioner($0) },

@@ -2,6 +2,7 @@ import Core
 import Gossip
 import Load
 import NIOCore
+import Text
 
 /// Checks a server before it gets players: four simulated players play a match of one hand on it.
 /// The referee of `hokmd load` judges each message that they receive.

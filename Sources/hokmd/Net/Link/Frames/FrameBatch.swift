@@ -12,7 +12,7 @@ public struct FrameBatch<LinkFrame: BatchedFrame>: Equatable, Sendable {
     public var view: UInt64
     public var frames: [LinkFrame]
 
-    public init(view: UInt64, frames: [LinkFrame]) {
+    @inlinable public init(view: UInt64, frames: [LinkFrame]) {
         self.view = view
         self.frames = frames
     }
@@ -39,15 +39,12 @@ public enum SessionLimits {
     /// sent.
     public static let audienceMax = 4_096
     /// The size of a chat message: 200 Unicode scalars of four bytes.
-    static let chatBytesMax = 800
+    package static let chatBytesMax = 800
 }
 
 extension FrameBatch {
     /// Encodes frames in batches of at most `SessionLimits.batchBytesMax` bytes, in order.
-    @_specialize(where LinkFrame == GatewayFrame)
-    @_specialize(where LinkFrame == RoomFrame)
-    @_specialize(where LinkFrame == PeerFrame)
-    public static func encode(_ frames: [LinkFrame], view: UInt64) -> [[UInt8]] {
+    @inlinable public static func encode(_ frames: [LinkFrame], view: UInt64) -> [[UInt8]] {
         var batches: [[UInt8]] = []
         var writer = WireWriter(reserving: 512)
         FrameBatch(view: view, frames: frames).encode(using: &writer) { batch in
@@ -57,10 +54,7 @@ extension FrameBatch {
     }
 
     /// Does the same in the memory of `writer`, and passes each batch to `send`.
-    @_specialize(where LinkFrame == GatewayFrame)
-    @_specialize(where LinkFrame == RoomFrame)
-    @_specialize(where LinkFrame == PeerFrame)
-    func encode(using writer: inout WireWriter, _ send: (RawSpan) -> Void) {
+    @inlinable public func encode(using writer: inout WireWriter, _ send: (RawSpan) -> Void) {
         writer.removeAll()
         writer.varint(view)
         let headerBytes = writer.bytes.count
@@ -90,10 +84,7 @@ extension FrameBatch {
     }
 
     /// Replaces this batch, and reuses its memory.
-    @_specialize(where LinkFrame == GatewayFrame)
-    @_specialize(where LinkFrame == RoomFrame)
-    @_specialize(where LinkFrame == PeerFrame)
-    public mutating func decode(_ bytes: RawSpan) throws(WireError) {
+    @inlinable public mutating func decode(_ bytes: RawSpan) throws(WireError) {
         guard bytes.byteCount <= SessionLimits.batchBytesMax else { throw .tooLong }
         var reader = WireReader(bytes)
         view = try reader.varint()

@@ -1,9 +1,9 @@
-import FoundationEssentials
-import JSON
+internal import FoundationEssentials
+internal import JSON
 
 /// Why a JSON text is not the expected report. It names the member, as in `nodes[0].rooms`.
-struct ReportError: Error, CustomStringConvertible {
-    let description: String
+package struct ReportError: Error, CustomStringConvertible {
+    package let description: String
 
     fileprivate init(_ path: [any CodingKey], _ problem: String) {
         let parts = path.map { key in key.intValue.map { "[\($0)]" } ?? ".\(JSONName.name(of: key))"
@@ -14,7 +14,7 @@ struct ReportError: Error, CustomStringConvertible {
 
 extension Decodable {
     /// Reads what `encodedJSON` writes. Unknown members are ignored.
-    init(json: [UInt8]) throws(ReportError) {
+    package init(json: [UInt8]) throws(ReportError) {
         let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .custom { JSONName.property(for: $0.last?.stringValue ?? "") }
         do {

@@ -123,7 +123,7 @@ public struct NodeFigures: Equatable, Sendable {
         writer.byte(database == nil ? 0 : 1)
         guard let database else { return }
         writer.bytes(Array(database.address.utf8.prefix(Database.addressBytesMax)))
-        writer.flags([database.isUsable, database.hasTLS])
+        writer.bits([database.isUsable, database.hasTLS])
     }
 
     @_lifetime(reader: copy reader)
@@ -167,7 +167,7 @@ public struct NodeFigures: Equatable, Sendable {
         }
         guard reader.remaining > 0, try reader.count(max: 1) == 1 else { return }
         let address = try reader.bytes(max: Database.addressBytesMax)
-        let flags = try reader.flags(count: 2)
+        let flags = try reader.bits(count: 2)
         database = Database(address: String(decoding: address, as: UTF8.self))
         database?.isUsable = flags[0]
         database?.hasTLS = flags[1]

@@ -1,5 +1,4 @@
-internal import Core
-public import Game
+public import Core
 
 /// A public table at which a newcomer can get a seat, at once or at the next deal.
 public struct OpenTable: Equatable, Sendable {
@@ -11,7 +10,7 @@ public struct OpenTable: Equatable, Sendable {
         public init(name: String?, picture: UInt8) { (self.name, self.picture) = (name, picture) }
     }
 
-    public let room: RoomCode
+    public let room: RoomID
     public let target: Int
     /// 0 before the match.
     public let hand: Int
@@ -23,8 +22,14 @@ public struct OpenTable: Equatable, Sendable {
     /// A page shows a handful, and each load report of the lobby's server carries them.
     public static let listedMax = 12
 
+    // The limits of the game, which this target does not import. A test compares them.
+    static let targetMax = 25
+    static let seatsMax = 4
+    static let nameBytesMax = 96
+    static let pictureMax = 6
+
     public init(
-        room: RoomCode, target: Int, hand: Int, score: [UInt8], seats: Int, players: [Player]
+        room: RoomID, target: Int, hand: Int, score: [UInt8], seats: Int, players: [Player]
     ) {
         (self.room, self.target, self.hand) = (room, target, hand)
         (self.score, self.seats, self.players) = (score, seats, players)
@@ -32,8 +37,8 @@ public struct OpenTable: Equatable, Sendable {
 
     public var isRunning: Bool { hand > 0 }
 
-    func encode(into writer: inout WireWriter) {
-        writer.room(room)
+    package func encode(into writer: inout WireWriter) {
+        room.write(to: &writer)
         for number in [target, hand, seats] { writer.count(number) }
         writer.bytes(score)
         writer.count(players.count)
@@ -44,16 +49,17 @@ public struct OpenTable: Equatable, Sendable {
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
-        room = try reader.room()
-        target = try reader.count(max: TableOptions.targetRange.upperBound)
+    package init(from reader: inout WireReader) throws(WireError) {
+        room = try RoomID(from: &reader)
+        target = try reader.count(max: Self.targetMax)
         hand = try reader.count(max: Int(Int32.max))
-        seats = try reader.count(max: Seat.all.count)
-        score = try reader.bytes(max: Seat.all.count)
+        seats = try reader.count(max: Self.seatsMax)
+        score = try reader.bytes(max: Self.seatsMax)
         var players: [Player] = []
-        for _ in 0..<(try reader.count(max: Seat.all.count)) {
-            let name = try reader.name()
-            players.append(Player(name: name.isEmpty ? nil : name, picture: try reader.picture()))
+        for _ in 0..<(try reader.count(max: Self.seatsMax)) {
+            let name = try reader.text(maxBytes: Self.nameBytesMax)
+            let picture = UInt8(try reader.count(max: Self.pictureMax))
+            players.append(Player(name: name.isEmpty ? nil : name, picture: picture))
         }
         self.players = players
     }

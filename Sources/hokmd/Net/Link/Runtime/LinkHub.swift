@@ -1,5 +1,6 @@
 public import Core
 public import Gossip
+public import Keys
 public import Logging
 public import NIOCore
 public import Sockets

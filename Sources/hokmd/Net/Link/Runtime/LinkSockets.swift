@@ -1,6 +1,5 @@
 internal import Core
 internal import Glibc
-internal import Gossip
 internal import Logging
 internal import NIOCore
 internal import Platform

@@ -1,4 +1,4 @@
-internal import Gossip
+internal import Keys
 internal import Logging
 internal import NIOCore
 internal import Sockets

@@ -1,8 +1,8 @@
 internal import CEpoll
 internal import Glibc
-internal import Gossip
 package import Logging
 package import NIOCore
+internal import Platform
 
 /// Accepts TCP connections on a `SocketLoop`. Used on that loop only.
 package final class SocketListener: DescriptorOwner {

@@ -2,8 +2,8 @@ internal import CEpoll
 package import Core
 public import Dispatch
 internal import Glibc
-internal import Gossip
 public import NIOCore
+internal import Platform
 internal import Synchronization
 
 /// Collects output during a turn of its event loop and writes it at the end.

@@ -1,5 +1,4 @@
 internal import Glibc
-internal import Gossip
 package import NIOCore
 
 /// The user of a `StreamSocket`. It is never called from within its own `write` or `close`.

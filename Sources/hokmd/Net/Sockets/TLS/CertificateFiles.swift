@@ -1,6 +1,6 @@
 internal import COpenSSL
 internal import Glibc
-internal import Gossip
+internal import Keys
 internal import Synchronization
 
 /// The files of a certificate with its chain, and of its private key.

@@ -1,5 +1,4 @@
 public import Core
-internal import Gossip
 
 /// Limits how much of an event loop's time TLS handshakes take, so that many of them at once do not
 /// delay players' messages.

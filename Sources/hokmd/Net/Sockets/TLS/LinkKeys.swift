@@ -1,6 +1,6 @@
 internal import COpenSSL
 internal import Core
-public import Gossip
+public import Keys
 
 /// The TLS pre-shared keys of links, one for each of the cluster's keys (RFC 8446, section 2.2).
 ///

@@ -1,5 +1,4 @@
 internal import Core
-internal import Gossip
 public import Logging
 public import NIOCore
 

@@ -1,5 +1,5 @@
 internal import COpenSSL
-public import Gossip
+public import Keys
 internal import Synchronization
 
 /// The keys that encrypt TLS 1.3 session tickets.

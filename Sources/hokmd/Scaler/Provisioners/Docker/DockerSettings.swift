@@ -6,7 +6,7 @@ package struct DockerSettings: Equatable, Sendable {
     /// The engine's address; nil for `DOCKER_HOST` or the usual socket.
     var host: HTTPEndpoint?
     var tls: ClientTLS
-    var image: ContainerImage
+    package var image: ContainerImage
     /// The time for pulling a missing image; nil if it is not pulled.
     var pullTimeMax: Duration?
     var registryAuthFile: String?

@@ -1,5 +1,5 @@
 /// A reference to a container image: `REPOSITORY[:TAG][@DIGEST]`.
-struct ContainerImage: Equatable, Sendable, CustomStringConvertible {
+package struct ContainerImage: Equatable, Sendable, CustomStringConvertible {
     private var repository: Substring
     private var tag: Substring?
     private var digest: Substring?
@@ -26,7 +26,7 @@ struct ContainerImage: Equatable, Sendable, CustomStringConvertible {
 
     /// The version of hokmd in the image, if the tag has the form `1.2.3`. Tags such as `latest`
     /// and `1.2` move, and a digest overrides the tag.
-    var version: String? {
+    package var version: String? {
         guard digest == nil, let tag else { return nil }
         let numbers = tag.split(separator: ".", omittingEmptySubsequences: false)
         let isVersion =
@@ -54,7 +54,7 @@ struct ContainerImage: Equatable, Sendable, CustomStringConvertible {
             ? nil : "\(text) is not an image's tag, which has letters, digits, '-', '_' and '.'"
     }
 
-    var description: String {
+    package var description: String {
         "\(repository)\(tag.map { ":\($0)" } ?? "")\(digest.map { "@\($0)" } ?? "")"
     }
 }

@@ -1,5 +1,4 @@
 internal import HTTPClient
-internal import Link
 internal import NIOCore
 
 /// An HTTP client for the API of a container engine, with time limits and retries.

@@ -1,4 +1,5 @@
-import Policy
+internal import Policy
+internal import Provisioners
 
 /// Determines from the cluster and the provisioner's lists whether an action took effect. The
 /// answer to a call proves nothing.

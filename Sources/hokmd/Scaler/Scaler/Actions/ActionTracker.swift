@@ -1,4 +1,6 @@
-import Policy
+internal import Core
+internal import Policy
+internal import Provisioners
 
 /// Moves each action of the active scaler through its stages: audit log, call, retries, outcome.
 struct ActionTracker: Sendable {

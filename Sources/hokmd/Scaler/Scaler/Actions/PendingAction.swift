@@ -1,4 +1,5 @@
-import Policy
+internal import Core
+internal import Policy
 
 /// The progress of an action of the active scaler. A scaler that takes over starts its actions
 /// anew, with the same ids.

@@ -1,3 +1,5 @@
+package import Provisioners
+
 /// A change that the scaler requests: to launch, drain or terminate a server, or to give up a
 /// version.
 ///

@@ -1,4 +1,5 @@
-import Policy
+internal import Core
+internal import Policy
 
 /// Raises an alarm when its cause has lasted for a time, and ends it when the cause has been gone
 /// for a time.

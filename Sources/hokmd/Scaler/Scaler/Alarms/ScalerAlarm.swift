@@ -1,4 +1,5 @@
-package import Policy
+package import Core
+internal import Policy
 
 /// A condition that an operator should look at.
 ///

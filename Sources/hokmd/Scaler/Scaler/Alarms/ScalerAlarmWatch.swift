@@ -1,5 +1,7 @@
+internal import Core
 internal import Link
-import Policy
+internal import Policy
+internal import Text
 
 /// Finds the causes of the scaler's alarms, in the last decision and in the roster.
 struct ScalerAlarmWatch: Sendable {
@@ -74,13 +76,13 @@ struct ScalerAlarmWatch: Sendable {
         let waiting = roster.actions.blockedByAudit
         if waiting > 0 {
             causes[.auditFails] =
-                "The audit log cannot be written, so \(counted(waiting, "action")) of the scaler "
+                "The audit log cannot be written, so \(Quantities.counted(waiting, "action")) of the scaler "
                 + (waiting == 1 ? "waits." : "wait.")
         }
         let foreign = roster.inventory.foreignCount
         if foreign > 0 {
             causes[.foreignInstances] =
-                "The provisioner lists \(counted(foreign, "server")) that no scaler named, and the "
+                "The provisioner lists \(Quantities.counted(foreign, "server")) that no scaler named, and the "
                 + "scaler leaves them alone."
         }
         let stuck = roster.instances.filter {
@@ -116,9 +118,4 @@ struct ScalerAlarmWatch: Sendable {
         }
         return bad.isEmpty ? nil : bad.joined(separator: " ")
     }
-}
-
-/// `1 server`, `2 servers`.
-func counted(_ count: Int, _ noun: String) -> String {
-    "\(count) \(noun)\(count == 1 ? "" : "s")"
 }

@@ -1,3 +1,4 @@
+internal import Core
 internal import Policy
 
 /// The answer to `/v1/policies`: what each policy would have done in the last week.

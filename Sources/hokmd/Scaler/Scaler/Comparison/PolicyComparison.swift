@@ -1,3 +1,5 @@
+internal import Backtest
+internal import Core
 internal import Policy
 
 /// What each policy would have cost in the last seven days, from backtests on the scaler's history.

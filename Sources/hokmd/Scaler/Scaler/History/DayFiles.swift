@@ -1,3 +1,4 @@
+internal import Core
 internal import Glibc
 internal import Platform
 internal import Policy

@@ -1,4 +1,5 @@
-import Policy
+internal import Core
+internal import Policy
 
 /// The recent decisions of the policy, for reports and as the reason of actions.
 struct DecisionLog: Sendable {

@@ -1,4 +1,4 @@
-internal import Core
+package import Core
 package import Policy
 
 /// The load metrics of each second of the last hour. It also computes the means of each minute,

@@ -1,4 +1,4 @@
-import Policy
+internal import Policy
 
 /// The file format for the recorded minutes of a day: a header, then records of equal length, each
 /// with a checksum. Integers and floating-point numbers are little-endian. The numbers below are

@@ -1,3 +1,4 @@
+internal import Core
 internal import Policy
 
 /// The load of each minute of the last five weeks, for export as CSV. It stores one number for each

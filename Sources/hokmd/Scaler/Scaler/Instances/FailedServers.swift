@@ -1,4 +1,6 @@
-import Policy
+internal import Core
+internal import Policy
+internal import Provisioners
 
 /// Remembers failed servers that the scaler launched and that the provisioner no longer has.
 ///

@@ -1,6 +1,7 @@
 internal import Core
 internal import Gossip
-import Policy
+internal import Policy
+internal import Provisioners
 
 /// Has the voters fence each server before the scaler ends it, and lift the fence afterwards.
 ///

@@ -1,4 +1,6 @@
-package import Policy
+package import Core
+internal import Policy
+package import Provisioners
 
 /// A server that a scaler of this cluster launched, or that the provisioner listed. The scaler
 /// keeps one entry for each in its roster.

@@ -1,5 +1,7 @@
+internal import Core
 internal import Link
-import Policy
+internal import Policy
+internal import Provisioners
 
 /// The list of launched servers with their phases.
 ///

@@ -1,5 +1,6 @@
 internal import Core
 internal import Gossip
+internal import Provisioners
 
 /// Finds servers that no longer run although the view still contains them: gossip does not see
 /// them, and the provisioner does not list them.

@@ -1,5 +1,6 @@
-import Core
-package import Policy
+internal import Core
+internal import Policy
+internal import Provisioners
 
 /// Tracks which instances exist at the provisioner: requests its list regularly, and counts how
 /// often an instance was missing from it.
@@ -119,21 +120,4 @@ struct Listing: Equatable, Sendable {
     var ids: [InstanceID] { Array(instances.keys) }
 
     func has(_ id: InstanceID) -> Bool { instances[id] != nil }
-}
-
-/// An instance in a provisioner's list.
-package struct ListedInstance: Equatable, Sendable {
-    package var id: InstanceID
-    /// When it was launched, if the provisioner knows it.
-    package var launchedAt: Moment?
-    /// The version that it runs, if the provisioner knows it.
-    package var version: String?
-    /// Whether the engine is emptying its machine. The scaler then replaces it, and drains it.
-    package var mustLeave = false
-
-    package init(id: InstanceID, launchedAt: Moment? = nil, version: String? = nil) {
-        self.id = id
-        self.launchedAt = launchedAt
-        self.version = version
-    }
 }

@@ -1,5 +1,5 @@
-import Core
-import Policy
+internal import Core
+internal import Policy
 
 /// Whether this scaler is the active one, which launches and ends servers.
 ///

@@ -1,5 +1,7 @@
-import JSON
-import Policy
+internal import Core
+internal import JSON
+internal import Policy
+internal import Provisioners
 
 /// Encodes the scaler's state as JSON, for other scalers and for the state directory. Times are
 /// milliseconds since 1970. Fields that a newer version added are ignored.
@@ -101,7 +103,7 @@ extension Instance {
     }
 
     fileprivate init?(json: JSONValue) {
-        guard let name = json["id"]?.string, name.utf8.count <= ScalerLimits.nameBytesMax,
+        guard let name = json["id"]?.string, name.utf8.count <= InstanceID.nameBytesMax,
             let phase = json["phase"]?.string.flatMap(Phase.init),
             let since = Moment(json: json["since"]), let reason = json["reason"]?.string,
             let launchedAt = Moment(json: json["launchedAt"]),

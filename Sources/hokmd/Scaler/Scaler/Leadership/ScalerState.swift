@@ -1,3 +1,4 @@
+package import Core
 package import Policy
 
 /// The state that a scaler needs to take over from another one. The active scaler shares it. The

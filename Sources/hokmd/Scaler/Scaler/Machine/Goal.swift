@@ -1,5 +1,5 @@
 internal import Link
-import Policy
+internal import Policy
 
 /// What the policy asks of the launched servers at one moment: how many, and of which versions.
 ///

@@ -1,4 +1,5 @@
-import Policy
+internal import Core
+internal import Policy
 
 /// Passes the load and the results of launches to the `PolicyEngine`, which returns the target
 /// number of servers.

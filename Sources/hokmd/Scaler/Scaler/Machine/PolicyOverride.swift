@@ -1,6 +1,6 @@
-internal import Core
+package import Core
 internal import JSON
-package import Policy
+internal import Policy
 
 /// A policy that an operator selected in place of the one that the file selects.
 package struct PolicyOverride: Equatable, Sendable {

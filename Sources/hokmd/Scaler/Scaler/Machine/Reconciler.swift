@@ -1,4 +1,4 @@
-import Policy
+internal import Policy
 
 /// Adds launches to the roster and drains servers, until as many run as the goal asks for.
 struct Reconciler {

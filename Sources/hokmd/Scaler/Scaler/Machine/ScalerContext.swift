@@ -1,4 +1,5 @@
-import Policy
+internal import Core
+internal import Policy
 
 /// The time and the settings that all parts of `ScalerMachine` read, and the output that they write.
 struct ScalerContext: Sendable {

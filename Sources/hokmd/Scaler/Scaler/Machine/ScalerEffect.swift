@@ -2,6 +2,7 @@ package import Core
 package import Gossip
 package import Link
 package import Policy
+package import Provisioners
 
 /// A task that `ScalerMachine` gives to `ScalerNode`.
 package enum ScalerEffect: Equatable, Sendable {

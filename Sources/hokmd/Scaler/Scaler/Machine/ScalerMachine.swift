@@ -3,6 +3,7 @@ internal import Gossip
 internal import JSON
 internal import Link
 package import Policy
+package import Provisioners
 
 /// Decides which servers to launch and which to end, so that as many run as the scaling policy asks
 /// for.

@@ -1,4 +1,6 @@
+package import Core
 package import Policy
+package import Provisioners
 
 /// The state of the scaler, for `/v1/scaling`, `hokmd status` and metrics.
 package struct ScalerReport: Equatable, Sendable {

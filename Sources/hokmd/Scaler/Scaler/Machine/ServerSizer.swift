@@ -1,5 +1,6 @@
+internal import Core
 internal import Link
-import Policy
+internal import Policy
 
 /// Determines the most players that a server should carry, for `playersPerInstance: auto`: what the
 /// `CapacityLearner` has measured, but no more than the servers' `capacity`.

@@ -1,3 +1,4 @@
+package import Core
 package import Policy
 
 /// The current policy, and the result of the last attempt to reload its file.

@@ -2,6 +2,7 @@ package import Core
 package import Gossip
 package import Link
 package import Policy
+package import Provisioners
 
 extension ScalerNode {
     /// A task that a `ScalerNode` gives to its shell.

@@ -1,7 +1,8 @@
 package import Core
 internal import Gossip
 package import Link
-package import Policy
+internal import Policy
+internal import Provisioners
 package import YAML
 
 /// Everything that the scaler of one node decides: events and the time go in, effects come out.

@@ -1,5 +1,7 @@
+package import Backtest
+package import Core
 package import JSON
-package import Policy
+internal import Policy
 
 /// The demand and the cost of each recorded minute of the last 35 days, for backtests and forecasts.
 package struct DemandHistory: Equatable, Sendable {

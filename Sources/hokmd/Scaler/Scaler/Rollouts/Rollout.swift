@@ -1,3 +1,4 @@
+internal import Core
 internal import Policy
 
 /// The progress of one replacement of the launched servers by servers of another version.

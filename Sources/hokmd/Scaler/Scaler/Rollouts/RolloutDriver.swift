@@ -1,5 +1,7 @@
+internal import Core
 internal import Link
 internal import Policy
+internal import Provisioners
 
 /// Moves a rollout through the phases that `RolloutStep` decides, and gives its servers their roles.
 struct RolloutDriver: Sendable {

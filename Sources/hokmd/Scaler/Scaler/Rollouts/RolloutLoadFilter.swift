@@ -1,4 +1,4 @@
-import Policy
+internal import Policy
 
 /// Removes the effects of a rollout from the load that the scaling policy sees.
 struct RolloutLoadFilter: Sendable {

@@ -1,4 +1,6 @@
+internal import Core
 package import Policy
+internal import Text
 
 /// A rollout as operators see it, in `/v1/rollout`, the metrics and the audit log.
 package struct RolloutStatus: Equatable, Sendable {
@@ -63,19 +65,19 @@ package struct RolloutStatus: Equatable, Sendable {
         switch rollout.phase {
         case .starting:
             return "Starting \(version): \(step.new.serving.count) of "
-                + "\(counted(step.wantedNew, "server")) ready."
+                + "\(Quantities.counted(step.wantedNew, "server")) ready."
         case .checking: return "The servers of \(version) play synthetic matches."
         case .observing:
             let part =
                 step.share.map {
                     $0 < 1 ? "\(Int(($0 * 100).rounded())) % of the new rooms" : "all rooms"
                 }
-                ?? counted(step.new.serving.count, "server")
+                ?? Quantities.counted(step.new.serving.count, "server")
             let left = step.policy.observe - step.comparison.observed
             let requests = step.missingRequests
             let rest =
                 left <= .zero && requests > 0
-                ? counted(requests, "request") : seconds(left)
+                ? Quantities.counted(requests, "request") : seconds(left)
             return
                 "\(version) \(step.share == nil ? "runs on" : "gets") \(part), and is compared for another \(rest)."
         case .replacing: return "Old servers hand their rooms to \(version)."

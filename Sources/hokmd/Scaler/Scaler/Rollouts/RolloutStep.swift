@@ -1,5 +1,7 @@
+internal import Core
 internal import Link
-import Policy
+internal import Policy
+internal import Text
 
 /// Decides what a rollout needs now: how many servers of each version, their shares of the rooms,
 /// and the next phase. All of it follows from the present number of wanted servers, so the cluster
@@ -103,7 +105,7 @@ struct RolloutStep {
         guard rollout.phase.movesForward, rollout.failure == nil else { return nil }
         let losses = rollout.losses
         if losses.newCrashes > losses.oldCrashes + policy.tolerance.crashes {
-            return "\(counted(losses.newCrashes, "new server")) crashed, against "
+            return "\(Quantities.counted(losses.newCrashes, "new server")) crashed, against "
                 + "\(losses.oldCrashes) of the old ones"
         }
         return comparison.worseFor >= policy.tolerance.duration

@@ -1,4 +1,6 @@
-import Policy
+internal import Core
+internal import Policy
+internal import Provisioners
 
 /// Tracks the synthetic matches on the new servers of a blue-green release.
 struct ServerChecks: Sendable {

@@ -1,4 +1,6 @@
-import Policy
+internal import Core
+internal import Policy
+internal import Provisioners
 
 /// The requests that a set of servers handled in some seconds, and how well.
 struct TrafficSample: Equatable, Sendable {

@@ -1,4 +1,4 @@
-import Policy
+internal import Policy
 
 /// Compares the errors and response times of a rollout's new servers with those of the old ones.
 ///

@@ -1,3 +1,4 @@
+internal import Core
 internal import Glibc
 internal import NIOPosix
 internal import Platform

@@ -1,3 +1,4 @@
+package import Core
 internal import Glibc
 internal import JSON
 internal import Platform

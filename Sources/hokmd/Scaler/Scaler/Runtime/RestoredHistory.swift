@@ -1,3 +1,4 @@
+internal import Core
 internal import Policy
 
 /// The history that a scaler holds in memory, read anew from its files after the clock has jumped.

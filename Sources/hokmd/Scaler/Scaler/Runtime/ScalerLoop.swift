@@ -1,10 +1,12 @@
 internal import Core
 internal import Gossip
+internal import Keys
 internal import Link
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import Policy
+internal import Provisioners
 internal import Sockets
 
 /// Runs a `ScalerNode` on an event loop: passes it the events of gossip, links, disk and

@@ -1,4 +1,4 @@
-package import Gossip
+package import Keys
 package import Link
 package import Policy
 

@@ -1,4 +1,5 @@
 package import Policy
+package import Provisioners
 
 /// The functions through which the scaler uses the rest of the program: the audit log, the metrics,
 /// the provisioners and the policy file.

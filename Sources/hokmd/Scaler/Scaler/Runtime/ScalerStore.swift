@@ -2,7 +2,7 @@ internal import Core
 internal import Glibc
 internal import JSON
 internal import Platform
-package import Policy
+internal import Policy
 
 /// Reads and writes the scaler's files in the state directory. Every call blocks on the disk, so
 /// none may be made on an event loop.
@@ -76,12 +76,4 @@ struct ScalerStore: Sendable {
         defer { file.close() }
         try file.write(bytes)
     }
-}
-
-extension Moment {
-    /// The wall-clock time, which schedules and seasonal forecasts use.
-    package static var now: Moment { Moment(milliseconds: SystemClock.milliseconds) }
-
-    /// The time that a check for expiry uses (`SteadyClock`).
-    static var earliest: Moment { Moment(seconds: NodeClock.now.earliest) }
 }

@@ -1,4 +1,5 @@
 internal import CSodium
+internal import Core
 internal import JSON
 internal import Link
 internal import Policy

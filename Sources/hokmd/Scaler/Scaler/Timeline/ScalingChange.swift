@@ -1,5 +1,7 @@
+internal import Core
 package import JSON
 internal import Policy
+internal import Text
 
 /// A change of the number of servers, with its evidence and its result.
 package struct ScalingChange: Equatable, Sendable {
@@ -31,11 +33,13 @@ package struct ScalingChange: Equatable, Sendable {
             switch state {
             case .starting, .draining: state.rawValue
             case .ready: "ready\(after)"
-            case .gone: (roomsMoved.map { "\(counted($0, "room")) moved, " } ?? "") + "gone\(after)"
+            case .gone:
+                (roomsMoved.map { "\(Quantities.counted($0, "room")) moved, " } ?? "")
+                    + "gone\(after)"
             case .failed: "failed\(after)"
             case .superseded: "superseded by a later decision"
             }
-        return "\(from + others) → \(counted(to + others, "server")): \(result)"
+        return "\(from + others) → \(Quantities.counted(to + others, "server")): \(result)"
     }
 }
 

@@ -1,4 +1,6 @@
+internal import Core
 internal import Policy
+internal import Provisioners
 
 /// Records the results of scalings, failed launches and rollbacks from the active scaler's roster.
 ///

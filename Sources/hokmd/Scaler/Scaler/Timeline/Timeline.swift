@@ -1,3 +1,4 @@
+internal import Core
 package import Policy
 
 /// The events of the last 35 days. It tracks which ones must be saved, and sent to other scalers.

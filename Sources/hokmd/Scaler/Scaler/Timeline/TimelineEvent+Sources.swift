@@ -1,6 +1,8 @@
+internal import Core
 internal import JSON
 internal import Link
 internal import Policy
+internal import Text
 
 /// Creates the events for decisions and for what nodes report.
 extension TimelineEvent {
@@ -39,7 +41,7 @@ extension TimelineEvent {
 
     /// - Parameter rooms: the number of rooms in the node's last report.
     init(failed node: String, rooms: Int?, at time: Moment) {
-        let detail = rooms.map { $0 > 0 ? " with \(counted($0, "room"))" : "" } ?? ""
+        let detail = rooms.map { $0 > 0 ? " with \(Quantities.counted($0, "room"))" : "" } ?? ""
         self.init(
             id: "failed:\(node):\(time.milliseconds)", at: time, kind: .failure,
             text: "\(node) failed\(detail)", node: node, group: Self.failedNodes)

@@ -1,5 +1,6 @@
+package import Core
 package import JSON
-package import Policy
+internal import Policy
 
 /// An event in the cluster's past, as it is stored. `TimelineFolding` joins related ones for readers.
 package struct TimelineEvent: Equatable, Sendable {

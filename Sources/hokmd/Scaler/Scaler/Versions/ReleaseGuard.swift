@@ -1,4 +1,5 @@
-import Policy
+internal import Core
+internal import Policy
 
 /// The policy's guard `badRelease`: watches servers with a new version, and rolls back a version
 /// whose servers fail. It MUST NOT be called during a rollout, which compares the versions itself.

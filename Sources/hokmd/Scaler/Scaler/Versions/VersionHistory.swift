@@ -1,4 +1,5 @@
-import Policy
+internal import Core
+internal import Policy
 
 /// The versions that launched servers ran. The first version ever seen is trusted, because there
 /// is none to go back to.

@@ -1,4 +1,5 @@
-package import Policy
+package import Core
+internal import Policy
 
 /// A version of hokmd that launched servers run, and whether it is trusted.
 package struct VersionRecord: Equatable, Sendable {

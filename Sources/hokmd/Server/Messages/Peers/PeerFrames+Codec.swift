@@ -1,6 +1,7 @@
 public import Core
 package import Game
 internal import Gossip
+public import Link
 
 extension PeerFrame: BatchedFrame {
     public var parts: [PeerFrame]? { nil }
@@ -134,7 +135,7 @@ extension PeerFrame: BatchedFrame {
                 try RoomCode(from: &reader), freeSeats: try reader.count(max: Seat.all.count))
         case .openTable:
             let table = try OpenTable(from: &reader)
-            self = .vacancy(table.room, freeSeats: try reader.count(max: Seat.all.count), table)
+            self = .vacancy(table.code, freeSeats: try reader.count(max: Seat.all.count), table)
         case .arrived: self = .arrived(SessionID(try reader.fixed()))
         case .poolMatch:
             let room = try RoomCode(from: &reader)
@@ -154,23 +155,10 @@ extension WireWriter {
     }
 }
 
-extension ServerInstance {
-    package func write(to writer: inout WireWriter) {
-        writer.fixed(id.rawValue)
-        writer.varint(instance)
-    }
-
-    @_lifetime(reader: copy reader)
-    package init(from reader: inout WireReader) throws(WireError) {
-        self.init(id: NodeID(rawValue: try reader.fixed()), instance: try reader.varint())
-    }
-}
-
 extension RoomCode {
     @_lifetime(reader: copy reader)
     package init(from reader: inout WireReader) throws(WireError) {
-        guard let code = RoomCode(number: try reader.fixed()) else { throw .badValue }
-        self = code
+        self.init(try RoomID(from: &reader))
     }
 }
 

@@ -1,5 +1,6 @@
 public import Game
 public import Gossip
+public import Link
 
 /// The messages that servers exchange about rooms. Each is sent together with the number of the
 /// sender's view.
@@ -112,4 +113,8 @@ public struct RoomOffer: Equatable, Sendable {
         self.validated = validated
         self.record = record
     }
+}
+
+extension OpenTable {
+    public var code: RoomCode { RoomCode(room) }
 }

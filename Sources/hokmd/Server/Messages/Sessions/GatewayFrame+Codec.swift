@@ -1,5 +1,6 @@
 public import Core
 internal import Game
+public import Link
 internal import PlayerProtocol
 internal import Requests
 

@@ -1,4 +1,5 @@
 public import Core
+public import Link
 internal import PlayerProtocol
 
 extension RoomFrame: BatchedFrame {

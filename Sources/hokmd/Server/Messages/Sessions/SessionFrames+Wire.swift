@@ -1,5 +1,6 @@
 internal import Core
 internal import Game
+internal import Link
 internal import PlayerProtocol
 
 /// The first byte of a frame, with the kind in the low four bits and flags in the high ones.

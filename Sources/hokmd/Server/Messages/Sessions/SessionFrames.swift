@@ -1,6 +1,7 @@
 internal import Core
 public import Game
 internal import Gossip
+public import Link
 public import PlayerProtocol
 public import Requests
 

@@ -1,5 +1,4 @@
 public import Core
-internal import Delivery
 public import Game
 internal import Link
 internal import PlayerProtocol
@@ -11,7 +10,7 @@ public struct MatchOrder: Equatable, Sendable {
         case user(String)
         case bot(BotStrength)
 
-        var user: String? { if case .user(let user) = self { user } else { nil } }
+        package var user: String? { if case .user(let user) = self { user } else { nil } }
     }
 
     /// What happens if a user does not come, leaves, or stays away.
@@ -35,14 +34,14 @@ public struct MatchOrder: Equatable, Sendable {
     public init(seats: [Place], digest: UInt64) { (self.seats, self.digest) = (seats, digest) }
 
     /// The options of the match's table, which has stand-ins and no host.
-    var tableOptions: TableOptions {
+    package var tableOptions: TableOptions {
         var table = TableOptions()
         (table.target, table.turnSeconds) = (options.target, options.turnSeconds)
         (table.houseRules, table.hasStandIn) = (options.houseRules, true)
         return table
     }
 
-    var userSeats: [Seat] { options.seats.filter { seats[$0.index].user != nil } }
+    package var userSeats: [Seat] { options.seats.filter { seats[$0.index].user != nil } }
 }
 
 /// A site's request about one match, for the server that owns `room`.
@@ -66,7 +65,7 @@ public struct MatchRequest: Equatable, Sendable {
     }
 
     /// The code to try if another room has the present one.
-    var nextCode: RoomCode { Self.code(of: id, after: UInt64(room.number)) }
+    package var nextCode: RoomCode { Self.code(of: id, after: UInt64(room.number)) }
 
     private static func code(of id: String, after key: UInt64) -> RoomCode {
         var writer = WireWriter()
@@ -97,7 +96,7 @@ public enum MatchAnswer: Equatable, Sendable {
 // MARK: Encoding, for links, records and the store
 
 extension MatchOrder {
-    func write(to writer: inout WireWriter) {
+    package func write(to writer: inout WireWriter) {
         options.encodeWhole(into: &writer)
         for place in seats {
             switch place {
@@ -116,7 +115,7 @@ extension MatchOrder {
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    package init(from reader: inout WireReader) throws(WireError) {
         (options, seats) = (try TableOptions(whole: &reader), [])
         for _ in options.seats {
             let (isBot, text) = (try reader.flags(count: 1)[0], try reader.user())
@@ -196,7 +195,7 @@ extension MatchAnswer {
 
 extension WireReader {
     @_lifetime(self: copy self)
-    mutating func user() throws(WireError) -> String {
+    package mutating func user() throws(WireError) -> String {
         try text(maxBytes: SignedUser.textBytesMax)
     }
 }

@@ -1,6 +1,5 @@
 internal import Core
-internal import Delivery
-internal import Game
+package import Game
 package import JSON
 internal import PlayerProtocol
 
@@ -45,21 +44,24 @@ package struct MatchRecord {
 
     // MARK: Writing
 
-    /// The record without its checksum; nil if the sheet has no journal.
-    static func body(of sheet: MatchSheet, _ identity: TableIdentity) -> [UInt8]? {
-        guard let journal = sheet.journal, let items = try? journal.items() else { return nil }
+    /// The record without its checksum; nil if the journal can't be read.
+    ///
+    /// - Parameter listed: the numbers of the hands that the result lists with their seeds.
+    package static func body(of journal: MatchJournal, listed: [Int], _ identity: TableIdentity)
+        -> [UInt8]?
+    {
+        guard let items = try? journal.items() else { return nil }
         var writer = WireWriter()
         writer.byte(version)
         journal.encode(into: &writer)
-        for case .deal(let hand, _) in items
-        where !sheet.hands.contains(where: { $0.number == hand }) {
+        for case .deal(let hand, _) in items where !listed.contains(hand) {
             writer.raw(identity.secret.subkey(hand).bytes)
         }
         return writer.bytes
     }
 
     /// The value of `record` for a result.
-    static func text(_ body: [UInt8], in result: JSONValue) -> String {
+    package static func text(_ body: [UInt8], in result: JSONValue) -> String {
         var writer = WireWriter()
         writer.bytes(body)
         digest(.object(result.members?.filter { $0.key != "record" } ?? []), into: &writer)
@@ -69,7 +71,7 @@ package struct MatchRecord {
     }
 
     /// The body of a result's record; nil if it has none, or the checksum is wrong.
-    static func body(in result: JSONValue) -> [UInt8]? {
+    package static func body(in result: JSONValue) -> [UInt8]? {
         guard let stated = result["record"]?.string,
             let bytes = Base64URL.decode(stated, count: stated.utf8.count * 3 / 4)
         else { return nil }
@@ -153,7 +155,7 @@ package struct MatchRecord {
                 hands[hands.count - 1].steps.append((events, makers[seat.index]))
             case .maker(let seat, let maker): makers[seat.index] = maker
             case .note(let seat, let note, let time):
-                let time = SiteEntry.text(seconds: time)
+                let time = RFC3339.text(seconds: time)
                 notes.append(
                     Note(type: note.rawValue, seat: seat.index, at: time, hand: hand, moves: moves))
             case .overflow:

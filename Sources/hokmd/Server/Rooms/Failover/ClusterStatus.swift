@@ -2,6 +2,7 @@ internal import Core
 internal import Game
 internal import Gossip
 internal import Link
+internal import RoomMessages
 
 /// A server's place in its cluster: the present and past views, and its connections to the others.
 struct ClusterStatus {

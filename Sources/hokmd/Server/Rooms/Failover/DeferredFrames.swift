@@ -1,5 +1,6 @@
 internal import Game
 internal import Link
+internal import RoomMessages
 
 /// Frames from nodes that have a newer view than this server. They wait until this server has
 /// installed that view.

@@ -1,5 +1,6 @@
 internal import Game
 internal import Link
+internal import RoomMessages
 
 /// From which copy a room continues on its new owner (docs/decisions/takeover.md).
 ///

@@ -1,6 +1,7 @@
 internal import Core
 internal import Game
 internal import Link
+internal import RoomMessages
 
 /// Collects the copies of the rooms that the current view assigns to this server, and continues each
 /// room from the newest one (docs/decisions/takeover.md).

@@ -3,6 +3,7 @@ public import Game
 public import Gossip
 public import Link
 public import PlayerProtocol
+public import RoomMessages
 
 /// Assigns seats to players who ask for any table, as a state machine without I/O. It runs on the
 /// server that owns the key `lobby`.
@@ -74,7 +75,7 @@ public struct Lobby {
         placement.install(view)
         for (room, vacancy) in vacancies where vacancy.owner != owner(of: room) { close(room) }
         tables.removeAll { [placement] in
-            $0.owner != placement.owner(of: PlacementKey(code: $0.table.room.number))
+            $0.owner != placement.owner(of: PlacementKey(code: $0.table.code.number))
         }
     }
 
@@ -243,16 +244,16 @@ public struct Lobby {
         guard preferences.acceptsRunning else { return nil }
         return tables.best(1) { entry in
             let table = entry.table
-            return table.isRunning && table.seats > vacancies[table.room]?.reserved ?? 0
+            return table.isRunning && table.seats > vacancies[table.code]?.reserved ?? 0
                 && preferences.accepts(target: table.target)
                 && (region == nil || placement.region(of: entry.owner) == region)
                 && isReachable(entry)
-        }.first?.room
+        }.first?.code
     }
 
     /// Whether the server that reported a table still runs it, and takes players.
     private func isReachable(_ entry: OpenTables.Entry) -> Bool {
-        entry.owner == owner(of: entry.table.room) && !placement.isFull(entry.owner)
+        entry.owner == owner(of: entry.table.code) && !placement.isFull(entry.owner)
     }
 
     /// The lowest code wins a tie, so that equal inputs give equal results.

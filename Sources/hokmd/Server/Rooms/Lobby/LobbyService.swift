@@ -3,6 +3,7 @@ internal import Game
 internal import Gossip
 internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// The part of a server that seats the players of `quick`: a lobby and a matchmaker. Every server
 /// has one, and that of the owner of `key` gets the players.

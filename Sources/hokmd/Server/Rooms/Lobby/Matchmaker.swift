@@ -3,6 +3,7 @@ internal import Game
 internal import Gossip
 internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// Forms whole tables from the users whose tokens state a pool, a party or a rating, as a state
 /// machine without I/O. It runs beside `Lobby`, and `Pairing` decides who sits together.

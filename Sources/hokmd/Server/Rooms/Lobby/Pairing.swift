@@ -1,4 +1,5 @@
 internal import Game
+internal import Keys
 internal import PlayerProtocol
 
 /// Decides which of the matchmaker's users sit at one table.

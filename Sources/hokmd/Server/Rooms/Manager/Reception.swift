@@ -2,6 +2,7 @@ internal import Core
 internal import Game
 internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// Lets sessions into the rooms of this server, opens new rooms, and answers for missing ones.
 struct Reception {

@@ -1,5 +1,6 @@
 public import Game
 public import Link
+public import RoomMessages
 
 /// What the caller of `RoomManager` has to carry out. The large case is `indirect`, so that the
 /// frequent ones are cheap to move.

@@ -3,6 +3,7 @@ internal import Game
 internal import Gossip
 public import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// All rooms of a server, as a state machine without I/O. It passes each event to the part whose job
 /// it is: `RunningRooms` runs rooms, `RoomCopies` copies them, `Takeovers` continues them from copies,

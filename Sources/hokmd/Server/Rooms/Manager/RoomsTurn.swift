@@ -1,6 +1,7 @@
 internal import Game
 internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// One turn of `RoomManager`: the time at which it runs, and what it produces.
 struct RoomsTurn {

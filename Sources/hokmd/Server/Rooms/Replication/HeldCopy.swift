@@ -1,5 +1,6 @@
 internal import Game
 internal import Link
+internal import RoomMessages
 
 /// The state of a room that this server holds but does not run: as its successor, or until the
 /// room's new owner has it.

@@ -1,6 +1,7 @@
 internal import Core
 internal import Game
 internal import Link
+internal import RoomMessages
 
 /// A running room together with the state of its copies on the successors and on disks.
 ///

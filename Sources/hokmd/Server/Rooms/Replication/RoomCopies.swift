@@ -1,6 +1,7 @@
 internal import Core
 internal import Game
 internal import Link
+internal import RoomMessages
 
 /// Keeps each room on the servers that the view names. It holds the copies of rooms that other servers
 /// run or will run, and gives the rooms of this server their successors.

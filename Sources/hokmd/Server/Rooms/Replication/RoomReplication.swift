@@ -1,6 +1,7 @@
 internal import Core
 internal import Game
 internal import Link
+internal import RoomMessages
 
 /// Tracks which revisions of one room its successors hold.
 ///

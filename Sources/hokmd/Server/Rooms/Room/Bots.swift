@@ -1,5 +1,5 @@
 internal import Game
-internal import Link
+internal import RoomMessages
 
 /// The bots of a room: when they take the free seats, and when and what they play.
 struct Bots {

@@ -1,7 +1,7 @@
 internal import Core
 internal import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// One table with its players and spectators, as a state machine without I/O.
 ///

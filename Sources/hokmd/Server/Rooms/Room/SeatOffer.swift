@@ -52,7 +52,7 @@ struct SeatOffer: Equatable {
             UInt8(clamping: room.position.score[$0])
         }
         let table = OpenTable(
-            room: room.code, target: target, hand: hand, score: score,
+            room: room.code.id, target: target, hand: hand, score: score,
             seats: freeSeats + lateSeats, players: players)
         return .vacancy(room.code, freeSeats: freeSeats, players.isEmpty ? nil : table)
     }

@@ -1,11 +1,14 @@
 internal import Core
 internal import Game
 internal import Gossip
+internal import Keys
 internal import Link
 internal import Logging
 internal import NIOCore
 internal import PlayerProtocol
+internal import RoomMessages
 internal import Sockets
+internal import StoreMessages
 
 /// Runs a `RoomServer` on an event loop: passes it events and the time, and carries out its
 /// effects. Confined to that loop.

@@ -1,11 +1,14 @@
 public import Core
 public import Game
 public import Gossip
+public import Keys
 public import Link
 public import Logging
 public import NIOCore
 public import PlayerProtocol
+public import RoomMessages
 public import Sockets
+package import StoreMessages
 
 /// Runs the rooms and the lobby of a server on one event loop. Gateways of the same process call it
 /// directly; gateways of other nodes and the other servers use links.
@@ -52,7 +55,7 @@ public final class RoomsService: RoomsPort {
     /// 0.
     public let linkAddress: Address
     private let loop: SocketLoop
-    let state: NIOLoopBound<RoomsLoop>
+    private let state: NIOLoopBound<RoomsLoop>
     private let subscription: ClusterSubscription
 
     /// - Parameters:
@@ -165,5 +168,17 @@ public final class RoomsService: RoomsPort {
     /// Sends a notice to every session in every room that runs here.
     public func announce(_ text: String) -> EventLoopFuture<Void> {
         loop.submit { self.state.value.announce(text) }
+    }
+}
+
+extension RoomsService: LocalServer {
+    package var presentInstance: ServerInstance { state.value.instance }
+
+    package func attach(_ store: some LocalStore) { state.value.store = store }
+
+    package func storeLink(isUp: Bool) { state.value.localStoreLink(isUp: isUp) }
+
+    package func receive(fromStore batch: FrameBatch<StoreFrame>) {
+        state.value.receiveLocally(.store(batch))
     }
 }

@@ -1,6 +1,7 @@
 internal import Core
 internal import DequeModule
 internal import Link
+internal import RoomMessages
 
 /// The gateways that are connected to a server, with the frames that wait in both directions.
 struct GatewayTable {

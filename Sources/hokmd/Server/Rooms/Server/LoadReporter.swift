@@ -3,6 +3,7 @@ internal import DequeModule
 internal import Game
 internal import Gossip
 internal import Link
+internal import RoomMessages
 
 /// Builds the load reports of a server, and exchanges reports with other nodes.
 struct LoadReporter {

@@ -1,6 +1,7 @@
 internal import Core
 internal import Gossip
 internal import Link
+internal import RoomMessages
 
 /// The two links between this server and another one: this server sends on the link that it dialled
 /// and receives on the one that it accepted.

@@ -1,6 +1,7 @@
 internal import Core
 internal import DequeModule
 internal import Link
+internal import RoomMessages
 
 /// The links of a server to all other servers, with the frames that wait for the end of the turn.
 struct PeerTable {

@@ -4,6 +4,7 @@ public import Game
 public import Gossip
 public import Link
 public import PlayerProtocol
+public import RoomMessages
 
 /// A game server as a state machine without I/O: its rooms, its lobby, and its links to gateways,
 /// scalers and other servers. `RoomsLoop` drives it in the product, and so does the simulator.

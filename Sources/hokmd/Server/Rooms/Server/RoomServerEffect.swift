@@ -1,8 +1,9 @@
-public import ClusterStore
 public import Core
 public import Game
 public import Gossip
 public import Link
+public import RoomMessages
+public import StoreMessages
 
 /// What the caller of `RoomServer` has to carry out. Large and rare cases are `indirect`, so that
 /// the frequent ones are cheap to move.

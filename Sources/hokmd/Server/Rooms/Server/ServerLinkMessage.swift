@@ -1,6 +1,7 @@
-public import ClusterStore
 public import Core
 public import Link
+public import RoomMessages
+public import StoreMessages
 
 /// A decoded frame that a server received on a link.
 ///

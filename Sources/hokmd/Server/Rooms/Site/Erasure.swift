@@ -1,5 +1,5 @@
-internal import Delivery
 internal import JSON
+internal import RoomMessages
 
 /// Takes a user's ID, name and chat lines out of the data of a result or another event.
 package enum Erasure {

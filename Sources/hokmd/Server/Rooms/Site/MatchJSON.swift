@@ -1,7 +1,8 @@
 internal import Core
-public import Delivery
 internal import Game
 internal import JSON
+internal import RoomMessages
+public import StoreMessages
 
 /// What the site gets to read about a match. These objects are written by hand, because `ref` must
 /// return byte for byte.
@@ -49,7 +50,9 @@ public enum MatchJSON {
 
     /// The match of a result.
     public static func ended(_ result: SiteEntry) -> [UInt8] {
-        object(id: result.key, room: result.room, state: "ended", ref: result.ref) {
+        object(
+            id: result.key, room: result.room.map(RoomCode.init), state: "ended", ref: result.ref
+        ) {
             $0.key("result")
             $0.raw(result.data)
         }
@@ -106,7 +109,7 @@ public enum MatchJSON {
         {
             SiteEntry(
                 key: id(match), event: type,
-                webhookID: SiteEntry.webhookID(.matchEnded, origin: origin(match)), room: code,
+                webhookID: SiteEntry.webhookID(.matchEnded, origin: origin(match)), room: code.id,
                 digest: placed?.order.digest ?? 0, fingerprint: fingerprint, time: room.wallClock,
                 ref: ref, data: data)
         }
@@ -129,12 +132,15 @@ public enum MatchJSON {
                 writer.member("reason", encoding: ending.reason.rawValue)
                 writer.member("winner", encoding: ending.winner?.index)
                 writer.member("score", encoding: ending.score)
-                let time = ending.reason == .lost ? nil : SiteEntry.text(seconds: ending.time)
+                let time = ending.reason == .lost ? nil : RFC3339.text(seconds: ending.time)
                 writer.member("ended_at", encoding: time)
                 writer.member("seats", encoding: seats(sheet.places))
                 writer.member("hands", encoding: hands(of: sheet, identity))
             }
-            let body = ending.reason == .lost ? nil : MatchRecord.body(of: sheet, identity)
+            let journal = ending.reason == .lost ? nil : sheet.journal
+            let body = journal.flatMap {
+                MatchRecord.body(of: $0, listed: sheet.hands.map(\.number), identity)
+            }
             let fields = try? JSONValue.parse(data, depthMax: MatchRecord.depthMax)
             let record = body.flatMap { body in fields.map { MatchRecord.text(body, in: $0) } }
             data.insert(

@@ -1,9 +1,9 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
 internal import DequeModule
 internal import Game
 internal import Gossip
+internal import RoomMessages
+internal import StoreMessages
 
 /// Answers the site's requests for the room codes of this server (docs/decisions/store.md).
 struct SiteDesk {
@@ -153,7 +153,9 @@ struct SiteDesk {
             return answer(
                 query, isLate ? .conflict("the match has ended") : .found(MatchJSON.ended(stored)))
         }
-        if let other = stored?.room, other != code { return answer(query, .elsewhere(other)) }
+        if let other = stored?.room.map(RoomCode.init), other != code {
+            return answer(query, .elsewhere(other))
+        }
         // Another request may have opened the room meanwhile.
         if let site = manager.rooms[code]?.room.state.site, site.placed?.id == request.id {
             guard site.sheet == nil, site.heldRevision == nil else { return begin(query, &manager) }

@@ -1,9 +1,9 @@
-internal import ClusterStore
 internal import Core
 internal import DequeModule
 internal import Game
 internal import Gossip
 internal import Link
+internal import StoreMessages
 
 struct StoreSessionID: Equatable {
     let link: LinkID

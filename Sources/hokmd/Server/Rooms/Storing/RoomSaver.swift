@@ -1,7 +1,6 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
 internal import Game
+internal import StoreMessages
 
 /// Applies a server's durability to the `StoreGate` of each room, and turns what they release into commands.
 struct RoomSaver {
@@ -80,13 +79,13 @@ struct RoomSaver {
             else { continue }
             let event = content.event.flatMap { MatchJSON.entry(for: $0, in: running.room.state) }
             let (code, instance) = (running.code, running.room.state.instance)
-            var command = StoreCommand.remove(code, instance: instance, event)
+            var command = StoreCommand.remove(code.id, instance: instance, event)
             if !running.room.hasEnded, durability != .off {
                 guard let record = running.committedRecord(at: turn.now) else { continue }
                 let room = SavedRoom(
                     instance: instance, revision: content.revision, isExact: content.isExact,
                     savedAt: turn.tokens.latest, record: record)
-                command = .save(code, room, event)
+                command = .save(code.id, room, event)
             }
             running.gate.sent(content)
             return (command, Save(running: running, content: content))

@@ -1,10 +1,9 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
 internal import DequeModule
 internal import Game
 internal import Gossip
 internal import Link
+internal import StoreMessages
 
 /// A server's side of the store (docs/decisions/store.md). Its rooms, orders and results go there,
 /// and a room comes back if no server has a sure copy.
@@ -109,7 +108,9 @@ final class StoreClient {
         guard hasReplicas || batch.view > manager.map.number else { return }
         let wasStalled = connection.isStalled
         for frame in batch.frames {
-            if case .check(let id, let room) = frame { answers.append(.check(id: id, room)) }
+            if case .check(let id, let room) = frame {
+                answers.append(.check(id: id, RoomCode(room)))
+            }
             if case .primary = frame { needsReview = true }
             guard
                 let (purpose, reply) = connection.receive(
@@ -126,7 +127,7 @@ final class StoreClient {
         case _ where manager.isParked: break
         case (.save(let save), _) where !save.running.hasStopped: saved(save, reply, &manager)
         case (.list, .rooms(let codes, let stopped)):
-            stored = StoredRooms(codes, stopped: stopped, at: manager)
+            stored = StoredRooms(codes.map(RoomCode.init), stopped: stopped, at: manager)
             // The store lacks a running room after `hokmd recover`.
             for running in manager.rooms.sorted(where: {
                 !$0.gate.isStoreBehind
@@ -154,9 +155,9 @@ final class StoreClient {
         guard reply == .done || running.room.hasEnded else {
             // The store has another room with this code, or another outcome of this match.
             connection.send(
-                .remove(running.code, instance: running.room.state.instance, nil), for: .removal,
+                .remove(running.code.id, instance: running.room.state.instance, nil), for: .removal,
                 now: now)
-            connection.send(.load(running.code), for: .load(running.code), now: now)
+            connection.send(.load(running.code.id), for: .load(running.code), now: now)
             manager.discard(running)
             return answers.append(.decided(running.code))
         }
@@ -313,7 +314,7 @@ final class StoreClient {
         switch orphan {
         case .listed:
             stored.orphans[code] = .loading
-            connection.send(.load(code), for: .load(code), now: turn.now)
+            connection.send(.load(code.id), for: .load(code), now: turn.now)
         case .loading: break
         case .loaded(let saved):
             forget(code)
@@ -321,7 +322,7 @@ final class StoreClient {
                 return .restored(room)
             }
             connection.send(
-                .remove(code, instance: saved.instance, nil), for: .removal, now: turn.now)
+                .remove(code.id, instance: saved.instance, nil), for: .removal, now: turn.now)
             return .ended(epoch: map.number)
         }
         return .wait

@@ -1,8 +1,8 @@
-package import ClusterStore
 internal import Core
 internal import Game
 internal import Gossip
 internal import Link
+package import StoreMessages
 
 /// The stored rooms that a server owns but does not run. They are the last resort of a takeover.
 ///

@@ -1,7 +1,7 @@
-internal import Core
+package import Core
 
 extension ReplicaMessage: WireValue {
-    func write(to writer: inout WireWriter) {
+    package func write(to writer: inout WireWriter) {
         switch self {
         case .call(let call): writer.put(case: 0, call)
         case .answer(let ticket, let instance, let progress):
@@ -13,7 +13,7 @@ extension ReplicaMessage: WireValue {
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    package init(from reader: inout WireReader) throws(WireError) {
         switch try reader.byte() {
         case 0: self = try .call(reader.next())
         case 1:
@@ -31,12 +31,12 @@ extension ReplicaMessage: WireValue {
 }
 
 extension ReplicaCall: WireValue {
-    func write(to writer: inout WireWriter) {
+    package func write(to writer: inout WireWriter) {
         writer.put(ticket, lineage, view, update)
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    package init(from reader: inout WireReader) throws(WireError) {
         try self.init(
             ticket: reader.next(), lineage: reader.next(), view: reader.next(),
             update: reader.next())
@@ -44,40 +44,40 @@ extension ReplicaCall: WireValue {
 }
 
 extension ReplicaProgress: WireValue {
-    func write(to writer: inout WireWriter) {
+    package func write(to writer: inout WireWriter) {
         writer.put(disk, draft)
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    package init(from reader: inout WireReader) throws(WireError) {
         try self.init(disk: reader.next(), draft: reader.next())
     }
 }
 
 extension ReplicaProgress.Draft: WireValue {
-    func write(to writer: inout WireWriter) {
+    package func write(to writer: inout WireWriter) {
         writer.put(position, through)
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    package init(from reader: inout WireReader) throws(WireError) {
         try self.init(position: reader.next(), through: reader.next())
     }
 }
 
 extension ReplicaUpdate: WireValue {
-    func write(to writer: inout WireWriter) {
+    package func write(to writer: inout WireWriter) {
         writer.put(expected, step)
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    package init(from reader: inout WireReader) throws(WireError) {
         try self.init(expected: reader.next(), step: reader.next())
     }
 }
 
 extension ReplicaUpdate.Step: WireValue {
-    func write(to writer: inout WireWriter) {
+    package func write(to writer: inout WireWriter) {
         switch self {
         case .append(let batches): writer.put(case: 0, batches)
         case .refill(let rows, let to, let begins, let isLast):
@@ -86,7 +86,7 @@ extension ReplicaUpdate.Step: WireValue {
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    package init(from reader: inout WireReader) throws(WireError) {
         switch try reader.byte() {
         case 0: self = try .append(reader.next())
         case 1:

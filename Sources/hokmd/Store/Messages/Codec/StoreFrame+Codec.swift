@@ -1,5 +1,4 @@
 public import Core
-internal import Delivery
 public import Link
 
 extension StoreFrame: BatchedFrame {

@@ -1,5 +1,5 @@
 package import Core
-internal import Game
+internal import Keys
 internal import Link
 
 extension StoreRow: WireValue {
@@ -70,7 +70,7 @@ extension SavedRoom: WireValue {
     package init(from reader: inout WireReader) throws(WireError) {
         try self.init(
             instance: reader.next(), revision: reader.next(), isExact: reader.next(),
-            savedAt: reader.next(), record: reader.bytes(max: PeerFrame.recordBytesMax))
+            savedAt: reader.next(), record: reader.bytes(max: SavedRoom.recordBytesMax))
         guard max(revision, savedAt) < 1 << 60 else { throw .badValue }
     }
 }
@@ -130,5 +130,21 @@ extension DiskState: WireValue {
     @_lifetime(reader: copy reader)
     package init(from reader: inout WireReader) throws(WireError) {
         try self.init(position: reader.next(), isDamaged: reader.next())
+    }
+}
+
+extension StoreUsage: WireValue {
+    private static var counters: [WritableKeyPath<StoreUsage, Int>] {
+        [\.rooms, \.entries, \.undelivered, \.undeliveredStakes, \.excessBytes]
+    }
+
+    package func write(to writer: inout WireWriter) {
+        for counter in Self.counters { writer.fixed(Int64(self[keyPath: counter])) }
+    }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        self.init()
+        for counter in Self.counters { self[keyPath: counter] = Int(try reader.fixed(Int64.self)) }
     }
 }

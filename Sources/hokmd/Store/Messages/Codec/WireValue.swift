@@ -1,6 +1,4 @@
 package import Core
-package import Delivery
-package import Game
 package import Link
 
 /// A value with one encoding, the same on links and in the store's file.
@@ -31,10 +29,7 @@ extension WireReader {
 
 extension SiteEntry: WireValue {}
 extension ServerInstance: WireValue {}
-
-extension RoomCode: WireValue {
-    package func write(to writer: inout WireWriter) { writer.fixed(number) }
-}
+extension RoomID: WireValue {}
 
 extension UInt64: WireValue {
     package func write(to writer: inout WireWriter) { writer.varint(self) }
@@ -96,5 +91,32 @@ extension Array: WireValue where Element: WireValue {
     package init(from reader: inout WireReader) throws(WireError) {
         self = []
         for _ in 0..<(try reader.count(max: reader.remaining)) { append(try reader.next()) }
+    }
+}
+
+extension WireValue {
+    package var plainBytes: [UInt8] {
+        var writer = WireWriter(reserving: 256)
+        write(to: &writer)
+        return writer.bytes
+    }
+
+    /// The `ShortHash` of the encoding (8 bytes, little-endian), and the encoding.
+    package var checkedBytes: [UInt8] {
+        let bytes = plainBytes
+        return withUnsafeBytes(of: ShortHash.number(of: bytes).littleEndian) { Array($0) } + bytes
+    }
+
+    package init(plain bytes: [UInt8]) throws(StoreProblem) {
+        var reader = WireReader(bytes.span.bytes)
+        do { self = try Self(from: &reader) } catch { throw .damaged }
+    }
+
+    package init(checked: UnsafeRawBufferPointer) throws(StoreProblem) {
+        guard checked.count > 8 else { throw .damaged }
+        let bytes = Array(UnsafeRawBufferPointer(rebasing: checked[8...]))
+        let checksum = UInt64(littleEndian: checked.loadUnaligned(as: UInt64.self))
+        guard checksum == ShortHash.number(of: bytes) else { throw .damaged }
+        try self.init(plain: bytes)
     }
 }

@@ -1,12 +1,11 @@
-package import Delivery
 package import Gossip
 
 /// What a node requires of a database before it uses it.
 package struct DatabaseExpectation: Equatable, Sendable {
     package let owner: DatabaseOwner
-    let floor: StoreView.Floor
+    package let floor: StoreView.Floor
     /// The *mark*: the latest batch of this cluster that is known to have committed.
-    private(set) var mark: StorePosition?
+    package private(set) var mark: StorePosition?
     private let awaitsImport: Bool
 
     package init(in view: View, mark: StorePosition?) {
@@ -16,7 +15,7 @@ package struct DatabaseExpectation: Equatable, Sendable {
         require(mark)
     }
 
-    mutating func require(_ commit: StorePosition?) {
+    package mutating func require(_ commit: StorePosition?) {
         if let commit, commit.isRelated(to: owner.lineage) { mark.advance(to: commit) }
     }
 

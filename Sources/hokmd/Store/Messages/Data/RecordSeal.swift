@@ -1,5 +1,5 @@
 internal import CSodium
-package import Gossip
+package import Keys
 
 /// Encrypts records with XChaCha20-Poly1305 and a subkey of a cluster key.
 ///

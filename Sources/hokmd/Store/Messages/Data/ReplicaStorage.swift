@@ -1,13 +1,14 @@
-public import Delivery
-public import Game
+public import Core
+package import Gossip
+internal import Keys
 
 /// What the state machine reads: the rows after the latest batch. Every method may block.
 public protocol StoreContents: AnyObject {
     /// An empty store has the default header.
     func header() throws(StoreFailure) -> StoreHeader
-    func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom?
+    func room(_ code: RoomID) throws(StoreFailure) -> SavedRoom?
     /// In ascending order.
-    func roomCodes() throws(StoreFailure) -> [RoomCode]
+    func roomCodes() throws(StoreFailure) -> [RoomID]
     func entry(_ key: String) throws(StoreFailure) -> StoredEntry?
     func revocation(of user: UInt64) throws(StoreFailure) -> Revocation?
     /// The orders that follow this key, in the order of their keys.
@@ -96,7 +97,7 @@ public struct StoreBatch: Equatable, Sendable {
 
     /// The size at which a batch, or a step of catching up, is closed. Three times as much and a
     /// command still fit into a frame.
-    static let bytesMax = 224 << 10
+    package static let bytesMax = 224 << 10
 
     public init(base: StorePosition?, position: StorePosition, rows: [StoreRow]) {
         (self.base, self.position, self.rows) = (base, position, rows)
@@ -104,4 +105,48 @@ public struct StoreBatch: Equatable, Sendable {
 
     /// At least the size of the encoded batch.
     public var byteCount: Int { rows.reduce(80) { $0 + $1.byteCount } }
+}
+
+extension StorePosition {
+    /// Whether the batch belongs to this cluster, also across recoveries.
+    package func isRelated(to other: UInt64) -> Bool { Lineage.areRelated(lineage, other) }
+
+    package func reaches(_ floor: StoreView.Floor, in lineage: UInt64) -> Bool {
+        isRelated(to: lineage) && StoreView.Floor(view: view, number: number) >= floor
+    }
+}
+
+extension StorePosition? {
+    /// Keeps the later of two marks. That of a cluster which the node has left counts for nothing.
+    package mutating func advance(to newer: StorePosition) {
+        if self?.isRelated(to: newer.lineage) != true || newer.isNewer(than: self) { self = newer }
+    }
+}
+
+extension StoreUsage {
+    /// Adds an entry, or with -1 removes it. `store.db` has the sums, so this is part of its format.
+    package mutating func count(_ stored: StoredEntry, times sign: Int) {
+        let entry = stored.entry
+        // The indexes repeat the key, and about a quarter of each page stays unused.
+        excessBytes +=
+            sign * (256 + 6 * entry.key.utf8.count + (entry.data.count + entry.ref.count) * 4 / 3)
+        guard !entry.isPruned else { return }
+        entries += sign
+        guard !entry.isOrder, !entry.isDelivered else { return }
+        undelivered += sign
+        if entry.hasStake { undeliveredStakes += sign }
+    }
+}
+
+extension DiskState {
+    /// Throws unless the batches continue this disk without a gap.
+    package func requireBase(of batches: [StoreBatch]) throws(StoreFailure) {
+        var last = position
+        for batch in batches {
+            guard batch.base == last else {
+                throw StoreFailure("a batch does not follow the stored ones")
+            }
+            last = batch.position
+        }
+    }
 }

@@ -1,5 +1,5 @@
-public import Delivery
-public import Game
+public import Core
+internal import Keys
 
 /// A database that all nodes of the store share. Every method may block.
 ///
@@ -22,7 +22,7 @@ public protocol SharedStorage: StoreContents {
     /// Reads these rows in one round trip, so that the next reads of them need none.
     func prefetch(_ keys: [StoreRow.Key]) throws(StoreFailure)
     /// The rooms that are sealed with a key that this node lacks.
-    func unreadableRooms() throws(StoreFailure) -> [RoomCode]
+    func unreadableRooms() throws(StoreFailure) -> [RoomID]
 }
 
 /// The view of the primary that has last claimed a database.

@@ -1,6 +1,5 @@
 internal import CSodium
 public import Core
-public import Game
 internal import JSON
 internal import Link
 
@@ -20,7 +19,7 @@ public struct SiteEntry: Equatable, Sendable {
     /// Nil for an order.
     public var event: WebhookEvent?
     public var webhookID: String
-    public var room: RoomCode?
+    public var room: RoomID?
     /// The digest of the match's order; 0 if the site has not ordered it.
     public var digest: UInt64
     /// Equal for two entries of one key only if they mean the same, whichever release wrote them.
@@ -41,7 +40,7 @@ public struct SiteEntry: Equatable, Sendable {
     public static let dataBytesMax = 64 << 10
 
     public init(
-        key: String, event: WebhookEvent?, webhookID: String, room: RoomCode?, digest: UInt64,
+        key: String, event: WebhookEvent?, webhookID: String, room: RoomID?, digest: UInt64,
         fingerprint: UInt64, time: UInt64, ref: [UInt8], data: [UInt8]
     ) {
         (self.key, self.event, self.webhookID, self.room) = (key, event, webhookID, room)
@@ -60,12 +59,7 @@ public struct SiteEntry: Equatable, Sendable {
     }
 
     public static func webhookID(_ event: WebhookEvent, origin: String) -> String {
-        "msg_" + Hex.encode(ShortHash.bytes(of: Array("\(event.rawValue) \(origin)".utf8)))
-    }
-
-    /// The form of all times that the site gets.
-    public static func text(seconds: UInt64) -> String {
-        RFC3339.text(milliseconds: Int64(seconds) * 1_000, omitsZeroFraction: true)
+        "msg_" + ShortHash.bytes(of: Array("\(event.rawValue) \(origin)".utf8)).hexText
     }
 
     public var isOrder: Bool { event == nil }
@@ -103,7 +97,7 @@ public struct SiteEntry: Equatable, Sendable {
         var writer = JSONWriter(reserving: data.count + 80)
         writer.beginObject()
         writer.member("type", encoding: event?.rawValue)
-        writer.member("timestamp", encoding: Self.text(seconds: timestamp))
+        writer.member("timestamp", encoding: RFC3339.text(seconds: timestamp))
         writer.key("data")
         writer.raw(data)
         writer.endObject()
@@ -121,19 +115,6 @@ public struct SiteEntry: Equatable, Sendable {
     }
 }
 
-/// BLAKE2b-128, for IDs, digests and fingerprints.
-public enum ShortHash {
-    package static func bytes(of message: [UInt8]) -> [UInt8] {
-        var hash = [UInt8](repeating: 0, count: 16)
-        crypto_generichash(&hash, hash.count, message, UInt64(message.count), nil, 0)
-        return hash
-    }
-
-    public static func number(of message: [UInt8]) -> UInt64 {
-        bytes(of: message).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
-    }
-}
-
 // MARK: Encoding, the same on links and in the store
 
 extension SiteEntry {
@@ -141,7 +122,7 @@ extension SiteEntry {
         writer.text(key)
         writer.count(event.flatMap(WebhookEvent.allCases.firstIndex).map { $0 + 1 } ?? 0)
         writer.text(webhookID)
-        writer.flags([room != nil, isDelivered])
+        writer.bits([room != nil, isDelivered])
         if let room { writer.fixed(room.number) }
         writer.fixed(digest, fingerprint)
         writer.varint(time)
@@ -156,8 +137,8 @@ extension SiteEntry {
         let type = try reader.count(max: WebhookEvent.allCases.count)
         event = type == 0 ? nil : WebhookEvent.allCases[type - 1]
         webhookID = try reader.text(maxBytes: Self.keyBytesMax)
-        let flags = try reader.flags(count: 2)
-        (room, isDelivered) = (flags[0] ? try RoomCode(from: &reader) : nil, flags[1])
+        let flags = try reader.bits(count: 2)
+        (room, isDelivered) = (flags[0] ? try RoomID(from: &reader) : nil, flags[1])
         (digest, fingerprint) = (try reader.fixed(), try reader.fixed())
         (time, timestamp) = (try reader.seconds(), try reader.seconds())
         ref = try reader.bytes(max: Self.dataBytesMax)

@@ -17,3 +17,7 @@ public struct StoreFailure: Error, Equatable, Sendable {
         self.reason = reason
     }
 }
+
+extension StoreFailure {
+    package static let noDraft = StoreFailure("the copying of the store was interrupted")
+}

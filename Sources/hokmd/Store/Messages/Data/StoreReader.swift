@@ -1,5 +1,5 @@
-package import ClusterStore
-package import Delivery
+internal import Gossip
+internal import Keys
 internal import Platform
 
 /// A place in the order of events. It is valid on every replica.
@@ -56,4 +56,15 @@ package protocol StoreReader {
     func revocations(after: Revocation, limit: Int) throws(StoreFailure) -> [Revocation]
     /// Nil if the site has accepted all events.
     func backlog() throws(StoreFailure) -> Backlog?
+}
+
+extension StoredEntry {
+    /// The backlog whose oldest event this is.
+    ///
+    /// - Parameter now: `StoreHeader.time`.
+    package func backlog(of count: Int, at now: Milliseconds) -> Backlog {
+        // An event from a clock that was ahead still ages by the store's clock.
+        let time = SystemClock.seconds - (now - storedAt) / 1_000
+        return .init(count: count, oldest: min(Int64(entry.time), time), isRetried: due != nil)
+    }
 }

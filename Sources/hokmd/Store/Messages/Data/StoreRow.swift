@@ -1,5 +1,5 @@
-public import Delivery
-public import Game
+public import Core
+internal import Keys
 public import Link
 
 /// One row of the store with its new contents. Nil deletes it.
@@ -13,7 +13,7 @@ public enum StoreRow: Equatable, Sendable {
     }
 
     case header(StoreHeader)
-    case room(RoomCode, SavedRoom?)
+    case room(RoomID, SavedRoom?)
     case revocation(Revocation)
     case entry(String, StoredEntry?)
 
@@ -53,11 +53,14 @@ public struct StoreHeader: Equatable, Sendable {
 
     public init() {}
 
-    var scheduleTime: Milliseconds { time + scheduleLead }
+    package var scheduleTime: Milliseconds { time + scheduleLead }
 }
 
 /// A revision of a room that all its holders have had.
 public struct SavedRoom: Equatable, Sendable {
+    /// The size of the largest record that a room can have. A test compares it with the rooms' limit.
+    package static let recordBytesMax = 48 << 10
+
     /// Distinguishes the room from others with its code.
     public var instance: UInt64
     public var revision: UInt64
@@ -137,5 +140,5 @@ extension SiteEntry {
         return entry
     }
 
-    var hasUnknownResult: Bool { isPruned && fingerprint == 0 }
+    package var hasUnknownResult: Bool { isPruned && fingerprint == 0 }
 }

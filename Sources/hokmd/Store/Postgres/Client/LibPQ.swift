@@ -1,5 +1,5 @@
-internal import Delivery
 internal import Glibc
+internal import StoreMessages
 
 /// The functions of libpq, under their names without `PQ`.
 ///

@@ -1,5 +1,5 @@
-internal import Delivery
 internal import Glibc
+internal import StoreMessages
 
 /// A connection to PostgreSQL. Every method blocks, for a limited time. After a failure it must be released.
 ///

@@ -1,6 +1,6 @@
-package import Delivery
 internal import Glibc
 internal import Platform
+package import StoreMessages
 
 /// A libpq URL from a file. Only `PostgresConnection` gets its text.
 ///

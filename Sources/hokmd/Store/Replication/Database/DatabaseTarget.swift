@@ -1,7 +1,7 @@
 internal import Core
-internal import Game
 internal import Gossip
 internal import Link
+internal import StoreMessages
 
 /// Commits a primary's batches to a database (docs/decisions/postgresql.md).
 ///

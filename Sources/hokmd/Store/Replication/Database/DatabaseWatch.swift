@@ -1,17 +1,7 @@
 internal import Core
-internal import Game
 internal import Gossip
 internal import Link
-
-/// What a node with a database sends to the primary, and the primary to the other such nodes.
-struct DatabaseReport: Equatable, Sendable {
-    var instance: UInt64
-    var view: UInt64
-    /// See `DatabaseExpectation.mark`.
-    var mark: StorePosition?
-    /// Whether the sender's latest job has succeeded, a moment ago.
-    var isUsable: Bool
-}
+internal import StoreMessages
 
 /// What a node has found out about the database, by its own jobs and by reports.
 struct DatabaseEvidence {

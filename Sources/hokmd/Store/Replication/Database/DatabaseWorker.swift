@@ -1,6 +1,5 @@
-public import Delivery
-public import Game
-internal import Gossip
+internal import Keys
+public import StoreMessages
 
 /// Work that a `StoreNode` has for its `DatabaseWorker`, besides preparing batches.
 enum DatabaseWork: Equatable {
@@ -130,13 +129,6 @@ public struct DatabaseWorker {
         try storage.write(
             StoreBatch(base: base, position: position, rows: rooms.map { .room($0, nil) }))
         return (objection, rooms.count)
-    }
-}
-
-extension StorePosition? {
-    /// Keeps the later of two marks. That of a cluster which the node has left counts for nothing.
-    mutating func advance(to newer: StorePosition) {
-        if self?.isRelated(to: newer.lineage) != true || newer.isNewer(than: self) { self = newer }
     }
 }
 

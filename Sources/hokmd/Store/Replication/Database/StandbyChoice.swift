@@ -1,7 +1,7 @@
 internal import Core
-internal import Game
 internal import Gossip
 internal import Link
+internal import StoreMessages
 
 /// Decides which nodes the next view lists for a store in a database, and which of them is the primary.
 struct StandbyChoice {

@@ -1,5 +1,5 @@
 internal import Core
-public import Game
+public import StoreMessages
 
 /// How one request to the site's webhook ended.
 public enum DeliveryOutcome: Equatable, Sendable {
@@ -42,7 +42,7 @@ package struct Deliveries {
     /// When `start` must be called next.
     package private(set) var deadline: Milliseconds?
 
-    static let inFlightMax = 16
+    package static let inFlightMax = 16
     private static let backlogInFlightMax = 12
     private static let freshMax = 256
     /// After so many failures in a row the site is down, and gets one retry a second.

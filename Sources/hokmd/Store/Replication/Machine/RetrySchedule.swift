@@ -1,4 +1,5 @@
-package import Game
+internal import Core
+package import StoreMessages
 
 /// Decides when an entry is sent again, and when it is given up.
 ///

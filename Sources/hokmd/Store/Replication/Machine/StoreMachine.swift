@@ -1,7 +1,6 @@
 internal import Core
-internal import Delivery
-internal import Game
 internal import Gossip
+internal import StoreMessages
 
 /// What a primary asks for when all its batches have committed.
 struct BatchProposal: Equatable, Sendable {

@@ -1,8 +1,8 @@
 internal import Core
-package import Delivery
-internal import Game
 internal import Gossip
+internal import Keys
 internal import Link
+package import StoreMessages
 
 /// The store's state machine: it turns the commands of one batch into changed rows. It writes
 /// nothing, reads no clock, and has no part in replication.
@@ -14,7 +14,7 @@ struct Transaction {
     private(set) var header: StoreHeader
     private var changes: [StoreRow.Key: StoreRow] = [:]
     /// The stored codes by their owners, once a command has needed them.
-    private var owned: [NodeID?: [RoomCode]]?
+    private var owned: [NodeID?: [RoomID]]?
     private(set) var byteCount = 0
     /// The keys of the new events.
     private(set) var posted: [String] = []
@@ -115,7 +115,7 @@ struct Transaction {
     }
 
     private mutating func replace(
-        _ code: RoomCode, instance: UInt64, by newer: SavedRoom?, with event: SiteEntry?
+        _ code: RoomID, instance: UInt64, by newer: SavedRoom?, with event: SiteEntry?
     ) throws(StoreFailure) -> StoreReply {
         let stored = try room(code)
         guard stored?.instance ?? instance == instance else { return .codeTaken }
@@ -172,7 +172,7 @@ struct Transaction {
         byteCount += row.byteCount
     }
 
-    private func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom? {
+    private func room(_ code: RoomID) throws(StoreFailure) -> SavedRoom? {
         if case .room(_, let room)? = changes[.room(code.number)] { return room }
         return try contents.room(code)
     }
@@ -188,7 +188,7 @@ struct Transaction {
     }
 
     /// A server lists before all its other commands, so this batch has changed none of its rooms.
-    private mutating func rooms(of server: NodeID) throws(StoreFailure) -> [RoomCode] {
+    private mutating func rooms(of server: NodeID) throws(StoreFailure) -> [RoomID] {
         if owned == nil {
             let placement = Rendezvous(view)
             owned = Dictionary(grouping: try contents.roomCodes()) {

@@ -1,8 +1,7 @@
 public import Core
-public import Delivery
-public import Game
 public import Gossip
 public import Link
+public import StoreMessages
 
 /// What the caller of `StoreNode` has to carry out.
 public enum StoreEffect: Equatable, Sendable {

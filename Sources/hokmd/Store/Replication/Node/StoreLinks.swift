@@ -2,6 +2,7 @@ internal import Core
 internal import DequeModule
 internal import Gossip
 internal import Link
+internal import StoreMessages
 
 /// A node's links to the servers. Only servers accept links, so they also relay the messages between
 /// nodes with disks.

@@ -1,9 +1,8 @@
 public import Core
-public import Delivery
 internal import DequeModule
-public import Game
 public import Gossip
 public import Link
+public import StoreMessages
 
 /// The store on a node with a disk, as a state machine without I/O (docs/decisions/store.md). It
 /// follows the primary of the newest view, and is that primary if the view says so.

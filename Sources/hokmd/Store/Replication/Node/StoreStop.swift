@@ -1,7 +1,7 @@
 internal import Core
-internal import Game
 internal import Gossip
 internal import Link
+internal import StoreMessages
 
 /// Decides when a replica that drains may stop: when another disk has its place or, for the last
 /// replicas, when the servers have stored their rooms exactly.

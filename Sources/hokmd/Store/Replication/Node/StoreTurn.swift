@@ -1,7 +1,7 @@
 internal import Core
 internal import DequeModule
-internal import Game
 internal import Link
+internal import StoreMessages
 
 /// What the parts of a `StoreNode` share: the present state of the cluster, and their output.
 struct StoreTurn {

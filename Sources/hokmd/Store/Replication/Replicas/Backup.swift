@@ -1,6 +1,6 @@
 internal import Core
-internal import Game
 internal import Link
+internal import StoreMessages
 
 /// Passes the calls of primaries to this node's disk, one at a time.
 ///

@@ -1,7 +1,7 @@
 internal import Core
-internal import Game
 internal import Gossip
 internal import Link
+internal import StoreMessages
 
 /// Where a primary commits its batches in one view: to replicas, or to a database.
 protocol CommitTarget {

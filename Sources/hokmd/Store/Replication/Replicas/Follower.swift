@@ -1,6 +1,6 @@
 internal import Core
-internal import Game
 internal import Link
+internal import StoreMessages
 
 /// A primary's side of one disk, which may be its own. It has one call at a time.
 struct Follower {

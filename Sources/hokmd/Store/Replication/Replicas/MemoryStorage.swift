@@ -1,5 +1,6 @@
-package import Delivery
-package import Game
+package import Core
+internal import Keys
+package import StoreMessages
 
 /// A replica's disk in memory, for the simulator and for tests. It is deterministic.
 package final class MemoryStorage: ReplicaStorage {
@@ -7,7 +8,7 @@ package final class MemoryStorage: ReplicaStorage {
     package struct Contents: Sendable {
         package fileprivate(set) var state = DiskState()
         package private(set) var header = StoreHeader()
-        package private(set) var rooms: [RoomCode: SavedRoom] = [:]
+        package private(set) var rooms: [RoomID: SavedRoom] = [:]
         package private(set) var entries: [String: StoredEntry] = [:]
         fileprivate var revocations: [UInt64: Revocation] = [:]
         fileprivate var log: (batches: ArraySlice<StoreBatch>, bytes: Int) = ([], 0)
@@ -28,7 +29,7 @@ package final class MemoryStorage: ReplicaStorage {
             (state.isDamaged, log) = (true, ([], 0))
         }
 
-        fileprivate var codes: [RoomCode] { rooms.keys.sorted { $0.number < $1.number } }
+        fileprivate var codes: [RoomID] { rooms.keys.sorted { $0.number < $1.number } }
 
         fileprivate mutating func put(_ row: StoreRow) {
             switch row {
@@ -80,8 +81,8 @@ package final class MemoryStorage: ReplicaStorage {
 
     package func state() throws(StoreFailure) -> DiskState { try read().state }
     package func header() throws(StoreFailure) -> StoreHeader { try read().header }
-    package func roomCodes() throws(StoreFailure) -> [RoomCode] { try read().codes }
-    package func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom? {
+    package func roomCodes() throws(StoreFailure) -> [RoomID] { try read().codes }
+    package func room(_ code: RoomID) throws(StoreFailure) -> SavedRoom? {
         try read().rooms[code]
     }
 
@@ -187,35 +188,3 @@ package final class MemoryStorage: ReplicaStorage {
 }
 
 // MARK: Rules that all storages share
-
-extension StoreUsage {
-    /// Adds an entry, or with -1 removes it. `store.db` has the sums, so this is part of its format.
-    package mutating func count(_ stored: StoredEntry, times sign: Int) {
-        let entry = stored.entry
-        // The indexes repeat the key, and about a quarter of each page stays unused.
-        excessBytes +=
-            sign * (256 + 6 * entry.key.utf8.count + (entry.data.count + entry.ref.count) * 4 / 3)
-        guard !entry.isPruned else { return }
-        entries += sign
-        guard !entry.isOrder, !entry.isDelivered else { return }
-        undelivered += sign
-        if entry.hasStake { undeliveredStakes += sign }
-    }
-}
-
-extension DiskState {
-    /// Throws unless the batches continue this disk without a gap.
-    package func requireBase(of batches: [StoreBatch]) throws(StoreFailure) {
-        var last = position
-        for batch in batches {
-            guard batch.base == last else {
-                throw StoreFailure("a batch does not follow the stored ones")
-            }
-            last = batch.position
-        }
-    }
-}
-
-extension StoreFailure {
-    package static let noDraft = StoreFailure("the copying of the store was interrupted")
-}

@@ -1,9 +1,8 @@
 internal import Core
-internal import Delivery
 internal import DequeModule
-internal import Game
 internal import Gossip
 internal import Link
+internal import StoreMessages
 
 /// The store's primary in one view (PacificA, Lin et al. 2008; docs/decisions/store.md).
 ///

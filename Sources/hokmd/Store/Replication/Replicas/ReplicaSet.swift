@@ -1,7 +1,7 @@
 internal import Core
-internal import Game
 internal import Gossip
 internal import Link
+internal import StoreMessages
 
 /// The disks that a primary writes to in one view: the listed replicas, and those that catch up.
 struct ReplicaSet: CommitTarget {

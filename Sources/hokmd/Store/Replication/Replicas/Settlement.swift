@@ -1,6 +1,6 @@
 internal import Core
-internal import Game
 internal import Gossip
+internal import StoreMessages
 
 /// Decides from which disk a new primary continues.
 ///

@@ -1,7 +1,6 @@
 internal import Core
-public import Delivery
-public import Game
-package import Gossip
+internal import Gossip
+public import StoreMessages
 
 /// Work that a `StoreNode` has for its `StoreDisk` or `DatabaseWorker`.
 public struct DiskJob: Equatable, Sendable {
@@ -138,21 +137,5 @@ public struct StoreDisk {
         next.through = page.last?.key
         let isLast = page.reduce(0) { $0 + $1.byteCount } < limit
         return .refill(changes + page, to: next, begins: missing == nil, isLast: isLast)
-    }
-}
-
-extension StorePosition {
-    /// Whether the batch belongs to this cluster, also across recoveries.
-    package func isRelated(to other: UInt64) -> Bool { Lineage.areRelated(lineage, other) }
-
-    func reaches(_ floor: StoreView.Floor, in lineage: UInt64) -> Bool {
-        isRelated(to: lineage) && StoreView.Floor(view: view, number: number) >= floor
-    }
-}
-
-extension Lineage {
-    /// Whether both belong to one cluster, also across recoveries.
-    package static func areRelated(_ one: UInt64, _ other: UInt64) -> Bool {
-        one == other || supersedes(one, other) || supersedes(other, one)
     }
 }

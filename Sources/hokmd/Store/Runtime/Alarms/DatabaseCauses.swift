@@ -1,15 +1,18 @@
-import Admin
-import ClusterStore
-import Delivery
-import Link
-import Rooms
+internal import Link
+package import Monitoring
+internal import StoreMessages
 
 /// Finds this node's problems with PostgreSQL. They have the names of a disk's alarms, so that the same alerts apply.
-struct DatabaseCauses {
+package struct DatabaseCauses {
     let name: String
     let meter: StoreMeter
 
-    var all: [AlarmTracker.Cause] {
+    package init(name: String, meter: StoreMeter) {
+        self.name = name
+        self.meter = meter
+    }
+
+    package var all: [AlarmTracker.Cause] {
         guard let address = meter.database?.address else {
             return meter.hasLeftDatabase ? left : []
         }
@@ -48,7 +51,7 @@ struct DatabaseCauses {
 }
 
 extension DatabaseObjection {
-    var remedy: String {
+    package var remedy: String {
         let recover = "or go on with it by `hokmd recover --database`."
         return switch self {
         case .notImported: "Remove store-url-file until the import has ended."

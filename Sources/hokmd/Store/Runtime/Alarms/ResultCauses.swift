@@ -1,23 +1,29 @@
-import Admin
-import Delivery
-import Game
+package import Monitoring
+package import StoreMessages
+internal import Text
 
 /// Finds the problems of this node with its store, and with posting events to the site.
-struct ResultCauses {
+package struct ResultCauses {
     let name: String
     /// Nil without a state directory.
     let store: StoreTotals?
     /// The longest time for which a room of this node has waited for the store.
     let waitedFor: Milliseconds
+
+    package init(name: String, store: StoreTotals?, waitedFor: Milliseconds) {
+        self.name = name
+        self.store = store
+        self.waitedFor = waitedFor
+    }
     var now = ContinuousClock.now
 
     /// The cause is over at once, so the alarm stays for long enough to be noticed.
     private static let discardShownFor = Duration.seconds(600)
 
-    static let withoutSender = AlarmTracker.Cause.advising(
+    package static let withoutSender = AlarmTracker.Cause.advising(
         .webhookWithoutSender, "A webhook-url is set, but on none of the replicas that run.")
 
-    var all: [AlarmTracker.Cause] {
+    package var all: [AlarmTracker.Cause] {
         var causes = store.map(causes(of:)) ?? []
         if waitedFor > 0 {
             causes.append(

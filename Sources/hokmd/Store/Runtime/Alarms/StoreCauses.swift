@@ -1,14 +1,20 @@
-import Admin
-import ClusterStore
 internal import Core
-import Gossip
+package import Gossip
+package import Monitoring
+package import StoreReplication
 
 /// Finds the replicas that keep the store from committing.
-struct StoreCauses {
+package struct StoreCauses {
     let snapshot: ClusterSnapshot
     /// Nil without a state directory.
     let status: StoreStatus?
-    var hasDatabase = false
+    let hasDatabase: Bool
+
+    package init(snapshot: ClusterSnapshot, status: StoreStatus?, hasDatabase: Bool = false) {
+        self.snapshot = snapshot
+        self.status = status
+        self.hasDatabase = hasDatabase
+    }
 
     private static let recovery =
         "Add a node with a state-dir or, if these disks have lost their data, run `hokmd recover --lost NODES`."
@@ -16,12 +22,12 @@ struct StoreCauses {
         "Start these nodes or, if they are gone for good, run `hokmd forget NODES`."
 
     /// A commit needs every listed replica, so each node detects this, also without a primary.
-    var ofCluster: AlarmTracker.Cause? {
+    package var ofCluster: AlarmTracker.Cause? {
         absent.isEmpty ? nil : cause(absent, "out of reach")
     }
 
     /// Only the primary detects this.
-    var ofNode: AlarmTracker.Cause? {
+    package var ofNode: AlarmTracker.Cause? {
         guard let status, .milliseconds(status.stalledFor) >= StoreMeter.slowWriteMin else {
             return nil
         }

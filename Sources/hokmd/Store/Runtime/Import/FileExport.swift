@@ -1,23 +1,19 @@
-import ClusterStore
 internal import Core
-import Delivery
-import Dispatch
-import Gossip
-import Import
-import Link
-import Logging
-import Platform
-import PlayerProtocol
-import Store
-import StoreFile
-import Synchronization
+internal import Dispatch
+internal import Gossip
+package import Link
+internal import Logging
+internal import Platform
+internal import StoreMessages
+internal import StoreSQLite
+internal import Synchronization
 
 /// Takes what a node has outside the store to the primary: `results.db`, `rooms.db`, and each `ForeignFile`. The
 /// site may still lack these results, and their IDs must stay used.
 ///
 /// It blocks on a queue of its own. A file gets the ending `.old` only when a store in use has its data. After a
 /// crash the export begins again, which changes no stored entry.
-final class FileExport: Sendable {
+package final class FileExport: Sendable {
     /// A part of the encoded `FormerRooms`: the answer to a query with an `offset`.
     struct RoomsPart: Codable {
         /// In URL-safe base64; empty after the last part.
@@ -49,7 +45,7 @@ final class FileExport: Sendable {
     /// Encoded as text, a part still fits into an answer.
     private static let partBytes = QueryLimits.answerBytesMax / 2
 
-    init(_ disk: StoreThread, found: FormerRoomsCheck.Found, _ queries: NodeQueries, log: Logger) {
+    init(_ disk: StoreThread, found: FoundRooms, _ queries: NodeQueries, log: Logger) {
         let folder = disk.meter.totals.folder
         self.disk = disk
         self.queries = queries
@@ -78,10 +74,10 @@ final class FileExport: Sendable {
     }
 
     /// Answers the primary's `RoomImport`. That also confirms that the store has this node's results.
-    func rooms(for query: NodeQuery) -> NodeAnswer {
+    package func rooms(for query: NodeQuery) -> NodeAnswer {
         let view = queries.gossip.snapshot.view
         guard let view, view.awaitsImport, hasSentResults(in: view) else {
-            return .refused(.unavailable, obstacle ?? "the files of \(queries.node.name)")
+            return .refused(.unavailable, obstacle ?? "the files of \(queries.name)")
         }
         let offset = max(0, query.parameters["offset"].flatMap { Int($0) } ?? 0)
         let part = state.withLock { Array($0.rooms.dropFirst(offset).prefix(Self.partBytes)) }
@@ -134,11 +130,12 @@ final class FileExport: Sendable {
             state.withLock { [isComplete] in
                 $0.rooms = []
                 $0.hasUnsent = !isComplete
-                $0.obstacle = isComplete ? nil : "a primary of release \(Hokmd.version)"
+                $0.obstacle =
+                    isComplete ? nil : "a primary of release \(queries.gossip.snapshot.own.version)"
             }
             return true
         } catch {
-            report(obstacle: "\(queries.node.name): \(error.description(for: name))")
+            report(obstacle: "\(queries.name): \(error.description(for: name))")
             return false
         }
     }
@@ -178,7 +175,7 @@ final class FileExport: Sendable {
 
     private func makeSender(for file: String) -> RowSender {
         RowSender(queries) { [self] progress in
-            state.withLock { $0.obstacle = "the results of \(queries.node.name): \(progress)" }
+            state.withLock { $0.obstacle = "the results of \(queries.name): \(progress)" }
             log.info("importing results", metadata: ["file": "\(file)", "entries": "\(progress)"])
         }
     }
@@ -195,11 +192,13 @@ final class FileExport: Sendable {
     // MARK: At the primary
 
     /// Stores the rows of a `NodeRequest.adopt`.
-    static func storeHere(_ page: [UInt8], _ queries: NodeQueries) async -> NodeAnswer {
-        guard let view = queries.gossip.snapshot.view, let store = queries.node.store,
+    package static func storeHere(_ page: [UInt8], in store: StoreService?, _ queries: NodeQueries)
+        async -> NodeAnswer
+    {
+        guard let view = queries.gossip.snapshot.view, let store,
             let rows = try? [StoreRow](plain: page),
             (try? await store.submit(commands(for: rows, in: view), in: view.number)) != nil
-        else { return .refused(.unavailable, "\(queries.node.name) can't store the entries") }
+        else { return .refused(.unavailable, "\(queries.name) can't store the entries") }
         return .json(Array("{}".utf8))
     }
 

@@ -1,9 +1,9 @@
-import Admin
 internal import Core
-import Gossip
+package import Gossip
+package import Monitoring
 
 /// What the import of earlier releases' files waits for. It is the field `migration` of the status.
-struct ImportReport: Codable, Equatable {
+package struct ImportReport: Codable, Equatable {
     /// The released values of the field.
     enum State: String, Codable {
         /// The view has no store yet.
@@ -19,12 +19,13 @@ struct ImportReport: Codable, Equatable {
     var waitsFor: String?
 
     /// Why a node is not ready, and why the store answers no query.
-    static let running = "the files of an earlier release are being imported; see hokmd status"
+    package static let running =
+        "the files of an earlier release are being imported; see hokmd status"
 
     /// Nil if the store is in use, and this node has nothing to add to it.
     ///
     /// - Parameter obstacle: that of this node's `Importer`.
-    init?(_ snapshot: ClusterSnapshot, obstacle: String?) {
+    package init?(_ snapshot: ClusterSnapshot, obstacle: String?) {
         guard let view = snapshot.view else { return nil }
         heldBy = snapshot.participants.filter(\.metadata.holdsFormerFormat).map(\.name)
         if view.store?.phase == .leaving {
@@ -51,12 +52,8 @@ struct ImportReport: Codable, Equatable {
             }
     }
 
-    init?(_ snapshot: ClusterSnapshot, _ node: LocalNode) {
-        self.init(snapshot, obstacle: node.game?.importer?.obstacle)
-    }
-
     /// The line of `hokmd status`.
-    var text: String {
+    package var text: String {
         let format =
             switch state {
             case .keepers: "that of 0.3.0"
@@ -67,7 +64,7 @@ struct ImportReport: Codable, Equatable {
             + (waitsFor.map { "; the migration waits for \($0)" } ?? "")
     }
 
-    var cause: AlarmTracker.Cause? {
+    package var cause: AlarmTracker.Cause? {
         let direction = state == .leaving ? "back to" : "from"
         return waitsFor.map {
             .advising(

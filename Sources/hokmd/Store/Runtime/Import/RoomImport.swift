@@ -1,15 +1,12 @@
-import Admin
-import ClusterStore
 internal import Core
-import Delivery
-import Gossip
-import Import
-import Link
-import Logging
-import PlayerProtocol
-import Rooms
-import StoreFile
-import Synchronization
+internal import Gossip
+internal import Keys
+internal import Link
+internal import Logging
+internal import StoreMessages
+internal import StoreSQLite
+internal import Synchronization
+internal import Text
 
 /// The primary's part in the import of a stopped cluster. It collects the rooms of all disks, stores those that
 /// have not ended, and asks for the view that puts the store in use.
@@ -27,6 +24,7 @@ final class RoomImport: Sendable {
 
     private let store: StoreService
     private let queries: NodeQueries
+    private let readRoom: Importer.RoomReader
     private let log: Logger
     private let attempt = Mutex(Attempt())
     private let awaited = Mutex<String?>(nil)
@@ -40,7 +38,11 @@ final class RoomImport: Sendable {
     private static let commandsMax = 256
     private static let rowBytesMax = 256 << 10
 
-    init(_ store: StoreService, _ queries: NodeQueries, log: Logger) {
+    init(
+        _ store: StoreService, _ queries: NodeQueries, readRoom: @escaping Importer.RoomReader,
+        log: Logger
+    ) {
+        self.readRoom = readRoom
         self.store = store
         self.queries = queries
         self.log = log
@@ -112,10 +114,7 @@ final class RoomImport: Sendable {
         var commands = try await removalsOfStoredRooms()
         var count = 0
         for room in merged.rooms {
-            let saved = SavedRoom(
-                record: room.record, revision: room.revision, isExact: room.isExact,
-                savedAt: room.savedAt)
-            guard let saved else { continue }
+            guard let saved = readRoom(room) else { continue }
             commands.append(.save(room.code, saved, nil))
             count += 1
         }

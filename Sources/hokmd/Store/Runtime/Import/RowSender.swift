@@ -1,8 +1,7 @@
-import ClusterStore
-import Gossip
-import Link
-import NIOCore
-import StoreFile
+internal import Gossip
+internal import Link
+internal import NIOCore
+internal import StoreMessages
 
 /// Sends rows to the store's primary in pages, and repeats each page until it has committed. Every method blocks.
 struct RowSender {

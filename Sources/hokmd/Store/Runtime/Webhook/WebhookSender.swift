@@ -3,6 +3,7 @@ package import Logging
 package import NIOCore
 internal import NIOPosix
 internal import Platform
+package import StoreReplication
 internal import Synchronization
 
 /// Posts signed events to the site, by the Standard Webhooks specification 1.0.0.

@@ -1,6 +1,7 @@
 internal import CSQLite
 internal import Glibc
 internal import Platform
+package import StoreMessages
 
 /// A connection to an SQLite file, which it locks until it is released. Every call blocks.
 package final class Database {

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Platform
+package import StoreMessages
 
 /// An SQLite file with its logs, as names in a folder. Every call blocks.
 ///

@@ -1,3 +1,5 @@
+package import StoreMessages
+
 /// Reads the rows of a table that damage has left readable.
 ///
 /// SQLite ends a scan at the first damaged page. The scan then continues at the next row ID that

@@ -1,6 +1,6 @@
 internal import Glibc
 internal import Platform
-package import Store
+package import StoreMessages
 
 /// The files in which the keepers and ledgers of releases 0.3.0 and 0.4.0 have stored a node's rooms and
 /// results. The importer only reads them, and renames them when the store has their data. Every call blocks.

@@ -1,8 +1,7 @@
-internal import ClusterStore
 package import Core
-internal import Game
 internal import Gossip
 package import Link
+internal import StoreMessages
 
 /// The contents of one node's `rooms.db`.
 package struct FormerRooms: Equatable, Sendable {
@@ -33,7 +32,7 @@ package struct MergedRooms {
 
     /// - Parameter lineage: that of the cluster. Records of other clusters are left out.
     package init(_ files: [FormerRooms], lineage: UInt64) {
-        var newest: [RoomCode: FormerRoom] = [:]
+        var newest: [RoomID: FormerRoom] = [:]
         for room in files.flatMap(\.records) where Lineage.areRelated(room.lineage, lineage) {
             if let known = newest[room.code], known.rank >= room.rank { continue }
             newest[room.code] = room

@@ -1,8 +1,6 @@
-internal import ClusterStore
 package import Core
-package import Game
 internal import Link
-internal import Store
+internal import StoreMessages
 
 /// A room as a keeper has stored it, with what orders it among other records of that room.
 package struct FormerRoom: Equatable, Sendable {
@@ -14,7 +12,7 @@ package struct FormerRoom: Equatable, Sendable {
         case final
     }
 
-    package var code: RoomCode
+    package var code: RoomID
     var kind: Kind
     /// The server that sent the record, and the number of its batch.
     var writer: ServerInstance
@@ -74,20 +72,20 @@ extension FormerRoom: WireValue {
 
     @_lifetime(reader: copy reader)
     package init(from reader: inout WireReader) throws(WireError) {
-        let code = try RoomCode(from: &reader)
+        let code = try RoomID(from: &reader)
         guard let kind = Kind(rawValue: try reader.byte()) else { throw .badValue }
         self.init(
             code: code, kind: kind, writer: try ServerInstance(from: &reader),
             sequence: try reader.counter(), lineage: try reader.fixed(),
             epoch: try reader.counter(), revision: try reader.counter(),
-            savedAt: try reader.counter(), record: try reader.bytes(max: PeerFrame.recordBytesMax))
+            savedAt: try reader.counter(), record: try reader.bytes(max: SavedRoom.recordBytesMax))
     }
 }
 
 extension KeeperHeader: WireValue {
     func write(to writer: inout WireWriter) {
         writer.fixed(lineage)
-        writer.flags([horizon != nil])
+        writer.bits([horizon != nil])
         if let horizon {
             writer.fixed(horizon.lineage)
             writer.varint(horizon.view)
@@ -99,14 +97,14 @@ extension KeeperHeader: WireValue {
             each.server.write(to: &writer)
             writer.varint(each.sequence)
             writer.varint(each.view)
-            writer.flags([each.hasEnded])
+            writer.bits([each.hasEnded])
         }
     }
 
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
         lineage = try reader.fixed()
-        if try reader.flags(count: 1)[0] {
+        if try reader.bits(count: 1)[0] {
             var horizon = try Horizon(lineage: reader.fixed(), view: reader.counter(), servers: [])
             for _ in 0..<(try reader.count(max: reader.remaining)) {
                 horizon.servers.append(try ServerInstance(from: &reader))
@@ -117,7 +115,7 @@ extension KeeperHeader: WireValue {
             writers.append(
                 try Writer(
                     server: ServerInstance(from: &reader), sequence: reader.counter(),
-                    view: reader.counter(), hasEnded: reader.flags(count: 1)[0]))
+                    view: reader.counter(), hasEnded: reader.bits(count: 1)[0]))
         }
     }
 }

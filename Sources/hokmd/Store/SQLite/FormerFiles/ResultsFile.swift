@@ -1,8 +1,5 @@
-package import ClusterStore
 package import Core
-internal import Delivery
-internal import Game
-package import Store
+package import StoreMessages
 
 /// Reads a ledger's `results.db`, and changes nothing in it. Every call blocks.
 ///
@@ -79,7 +76,7 @@ package struct ResultsFile {
 
         var entry = SiteEntry(
             key: text(.key), event: WebhookEvent(rawValue: text(.event)),
-            webhookID: text(.webhookID), room: RoomCode(text(.room)), digest: number(.digest),
+            webhookID: text(.webhookID), room: RoomID(text(.room)), digest: number(.digest),
             fingerprint: number(.fingerprint), time: number(.time), ref: [], data: [])
         entry.timestamp = number(.timestamp)
         entry.isDelivered = number(.delivered) != 0

@@ -1,6 +1,7 @@
-package import Gossip
+internal import Gossip
+package import Keys
 internal import Platform
-package import Store
+package import StoreMessages
 
 /// Reads a keeper's `rooms.db`, and changes nothing in it. Every call blocks.
 ///

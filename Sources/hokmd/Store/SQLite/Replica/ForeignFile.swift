@@ -1,7 +1,5 @@
-package import ClusterStore
-internal import Delivery
 internal import Platform
-package import Store
+package import StoreMessages
 
 /// The `store.db` of a cluster that the node has left, or one with commits that its cluster has lost. It is
 /// named `store.db.foreign` until the present store has its entries. Every call blocks.

@@ -1,7 +1,4 @@
-internal import ClusterStore
-internal import Delivery
-internal import Game
-internal import Store
+internal import StoreMessages
 
 /// Checks whether a refill lacks orders or results that the former file has committed. Every method blocks.
 ///

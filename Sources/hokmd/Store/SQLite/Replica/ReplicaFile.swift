@@ -1,9 +1,7 @@
-package import ClusterStore
-package import Delivery
-package import Game
-package import Gossip
+package import Core
+package import Keys
 internal import Platform
-package import Store
+package import StoreMessages
 
 /// A replica's disk: `store.db` in the state directory. Every method blocks, opens the file if
 /// necessary, and has an index for its query.
@@ -97,11 +95,11 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
         return usage
     }
 
-    package func room(_ code: RoomCode) throws(StoreFailure) -> SavedRoom? {
+    package func room(_ code: RoomID) throws(StoreFailure) -> SavedRoom? {
         try reading { tables throws(StoreProblem) in try tables.rooms.room(code) }
     }
 
-    package func roomCodes() throws(StoreFailure) -> [RoomCode] {
+    package func roomCodes() throws(StoreFailure) -> [RoomID] {
         try reading { tables throws(StoreProblem) in try tables.roomCodes() }
     }
 
@@ -286,16 +284,5 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
                 error == .full ? .full : error.isPermanent ? .damaged : .other
             throw StoreFailure(error.description(for: Self.name), kind: kind)
         }
-    }
-}
-
-extension StoredEntry {
-    /// The backlog whose oldest event this is.
-    ///
-    /// - Parameter now: `StoreHeader.time`.
-    package func backlog(of count: Int, at now: Milliseconds) -> Backlog {
-        // An event from a clock that was ahead still ages by the store's clock.
-        let time = SystemClock.seconds - (now - storedAt) / 1_000
-        return .init(count: count, oldest: min(Int64(entry.time), time), isRetried: due != nil)
     }
 }

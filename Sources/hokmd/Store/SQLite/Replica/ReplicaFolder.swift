@@ -1,8 +1,8 @@
-internal import ClusterStore
 internal import Glibc
 internal import Gossip
+internal import Keys
 internal import Platform
-internal import Store
+internal import StoreMessages
 internal import SystemPackage
 
 /// Opens, creates, repairs and replaces `store.db` (docs/decisions/files.md). Every method blocks.

@@ -1,7 +1,6 @@
-package import ClusterStore
-internal import Delivery
-package import Gossip
-package import Store
+internal import Gossip
+package import Keys
+package import StoreMessages
 
 /// Writes a `store.db` from the rows of a backup. Every method blocks.
 ///

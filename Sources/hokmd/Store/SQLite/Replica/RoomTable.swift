@@ -1,9 +1,6 @@
-internal import ClusterStore
 internal import Core
-internal import Delivery
-internal import Game
 internal import Link
-internal import Store
+internal import StoreMessages
 
 /// Reads and writes the rooms of a `store.db`: the table `rooms`, and the table `bases` behind it.
 ///
@@ -16,7 +13,7 @@ struct RoomTable {
     /// A longer difference causes a new base, about once in a hand. Several rows of this size share a page.
     private static let differenceBytesMax = 200
 
-    func room(_ code: RoomCode) throws(StoreProblem) -> SavedRoom? {
+    func room(_ code: RoomID) throws(StoreProblem) -> SavedRoom? {
         try tables.read("SELECT * FROM rooms WHERE id = ?", [.number(code.number)], room(in:)).first
     }
 
@@ -35,7 +32,7 @@ struct RoomTable {
     }
 
     /// Writes or deletes a room, in the caller's transaction.
-    func put(_ room: SavedRoom?, at code: RoomCode) throws(StoreProblem) {
+    func put(_ room: SavedRoom?, at code: RoomID) throws(StoreProblem) {
         let id = Int64(code.number)
         let former: [Void] = try tables.read("SELECT 1 FROM rooms WHERE id = ?", [.integer(id)]) {
             _ in
@@ -79,7 +76,7 @@ struct RoomTable {
             guard let bytes = open(row),
                 let room = try RoomRow(plain: bytes).room(over: bases[row.integer(0)])
             else { return lost += 1 }
-            try keep(.room(RoomCode(row: row), room))
+            try keep(.room(RoomID(row: row), room))
         }
         return lost
     }

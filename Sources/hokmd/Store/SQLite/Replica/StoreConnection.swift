@@ -1,7 +1,6 @@
-internal import ClusterStore
 internal import Glibc
-internal import Gossip
-internal import Store
+internal import Keys
+internal import StoreMessages
 
 /// An open `store.db` that has all its commits. Every method blocks.
 final class StoreConnection {

@@ -1,10 +1,7 @@
-internal import ClusterStore
-internal import Delivery
-internal import Game
 internal import Glibc
-internal import Gossip
+internal import Keys
 internal import Platform
-internal import Store
+internal import StoreMessages
 
 /// The next `store.db`, for a refill, a repair or the first start. Every method blocks.
 ///

@@ -1,7 +1,5 @@
-package import ClusterStore
-package import Core
-internal import Delivery
-package import Store
+internal import Core
+internal import StoreMessages
 
 /// Format 3 of `store.db`. Format 2 lacks the table `bases`, and format 1 also `revocations` and `users`.
 ///
@@ -72,22 +70,6 @@ struct Summary {
     var logBytes = 0
 }
 
-extension StoreUsage: WireValue {
-    private static var counters: [WritableKeyPath<StoreUsage, Int>] {
-        [\.rooms, \.entries, \.undelivered, \.undeliveredStakes, \.excessBytes]
-    }
-
-    package func write(to writer: inout WireWriter) {
-        for counter in Self.counters { writer.fixed(Int64(self[keyPath: counter])) }
-    }
-
-    @_lifetime(reader: copy reader)
-    package init(from reader: inout WireReader) throws(WireError) {
-        self.init()
-        for counter in Self.counters { self[keyPath: counter] = Int(try reader.fixed(Int64.self)) }
-    }
-}
-
 extension Summary: WireValue {
     func write(to writer: inout WireWriter) {
         writer.fixed(commit)
@@ -131,33 +113,6 @@ extension StoredEntry {
                 }
             guard isEqual else { throw .damaged }
         }
-    }
-}
-
-extension WireValue {
-    package var plainBytes: [UInt8] {
-        var writer = WireWriter(reserving: 256)
-        write(to: &writer)
-        return writer.bytes
-    }
-
-    /// The `ShortHash` of the encoding (8 bytes, little-endian), and the encoding.
-    package var checkedBytes: [UInt8] {
-        let bytes = plainBytes
-        return withUnsafeBytes(of: ShortHash.number(of: bytes).littleEndian) { Array($0) } + bytes
-    }
-
-    package init(plain bytes: [UInt8]) throws(StoreProblem) {
-        var reader = WireReader(bytes.span.bytes)
-        do { self = try Self(from: &reader) } catch { throw .damaged }
-    }
-
-    package init(checked: UnsafeRawBufferPointer) throws(StoreProblem) {
-        guard checked.count > 8 else { throw .damaged }
-        let bytes = Array(UnsafeRawBufferPointer(rebasing: checked[8...]))
-        let checksum = UInt64(littleEndian: checked.loadUnaligned(as: UInt64.self))
-        guard checksum == ShortHash.number(of: bytes) else { throw .damaged }
-        try self.init(plain: bytes)
     }
 }
 

@@ -1,9 +1,7 @@
-internal import ClusterStore
-internal import Delivery
-internal import Game
-internal import Gossip
+internal import Core
+internal import Keys
 internal import Link
-internal import Store
+internal import StoreMessages
 
 /// Reads and writes the rows of an open `store.db`, or of its draft. Every method blocks.
 ///
@@ -71,8 +69,8 @@ final class StoreTables {
         }
     }
 
-    func roomCodes() throws(StoreProblem) -> [RoomCode] {
-        let codes = try read("SELECT id FROM rooms ORDER BY id", [], RoomCode.init(row:))
+    func roomCodes() throws(StoreProblem) -> [RoomID] {
+        let codes = try read("SELECT id FROM rooms ORDER BY id", [], RoomID.init(row:))
         guard codes.count == summary.usage.rooms else { throw .damaged }
         return codes
     }
@@ -117,7 +115,7 @@ final class StoreTables {
                 "SELECT * FROM rooms WHERE id > ? ORDER BY id LIMIT ?", [.integer(id), limit]
             ) {
                 row throws(StoreProblem) in
-                try StoreRow.room(RoomCode(row: row), self.rooms.room(in: row))
+                try StoreRow.room(RoomID(row: row), self.rooms.room(in: row))
             }
             return rooms.isEmpty ? try revoked(after: -1) : rooms
         }
@@ -228,9 +226,9 @@ final class StoreTables {
     }
 }
 
-extension RoomCode {
+extension RoomID {
     init(row: Database.Row) throws(StoreProblem) {
-        guard let code = UInt32(exactly: row.integer(0)).flatMap(RoomCode.init(number:)) else {
+        guard let code = UInt32(exactly: row.integer(0)).flatMap(RoomID.init(number:)) else {
             throw .damaged
         }
         self = code

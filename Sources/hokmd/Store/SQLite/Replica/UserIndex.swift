@@ -1,6 +1,5 @@
-internal import ClusterStore
-internal import Delivery
-internal import Store
+internal import Core
+internal import StoreMessages
 
 /// Finds the entries that name a user.
 ///

@@ -1,6 +1,7 @@
 import Policy
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 /// Runs the real `ScalerMachine` on virtual time against a real provisioner. Each server that runs

@@ -1,3 +1,4 @@
+@testable import Provisioners
 @testable import Scaler
 
 /// A provisioner under test, with a view of its servers that does not depend on the provisioner.

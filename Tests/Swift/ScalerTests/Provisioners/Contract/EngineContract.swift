@@ -1,6 +1,7 @@
 import Synchronization
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 /// What the scaler needs from a provisioner whose engine has faults: no server is launched twice or

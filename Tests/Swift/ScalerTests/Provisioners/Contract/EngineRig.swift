@@ -3,6 +3,7 @@ import NIOPosix
 import Synchronization
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 /// A fake engine behind a real socket, with injected faults.

@@ -4,6 +4,7 @@ import NIOPosix
 import Synchronization
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 /// The contract tests of the provisioners that use no engine.

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 /// What the scaler needs from every provisioner. `EngineContract` adds the faults of an HTTP API.

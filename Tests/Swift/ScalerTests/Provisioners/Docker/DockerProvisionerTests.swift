@@ -2,6 +2,7 @@ import JSON
 import TestSupport
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct DockerProvisionerTests {

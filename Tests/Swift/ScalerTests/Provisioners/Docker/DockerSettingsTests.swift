@@ -1,6 +1,7 @@
 import Testing
 import YAML
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct DockerSettingsTests {

@@ -1,3 +1,4 @@
+import Core
 import HTTPClient
 import JSON
 import NIOCore
@@ -5,6 +6,7 @@ import Policy
 import Synchronization
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct AWSCredentialTests {

@@ -1,8 +1,10 @@
+import Core
 import HTTPClient
 import NIOCore
 import Policy
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 /// Web identities and profiles. One mock is STS, the container's endpoint and the instance's.

@@ -1,8 +1,10 @@
+import Core
 import HTTPClient
 import JSON
 import Policy
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 /// botocore computed the expected signatures, with the example key of AWS's documentation.

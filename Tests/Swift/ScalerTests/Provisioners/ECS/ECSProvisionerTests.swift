@@ -1,3 +1,4 @@
+import Core
 import JSON
 import NIOCore
 import Policy
@@ -5,6 +6,7 @@ import TestSupport
 import Testing
 import YAML
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct ECSProvisionerTests {

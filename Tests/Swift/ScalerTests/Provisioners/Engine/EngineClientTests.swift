@@ -3,6 +3,7 @@ import JSON
 import Synchronization
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite final class EngineClientTests: Sendable {

@@ -1,6 +1,7 @@
 import Platform
 import Testing
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct EngineFileTests {

@@ -1,10 +1,11 @@
 import COpenSSL
-import Gossip
 import HTTPClient
+import Keys
 import Platform
 import Testing
 
 @testable import Link
+@testable import Provisioners
 @testable import Scaler
 @testable import Sockets
 

@@ -1,9 +1,11 @@
+import Core
 import JSON
 import Policy
 import TestSupport
 import Testing
 import YAML
 
+@testable import Provisioners
 @testable import Scaler
 
 @Suite struct NomadProvisionerTests {

@@ -1,4 +1,4 @@
-import NIOHTTP1
+internal import NIOHTTP1
 
 /// The parts of a request that decide how a file is sent.
 package struct FileRequest {

@@ -1,7 +1,7 @@
 internal import Core
 internal import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// A session's request to the lobby for a seat at any table.
 struct LobbyRequest {

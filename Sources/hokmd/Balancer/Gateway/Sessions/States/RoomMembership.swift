@@ -1,8 +1,8 @@
 internal import Core
 internal import Game
-internal import Link
 internal import PlayerProtocol
 internal import Requests
+internal import RoomMessages
 
 /// What a session in a room needs to rejoin the room on another server.
 struct RoomMembership {

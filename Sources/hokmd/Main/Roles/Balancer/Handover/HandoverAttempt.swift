@@ -4,6 +4,7 @@ import Gossip
 import Logging
 import NIOCore
 import Platform
+import Text
 
 /// The old process's side of one handover (docs/decisions/handover.md).
 struct HandoverAttempt: Sendable {
@@ -82,7 +83,7 @@ struct HandoverAttempt: Sendable {
         await players.retire()
         await parts.admin.close()
         // The new process opens the file at `promote`. Commits wait for that.
-        await parts.node.store?.stop(within: Duration(stepTime))
+        await parts.game.store?.stop(within: Duration(stepTime))
         await parts.supervisor?.resign(for: newProcess.pid)
         try await channel.send(HandoverMessage(.promote), by: .now() + timeout)
         try await channel.receive(.running, by: .now() + timeout)
@@ -102,7 +103,7 @@ struct HandoverAttempt: Sendable {
                 "pid": "\(newProcess.pid)", "version": "\(version)", "players": "\(moved)",
                 "reconnecting": "\(left)", "milliseconds": "\(milliseconds)",
             ])
-        return "\(parts.node.name) runs \(version) as process \(newProcess.pid): "
+        return "\(parts.gossip.snapshot.own.name) runs \(version) as process \(newProcess.pid): "
             + "\(Quantities.counted(moved, "player")) handed over in \(milliseconds) ms, \(left) to reconnect"
     }
 

@@ -1,9 +1,9 @@
-import CKernel
+internal import CKernel
 internal import Core
-import Glibc
-import NIOCore
-import NIOPosix
-import Platform
+internal import Glibc
+internal import NIOCore
+internal import NIOPosix
+internal import Platform
 
 /// A connected Unix socket that carries `HandoverMessage`s with their descriptors.
 final class HandoverChannel: Sendable {

@@ -1,6 +1,6 @@
 internal import Core
-import Gateway
-import Glibc
+internal import Gateway
+internal import Glibc
 
 /// A message between a balancer's old and new process, or between `hokmd upgrade` and the old one.
 /// docs/decisions/handover.md shows their order.

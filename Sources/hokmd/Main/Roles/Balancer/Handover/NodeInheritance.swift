@@ -1,6 +1,6 @@
 internal import Core
-import Gateway
-import Gossip
+internal import Gateway
+internal import Gossip
 
 /// The ports and the identity that a balancer's new process continues with.
 struct NodeInheritance: Equatable, Sendable {

@@ -1,8 +1,8 @@
 internal import Core
-import Gateway
-import Glibc
-import Gossip
-import Logging
+internal import Gateway
+internal import Glibc
+internal import Gossip
+internal import Logging
 
 /// The new process's side of a handover. It sets no deadlines: the old process kills a slow one.
 struct Predecessor: Sendable {
@@ -51,7 +51,7 @@ struct Predecessor: Sendable {
         players.listener.startAccepting()
         // This process is the node now, whatever becomes of the old one.
         _ = try? await channel.receive(.promote)
-        await parts.node.store?.open(within: .zero)
+        await parts.game.store?.open(within: .zero)
         parts.supervisor?.becomeMain()
         try? await channel.send(HandoverMessage(.running))
         while let more = try? await receivePlayers(players.listener, log: parts.log) {

@@ -1,8 +1,8 @@
 internal import Core
-import Glibc
-import Gossip
-import Logging
-import NIOCore
+internal import Glibc
+internal import Gossip
+internal import Logging
+internal import NIOCore
 
 /// Answers `hokmd upgrade` in a balancer, one request after the other.
 actor Upgrader {
@@ -19,7 +19,7 @@ actor Upgrader {
     init?(_ parts: BalancerParts) {
         self.parts = parts
         do {
-            listener = try UpgradeSocket.listen(node: parts.node.name)
+            listener = try UpgradeSocket.listen(node: parts.gossip.snapshot.own.name)
         } catch {
             parts.log.warning("upgrades not possible", metadata: ["reason": "\(error.reason)"])
             return nil
@@ -86,7 +86,7 @@ actor Upgrader {
             report(error, to: command)
             return nil
         }
-        parts.node.isReplaced = true
+        parts.succession.markReplaced()
         close(listener)
         do {
             command.sendLast(HandoverMessage(.done, text: try await attempt.finish()))
@@ -119,7 +119,8 @@ actor Upgrader {
 /// The parts of a running balancer that a handover stops in one process and starts in the other.
 struct BalancerParts: Sendable {
     let settings: Settings
-    let node: LocalNode
+    let game: RunningGame
+    let succession: Succession
     let gossip: GossipService
     let admin: AdminService
     let supervisor: Supervisor?
@@ -128,7 +129,7 @@ struct BalancerParts: Sendable {
     /// Waits until the gateway has started.
     func players() async -> PlayersRuntime {
         while true {
-            if let players = node.game?.players { return players }
+            if let players = game.parts?.players { return players }
             await HandoverThread.pause()
         }
     }

@@ -1,6 +1,6 @@
 internal import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 // Level 1 of the player protocol has no host, no stand-ins and no rematch. A table of level 1 is a
 // room with these settings, in which every client counts as one of level 1.

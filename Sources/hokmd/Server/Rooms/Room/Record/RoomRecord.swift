@@ -1,6 +1,6 @@
 internal import Core
 internal import Game
-internal import Link
+internal import RoomMessages
 
 // The record of a room for its successors: the table's snapshot, and the state that a new owner
 // needs so that players notice no change.

@@ -1,7 +1,7 @@
 internal import Core
-internal import Delivery
 internal import Game
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// The `SiteState` in a room's record.
 enum SiteRecord: RecordPart {

@@ -1,5 +1,5 @@
 internal import Game
-internal import Link
+internal import RoomMessages
 
 /// The ways in which a session leaves a room without an input.
 enum Departures {

@@ -1,5 +1,4 @@
 internal import Core
-internal import Delivery
 internal import Game
 
 /// Lets clients recognise a person at one table, whatever the person's name, seat or connection.

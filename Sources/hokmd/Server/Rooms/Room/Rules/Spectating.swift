@@ -1,6 +1,6 @@
 internal import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// What the others see of a table's spectators: their names and their chat.
 enum Spectating {

@@ -1,6 +1,6 @@
 internal import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// Tells the clients what a room's `TableNotes` contain.
 enum TableMessage {

@@ -1,7 +1,7 @@
 internal import Game
-internal import Link
 internal import PlayerProtocol
 internal import Requests
+internal import RoomMessages
 
 /// The messages of level 2, which arrange a table. A request that is refused changes nothing.
 enum TableRequests {

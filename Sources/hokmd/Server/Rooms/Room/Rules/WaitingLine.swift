@@ -1,6 +1,6 @@
 internal import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// How spectators get seats.
 ///

@@ -1,7 +1,7 @@
 internal import Core
 internal import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// A session that receives a room's events.
 struct Connection: Equatable {

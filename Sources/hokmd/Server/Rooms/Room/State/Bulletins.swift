@@ -1,6 +1,6 @@
 internal import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// The messages that describe a room beside its table, and which sessions have them.
 ///

@@ -1,4 +1,4 @@
-internal import Link
+internal import RoomMessages
 
 /// A session with the inputs that the room has handled for it, since a gateway may resend one.
 struct InputLog: Equatable {

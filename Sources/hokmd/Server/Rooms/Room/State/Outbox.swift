@@ -1,6 +1,6 @@
 internal import Core
 internal import Game
-internal import Link
+internal import RoomMessages
 
 /// The frames that a room has for gateways, until they may be sent.
 ///

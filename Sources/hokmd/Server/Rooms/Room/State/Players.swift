@@ -1,6 +1,6 @@
 internal import Core
 internal import Game
-internal import Link
+internal import RoomMessages
 
 /// Counts the players of a room from 1, in the order in which they sat down.
 typealias PlayerNumber = Guest.Number

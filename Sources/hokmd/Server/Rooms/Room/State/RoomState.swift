@@ -1,6 +1,6 @@
 public import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// A table with its players, spectators and connected sessions.
 ///

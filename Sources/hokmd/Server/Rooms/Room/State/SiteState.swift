@@ -1,8 +1,7 @@
 internal import Core
-internal import Delivery
 internal import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// What a room stores for a game site: its signed users, its order, and its results until the
 /// store has them. Most rooms without a site have none of this.

@@ -1,7 +1,7 @@
 internal import Core
 internal import Game
-internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
 /// The spectators who can ask for a seat, their line, and the latecomers who got one in this match.
 ///

@@ -4,15 +4,19 @@ import Link
 import NIOCore
 import Rooms
 
-// Reports where rooms are, and the state of their matches.
-extension NodeAdminSource {
+/// Reports where rooms are, and the state of their matches.
+struct RoomFinder {
+    let gossip: GossipService
+    /// Nil if this node runs no rooms.
+    let service: RoomsService?
+    let reports: ReportStore
+
     func rooms(limit: Int) async -> RoomsReport {
-        await refreshOwnLoad()
         let snapshot = gossip.snapshot
-        let listings = (try? await node.game?.rooms?.listing().get()) ?? []
+        let listings = (try? await service?.listing().get()) ?? []
         let others = snapshot.present.filter { $0.id != snapshot.own.id }
         let elsewhere = others.map {
-            RoomsReport.Elsewhere(node: $0.name, rooms: node.reports.load(of: $0.id)?.rooms ?? 0)
+            RoomsReport.Elsewhere(node: $0.name, rooms: reports.load(of: $0.id)?.rooms ?? 0)
         }
         return RoomsReport(
             total: elsewhere.reduce(listings.count) { $0 + $1.rooms }, here: listings.count,
@@ -24,7 +28,7 @@ extension NodeAdminSource {
     /// servers that the placement assigns to it.
     func room(_ code: String) async -> RoomReport? {
         guard let code = RoomCode(code) else { return nil }
-        let listing = (try? await node.game?.rooms?.listing(of: code).get()).flatMap { $0 }
+        let listing = (try? await service?.listing(of: code).get()).flatMap { $0 }
         if let listing { return report(of: listing) }
         let snapshot = gossip.snapshot
         guard let view = snapshot.view,
@@ -49,7 +53,7 @@ extension NodeAdminSource {
             case .over: "over"
             }
         return RoomReport(
-            room: room.code.description, owner: holders.first ?? node.name,
+            room: room.code.description, owner: holders.first ?? snapshot.own.name,
             successor: holders.dropFirst().first,
             successors: Array(holders.dropFirst()), epoch: room.epoch, version: room.version,
             phase: phase, players: room.players, bots: room.bots, spectators: room.spectators,

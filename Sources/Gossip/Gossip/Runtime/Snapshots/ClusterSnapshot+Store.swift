@@ -1,0 +1,28 @@
+package import Core
+
+extension ClusterSnapshot {
+    /// The store's replicas, present or not, with the primary first.
+    package var replicas: [NodeID] { view?.store?.replicas.map(\.node) ?? [] }
+
+    package var presentReplicas: [ClusterMember] {
+        replicas.compactMap { self[$0] }.filter(\.status.isPresent)
+    }
+
+    /// The other disks that stay, and so can take over this node's data.
+    package var heirs: [ClusterMember] {
+        participants.filter { $0.metadata.hasStoreDisk && $0.state != .draining && $0.id != own.id }
+    }
+    package var replicaNames: [String] { replicas.map(name) }
+
+    /// A node that is back without its state directory counts too.
+    package var absentReplicas: [NodeID] {
+        replicas.filter { id in
+            self[id].map { !$0.status.isPresent || !$0.metadata.hasStoreDisk } ?? true
+        }
+    }
+
+    /// Whether a node posts events to a site, or did until it failed.
+    package var hasWebhook: Bool {
+        members.contains { $0.metadata.deliversResults && $0.status != .left }
+    }
+}

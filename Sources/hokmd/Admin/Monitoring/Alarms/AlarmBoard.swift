@@ -1,0 +1,23 @@
+internal import Synchronization
+
+/// Has the causes of alarms that a service finds while it works, such as an invalid file at a reload. A
+/// cause stays until that service replaces or removes it.
+package final class AlarmBoard: Sendable {
+    private let posted = Mutex<[AlarmKind: AlarmTracker.Cause]>([:])
+
+    package init() {}
+
+    package var causes: [AlarmTracker.Cause] {
+        posted.withLock { posted in AlarmKind.allCases.compactMap { posted[$0] } }
+    }
+
+    /// - Parameter summary: what is wrong; nil if the cause has ended.
+    package func post(_ kind: AlarmKind, _ summary: String?) {
+        posted.withLock { $0[kind] = summary.map { .advising(kind, $0) } }
+    }
+
+    /// - Parameter reason: why the latest content of a reloaded file is not used; nil if it is.
+    package func post(_ kind: AlarmKind, refusal reason: String?) {
+        post(kind, reason.map { "The last valid content stays in use: \($0)." })
+    }
+}

@@ -1,0 +1,148 @@
+import Gossip
+import Keys
+import Link
+import Logging
+import Monitoring
+import ServiceLifecycle
+
+/// Creates the services of a node, and gives each what it needs of the others. It starts none of them.
+struct NodeServices: Sendable {
+    /// What exists once the node has checked its files, and has started gossip.
+    struct Start: Sendable {
+        let settings: Settings
+        let reload: @Sendable () throws(SettingsError) -> Settings
+        let keyring: Keyring
+        let gossip: GossipService
+        let store: StoreStart
+        /// Nil if the node has no scaler.
+        let policy: ScalerRuntime.InitialPolicy?
+        /// Nil unless this process takes the node over from another one.
+        let inheritance: NodeInheritance?
+        let manager: ServiceManager?
+        let output: LogOutput
+        let log: Logger
+    }
+
+    let game = RunningGame()
+    let scaler: ScalerRuntime?
+    let supervisor: Supervisor?
+    /// Nil without a state directory.
+    let recent: RecentFile?
+    private let start: Start
+    private let instruments = Instruments()
+    private let reports = ReportStore()
+    private let succession = Succession()
+    private let queries: NodeQueries
+    private let history: SharedHistory
+    private let audit: AuditTrail
+    private let certificates: Certificates
+    private let siteEvents: SiteEvents
+    private let revocations: RevocationFollower
+
+    init(_ start: Start) {
+        let settings = start.settings
+        let gossip = start.gossip
+        self.start = start
+        queries = NodeQueries(gossip: gossip, service: reports.queries)
+        history = SharedHistory(node: queries.name)
+        audit = AuditTrail(remote: settings.auditsAtScaler ? ScalerAudit(queries: queries) : nil)
+        certificates = Certificates(
+            keyring: start.keyring, timeScale: gossip.timeScale, counted: instruments.counted,
+            log: start.log)
+        siteEvents = SiteEvents(queries)
+        revocations = RevocationFollower(queries)
+        recent = settings.stateDirectory.map { [history, succession] folder in
+            RecentFile(folder: folder.text, history: history, isHandover: start.inheritance != nil)
+            {
+                succession.isReplaced
+            }
+        }
+        supervisor = start.manager.map { [game, instruments, reports] manager in
+            Supervisor(
+                manager: manager, game: game, loops: instruments.loops, reports: reports,
+                gossip: gossip,
+                mode: settings.mode.text, isMain: start.inheritance == nil)
+        }
+        scaler = start.policy.map { [reports, instruments, audit, siteEvents] policy in
+            ScalerRuntime(
+                settings, policy: policy, gossip: gossip, keyring: start.keyring, reports: reports,
+                instruments: instruments, audit: audit, siteEvents: siteEvents, log: start.log)
+        }
+        let desk = QueryDesk(
+            queries: queries, game: game, scaler: scaler, history: history, audit: audit,
+            revocations: revocations, revenue: RevenueDesk(queries))
+        queries.answerHere { await desk.answer($0) }
+        instruments.loops.add(gossip.eventLoop)
+        instruments.metrics.collect { start.output.families }
+    }
+
+    var reloader: Reloader {
+        Reloader(
+            settings: start.settings, read: start.reload, output: start.output, log: start.log,
+            gossip: start.gossip, audit: audit, certificates: certificates,
+            alarms: instruments.alarms,
+            scaler: scaler)
+    }
+
+    func balancerParts(with admin: AdminService) -> BalancerParts {
+        BalancerParts(
+            settings: start.settings, game: game, succession: succession, gossip: start.gossip,
+            admin: admin,
+            supervisor: supervisor, log: start.log)
+    }
+
+    /// The services in the order in which they start. They stop in reverse order.
+    ///
+    /// - Parameter connectionsMax: how many players' connections the process has descriptors for.
+    func all(with admin: AdminService, connectionsMax: Int) -> [any Service] {
+        var settings = start.settings
+        settings.gatewayLimits.connectionsMax = connectionsMax
+        let cluster = ClusterService(
+            gossip: start.gossip, succession: succession, log: start.log,
+            hasRooms: settings.mode.hasRooms,
+            storedView: start.store.viewNumber)
+        let game = GameService(
+            settings: settings, game: game, queries: queries, keyring: start.keyring,
+            reports: reports,
+            instruments: instruments, certificates: certificates, revocations: revocations,
+            siteEvents: siteEvents, succession: succession, log: start.log, storeStart: start.store,
+            inheritance: start.inheritance?.players)
+        let follower = KeyFollower(settings: settings, gossip: start.gossip, reload: start.reload)
+        let all: [(any Service)?] = [
+            cluster, supervisor, admin, game, MainNode.isBeside ? follower : nil, scaler,
+        ]
+        return all.compactMap { $0 }
+    }
+
+    /// Creates the admin port, and lets gossip answer invitations. Call it once.
+    func makeAdmin(connectionsMax: Int) -> AdminService {
+        let settings = start.settings
+        let gossip = start.gossip
+        let invitations = InvitationDesk(
+            settings: settings, gossip: gossip, audit: audit, scaler: scaler)
+        invitations.open(log: start.log)
+        let causes = NodeCauses(
+            scaler: scaler, audit: audit, certificates: certificates, board: instruments.alarms)
+        let alarms = AlarmWatch(
+            settings: settings, gossip: gossip, reports: reports, history: history, game: game,
+            node: causes,
+            siteEvents: siteEvents)
+        let actions = OperatorActions(
+            queries: queries, reports: reports, game: game, invitations: invitations,
+            output: start.output)
+        let source = NodeAdminSource(
+            settings: settings, gossip: gossip, game: game, scaler: scaler, reports: reports,
+            history: history,
+            alarms: alarms, actions: actions, output: start.output)
+        let sampling = NodeSampler.Needs(
+            gossip: gossip, game: game, scaler: scaler, counted: instruments.counted,
+            digests: SettingDigests(settings), alarms: alarms, audit: audit, reports: reports,
+            history: history,
+            connectionsMax: connectionsMax)
+        return AdminService(
+            settings: settings, source: source, queries: queries, sampling: sampling,
+            instruments: instruments,
+            certificates: certificates, audit: audit, inherits: start.inheritance != nil,
+            log: start.log)
+    }
+}

@@ -1,0 +1,42 @@
+package import Gossip
+internal import Keys
+package import StoreMessages
+package import StorePostgres
+
+/// The options of a node's store.
+package struct StoreOptions: Sendable {
+    /// The state directory.
+    package var folder: String
+    /// Nil with the built-in store.
+    package var database: PostgresURL?
+    /// The option `results-size`.
+    package var bytesMax: Int
+    /// Nil without a `webhook-url`.
+    package var site: SiteWebhook?
+    package var timeScale: TimeScale
+
+    package init(
+        folder: String, database: PostgresURL?, bytesMax: Int, site: SiteWebhook?,
+        timeScale: TimeScale
+    ) {
+        self.folder = folder
+        self.database = database
+        self.bytesMax = bytesMax
+        self.site = site
+        self.timeScale = timeScale
+    }
+}
+
+/// Where a node posts events, and which ones.
+package struct SiteWebhook: Sendable {
+    package let sender: WebhookSender
+    /// The address, as far as it is not secret.
+    package let address: String
+    package let events: Set<WebhookEvent>
+
+    package init(sender: WebhookSender, address: String, events: Set<WebhookEvent>) {
+        self.sender = sender
+        self.address = address
+        self.events = events
+    }
+}

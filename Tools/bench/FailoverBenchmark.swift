@@ -51,7 +51,8 @@ struct FailoverBenchmark: AsyncParsableCommand {
         _ body: (Storm) async throws -> Void
     ) async throws {
         var options = SimulatedClients.Options()
-        (options.tables, options.players) = (50, 4)
+        options.tables = 50
+        options.players = 4
         try await run(name, options, network, body)
     }
 
@@ -59,7 +60,8 @@ struct FailoverBenchmark: AsyncParsableCommand {
         _ name: String, _ body: (Storm) async throws -> Void
     ) async throws {
         var options = SimulatedClients.Options()
-        (options.tables, options.players) = (1_500, 1)
+        options.tables = 1_500
+        options.players = 1
         options.think = .seconds(2)...(.seconds(4))
         try await run(name, options, nil, body)
     }
@@ -95,7 +97,9 @@ struct FailoverBenchmark: AsyncParsableCommand {
     private func reportCopies(_ name: String, _ fleet: Fleet) async throws {
         // In a virtual network, the admin ports are out of reach.
         guard fleet.network == nil else { return }
-        var (copies, bytes, whole) = (0.0, 0.0, 0.0)
+        var copies = 0.0
+        var bytes = 0.0
+        var whole = 0.0
         for server in fleet.servers {
             copies += try await server.total("hokmd_replication_copies_total") ?? 0
             bytes += try await server.total("hokmd_replication_bytes_total") ?? 0
@@ -124,7 +128,8 @@ struct FailoverBenchmark: AsyncParsableCommand {
     // MARK: Faults
 
     private func killServers(_ storm: Storm) async throws {
-        var (stalls, views): ([TimeAmount], [TimeAmount]) = ([], [])
+        var stalls: [TimeAmount] = []
+        var views: [TimeAmount] = []
         for number in 1...count {
             try await pause(storm.fleet.amount(.milliseconds(.random(in: 200...600))))
             let disruption = try await storm.killServer()

@@ -73,7 +73,8 @@ extension Storm {
     /// nodes as before.
     package func injectCombinedFault() async throws -> (fault: CombinedFault, effect: Disruption) {
         let what = draw(CombinedFault.allCases)
-        let (start, servers) = (NIODeadline.now(), fleet.servers.count)
+        let start = NIODeadline.now()
+        let servers = fleet.servers.count
         switch what {
         case .killWhileOneJoins:
             let victim = draw(fleet.servers)

@@ -78,7 +78,8 @@ package final class MockSite: Sendable {
             try SystemError.check(bind(socket, pointer, size))
             try SystemError.check(getsockname(socket, pointer, &size))
         }
-        (reservation, port) = (socket, Int(UInt16(bigEndian: address.sin_port)))
+        reservation = socket
+        port = Int(UInt16(bigEndian: address.sin_port))
         try await comeUp()
     }
 

@@ -17,7 +17,8 @@ package enum Base64URL {
     /// - Returns: `nil` unless the text encodes exactly `count` bytes.
     package static func decode(_ text: String, count: Int) -> [UInt8]? {
         guard text.utf8.count == (count * 4 + 2) / 3 else { return nil }
-        var (text, decoded) = (text, 0)
+        var text = text
+        var decoded = 0
         var bytes = [UInt8](repeating: 0, count: count)
         let status = text.withUTF8 { text in
             text.withMemoryRebound(to: CChar.self) { text in

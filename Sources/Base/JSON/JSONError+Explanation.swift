@@ -22,7 +22,8 @@ extension JSONError {
         }
         switch self {
         case .syntax(let fault, let offset):
-            let (before, rest) = (text[start..<start + offset], text[(start + offset)...])
+            let before = text[start..<start + offset]
+            let rest = text[(start + offset)...]
             let last = before.lastIndex { !$0.isSpace }
             if fault == .unexpectedByte, let last, text[last] == UInt8(ascii: ","),
                 rest.first.map("]}".utf8.contains) == true

@@ -164,15 +164,30 @@ struct JSONGrammar: ~Escapable {
     /// nothing above U+10FFFF.
     @_lifetime(self: copy self)
     private mutating func checkMultibyte(lead: UInt8) throws(JSONError) {
-        let (count, second): (Int, ClosedRange<UInt8>)
+        let count: Int
+        let second: ClosedRange<UInt8>
         switch lead {
-        case 0xC2...0xDF: (count, second) = (1, 0x80...0xBF)
-        case 0xE0: (count, second) = (2, 0xA0...0xBF)
-        case 0xED: (count, second) = (2, 0x80...0x9F)
-        case 0xE1...0xEF: (count, second) = (2, 0x80...0xBF)
-        case 0xF0: (count, second) = (3, 0x90...0xBF)
-        case 0xF1...0xF3: (count, second) = (3, 0x80...0xBF)
-        case 0xF4: (count, second) = (3, 0x80...0x8F)
+        case 0xC2...0xDF:
+            count = 1
+            second = 0x80...0xBF
+        case 0xE0:
+            count = 2
+            second = 0xA0...0xBF
+        case 0xED:
+            count = 2
+            second = 0x80...0x9F
+        case 0xE1...0xEF:
+            count = 2
+            second = 0x80...0xBF
+        case 0xF0:
+            count = 3
+            second = 0x90...0xBF
+        case 0xF1...0xF3:
+            count = 3
+            second = 0x80...0xBF
+        case 0xF4:
+            count = 3
+            second = 0x80...0x8F
         default: throw .syntax(.badUTF8, at: position)
         }
         let start = position

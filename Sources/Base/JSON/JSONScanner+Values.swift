@@ -84,7 +84,8 @@ extension JSONScanner {
     @_lifetime(self: copy self)
     public mutating func double() throws(JSONError) -> Double {
         try expect(.number)
-        let (start, end) = (position, scalarEnd)
+        let start = position
+        let end = scalarEnd
         let text = String(unsafeUninitializedCapacity: end - start) { buffer in
             for index in start..<end {
                 buffer.initializeElement(at: index - start, to: bytes.byte(index))
@@ -145,7 +146,8 @@ extension JSONScanner {
     public mutating func shortASCII() throws(JSONError) -> UInt64? {
         try expect(.string)
         var text = JSONText(bytes, from: position + 1)
-        var (word, shift): (UInt64, UInt64) = (0, 0)
+        var word: UInt64 = 0
+        var shift: UInt64 = 0
         while let byte = text.next() {
             guard (1..<0x80).contains(byte), shift < 64 else { return nil }
             word |= UInt64(byte) << shift

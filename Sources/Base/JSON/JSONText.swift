@@ -91,13 +91,16 @@ struct JSONText: ~Escapable {
         switch scalar {
         case 0..<0x80: return UInt8(scalar)
         case 0x80..<0x800:
-            (pending, pendingCount) = (last, 1)
+            pending = last
+            pendingCount = 1
             return UInt8(0xC0 | scalar >> 6)
         case 0x800..<0x10000:
-            (pending, pendingCount) = (last << 8 | middle, 2)
+            pending = last << 8 | middle
+            pendingCount = 2
             return UInt8(0xE0 | scalar >> 12)
         default:
-            (pending, pendingCount) = (last << 16 | middle << 8 | 0x80 | scalar >> 12 & 0x3F, 3)
+            pending = last << 16 | middle << 8 | 0x80 | scalar >> 12 & 0x3F
+            pendingCount = 3
             return UInt8(truncatingIfNeeded: 0xF0 | scalar >> 18)
         }
     }

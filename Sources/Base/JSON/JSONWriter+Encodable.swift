@@ -37,7 +37,8 @@ package struct JSONName: CodingKey {
     package static func name(of key: any CodingKey) -> String {
         guard !(key is JSONName) else { return key.stringValue }
         guard key.stringValue != selfProperty else { return "self" }
-        var (name, previous) = ("", Character("_"))
+        var name = ""
+        var previous = Character("_")
         for letter in key.stringValue {
             if letter.isUppercase || letter.isNumber && previous.isLowercase { name += "_" }
             name += letter.lowercased()

@@ -110,7 +110,8 @@ public struct JSONWriter: Sendable {
         bytes.append(addingCapacity: value.bitWidth / 3 + 3) { [needsComma] output in
             if needsComma { output.append(UInt8(ascii: ",")) }
             if value < 0 { output.append(UInt8(ascii: "-")) }
-            var (first, rest) = (output.count, value.magnitude)
+            var first = output.count
+            var rest = value.magnitude
             repeat {
                 output.append(UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10))
                 rest /= 10
@@ -173,7 +174,8 @@ public struct JSONWriter: Sendable {
     /// Escapes as in RFC 8259 section 7, and also U+2028 and U+2029, which end a line in older
     /// JavaScript.
     private mutating func escape(_ text: UnsafeBufferPointer<UInt8>) {
-        var (start, index) = (0, 0)
+        var start = 0
+        var index = 0
         while index < text.count {
             let byte = text[index]
             if Self.isPlain(byte) {

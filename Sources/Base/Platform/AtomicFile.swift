@@ -24,7 +24,8 @@ package enum AtomicFile {
     /// Writes a file that a single process writes repeatedly. It reuses the disk blocks of the
     /// version before the last one, so that it also succeeds on a full disk.
     package static func rewrite(_ bytes: [UInt8], to path: String) throws(SystemError) {
-        let (spare, former) = ("\(path).spare", "\(path).former")
+        let spare = "\(path).spare"
+        let former = "\(path).former"
         // After a crash, this name may still exist as a second link to the current file.
         unlink(former)
         try put(bytes, in: spare)

@@ -21,7 +21,8 @@ package enum FormerFile {
         }
         let moved = try present(path)
         guard !moved.isEmpty else { return nil }
-        var (target, number) = ("\(path).\(label)", 1)
+        var target = "\(path).\(label)"
+        var number = 1
         while try !present(target).isEmpty {
             number += 1
             target = "\(path).\(label).\(number)"

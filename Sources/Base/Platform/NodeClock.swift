@@ -23,9 +23,11 @@ package enum NodeClock {
 
     package static var now: ClockReading {
         state.withLock { state in
-            let (system, now) = (Duration.nanoseconds(SystemClock.nanoseconds), ContinuousClock.now)
+            let system = Duration.nanoseconds(SystemClock.nanoseconds)
+            let now = ContinuousClock.now
             state.clock.advance(by: now - state.readAt, shown: system - state.system)
-            (state.system, state.readAt) = (system, now)
+            state.system = system
+            state.readAt = now
             return ClockReading(
                 system: system.components.seconds,
                 steady: (system - state.clock.lead).components.seconds)

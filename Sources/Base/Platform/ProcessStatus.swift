@@ -32,6 +32,9 @@ package struct ProcessStatus {
         else { return nil }
         isZombie = ["Z", "X"].contains(field(3))
         isExiting = flags & Self.exitingFlag != 0
-        (self.parent, self.session, startTicks, codeStart) = (parent, session, start, code)
+        self.parent = parent
+        self.session = session
+        startTicks = start
+        codeStart = code
     }
 }

@@ -21,7 +21,9 @@ package struct Spawning {
         program: String, name: String? = nil, arguments: [String], environment: [String],
         input: CInt? = nil, output: CInt? = nil, errors: CInt? = nil, leadsSession: Bool = true
     ) {
-        (self.program, self.environment, self.leadsSession) = (program, environment, leadsSession)
+        self.program = program
+        self.environment = environment
+        self.leadsSession = leadsSession
         words = [name ?? program] + arguments
         standardFiles = [input, output, errors]
     }

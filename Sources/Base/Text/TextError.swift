@@ -15,12 +15,15 @@ package struct TextError: Error, Hashable, CustomStringConvertible {
 
     /// An error at the position that follows this UTF-8 text.
     package init(after text: ArraySlice<UInt8>, reason: String) {
-        var (line, column) = (1, 1)
+        var line = 1
+        var column = 1
         var previous: UInt8 = 0
         for byte in text {
             switch byte {
             case UInt8(ascii: "\n") where previous == UInt8(ascii: "\r"): break
-            case UInt8(ascii: "\n"), UInt8(ascii: "\r"): (line, column) = (line + 1, 1)
+            case UInt8(ascii: "\n"), UInt8(ascii: "\r"):
+                line = line + 1
+                column = 1
             case 0x80..<0xC0: break
             default: column += 1
             }

@@ -18,20 +18,27 @@ struct MisplacedSpace: Equatable {
     static func last(
         in text: some Sequence<Unicode.Scalar>, lineMax: Int = .max
     ) -> MisplacedSpace? {
-        var (line, column) = (1, 0)
+        var line = 1
+        var column = 0
         var found: MisplacedSpace?
         // Spaces after other text are misplaced only if nothing follows them in the line.
         var trailing: MisplacedSpace?
-        var (isAtLineStart, isAfterIndicator, isAfterSpace, isComment) = (true, true, true, false)
+        var isAtLineStart = true
+        var isAfterIndicator = true
+        var isAfterSpace = true
+        var isComment = false
         for scalar in text {
             column += 1
             if scalar == "\n" {
                 found = trailing ?? found
                 guard line < lineMax else { return found }
-                (line, column, trailing) = (line + 1, 0, nil)
-                (isAtLineStart, isAfterIndicator, isAfterSpace, isComment) = (
-                    true, true, true, false
-                )
+                line += 1
+                column = 0
+                trailing = nil
+                isAtLineStart = true
+                isAfterIndicator = true
+                isAfterSpace = true
+                isComment = false
             } else if isComment || scalar == " " || scalar == "\t" {
                 isAfterSpace = true
             } else if let character = InvisibleCharacter(scalar) {
@@ -44,7 +51,9 @@ struct MisplacedSpace: Equatable {
                 isAfterIndicator =
                     [":", ",", "[", "{"].contains(scalar)
                     || isAtLineStart && ["-", "?"].contains(scalar)
-                (isAtLineStart, isAfterSpace, trailing) = (false, false, nil)
+                isAtLineStart = false
+                isAfterSpace = false
+                trailing = nil
             }
         }
         return trailing ?? found

@@ -14,7 +14,7 @@ enum UnquotedAddress {
     /// Returns the text with replaced characters, or `nil` if there is nothing to replace.
     static func masked(_ text: [UInt8]) -> [UInt8]? {
         var places: [Int] = []
-        for index in text.indices where index > places.last ?? -1 {
+        for index in text.indices where index > (places.last ?? -1) {
             if text[index] == UInt8(ascii: "["), let end = end(of: text, from: index + 1) {
                 places += [index, end]
             } else if text[index] == UInt8(ascii: ":"), isLeadingColon(index, of: text) {

@@ -81,7 +81,8 @@ public struct QuickPreferences: Equatable, Sendable {
 
     /// The defaults ask for any table that waits for players.
     public init(acceptsRunning: Bool = false, isShort: Bool = false) {
-        (self.acceptsRunning, self.isShort) = (acceptsRunning, isShort)
+        self.acceptsRunning = acceptsRunning
+        self.isShort = isShort
     }
 
     /// Whether a match to this score suits the player.

@@ -24,7 +24,9 @@ package struct PoolSettings: Hashable, Sendable {
     package init(from reader: inout WireReader) throws(WireError) {
         options = try TableOptions(whole: &reader)
         let flags = try reader.flags(count: 4)
-        (forfeits, allowsWatchers, allowsBots) = (flags[0], flags[1], flags[2])
+        forfeits = flags[0]
+        allowsWatchers = flags[1]
+        allowsBots = flags[2]
         if flags[3] { ratingDifferenceMax = try reader.fixed(UInt32.self) }
     }
 }

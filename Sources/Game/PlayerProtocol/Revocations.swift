@@ -24,7 +24,7 @@ package struct Revocations: Equatable, Sendable {
 
     /// A token that does not state when it was issued may be an earlier one.
     package func refuses(_ digest: UInt64, issuedAt: UInt64?) -> Bool {
-        times[digest].map { issuedAt ?? 0 <= $0 } ?? false
+        times[digest].map { (issuedAt ?? 0) <= $0 } ?? false
     }
 
     package func refuses(_ user: SignedUser) -> Bool {

@@ -39,7 +39,8 @@ extension ServerMessage {
             writer.number("winner", winner.index)
             writer.counts("score", table.position.score)
             writer.flag("conceded", true)
-            let (identity, hand) = (table.identity, table.position.handNumber)
+            let identity = table.identity
+            let hand = table.position.handNumber
             writer.reveal(identity.secret.subkey(hand), room: identity.room, hand: hand)
             writer.endObject()
             writer.endArray()

@@ -11,7 +11,10 @@ package struct SpectatorList: Equatable, Sendable {
         let picture: UInt8
 
         package init(ticket: Int, person: UInt64, name: String, picture: UInt8) {
-            (self.ticket, self.person, self.name, self.picture) = (ticket, person, name, picture)
+            self.ticket = ticket
+            self.person = person
+            self.name = name
+            self.picture = picture
         }
 
         /// The `spectator_said` message.
@@ -38,7 +41,9 @@ package struct SpectatorList: Equatable, Sendable {
     let allowsChat: Bool
 
     package init(count: Int, named: [Entry], allowsChat: Bool) {
-        (self.count, self.named, self.allowsChat) = (count, named, allowsChat)
+        self.count = count
+        self.named = named
+        self.allowsChat = allowsChat
     }
 
     package func json() -> [UInt8] {

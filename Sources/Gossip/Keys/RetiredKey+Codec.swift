@@ -21,7 +21,8 @@ extension [RetiredKey] {
         var reader = WireReader(bytes)
         self = []
         for _ in 0..<(try reader.count(max: Self.countMax)) {
-            let (id, expires): (UInt32, UInt64) = (try reader.fixed(), try reader.fixed())
+            let id: UInt32 = try reader.fixed()
+            let expires: UInt64 = try reader.fixed()
             switch try reader.byte() {
             case 0:
                 guard let seatKey = Key(bytes: try reader.take(Key.bytesCount)) else {

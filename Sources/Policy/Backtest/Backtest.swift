@@ -50,7 +50,8 @@ package struct Backtest: Sendable {
         }
         let launched = policy.limits.launched(beside: external.withinLimits)
         var limits = policy.limits
-        (limits.min, limits.max) = (launched.lowerBound, launched.upperBound)
+        limits.min = launched.lowerBound
+        limits.max = launched.upperBound
         let optimum = OptimalSchedule.instances(
             load: load.map { size.servers(for: $0) - external.capacity }, capacity: 1,
             limits: limits,

@@ -91,7 +91,8 @@ package struct Plot: Sendable {
         var path = ""
         for (index, range) in ranges.enumerated() {
             guard let range else { continue }
-            let (low, high) = (y(range.lowerBound, of: largest), y(range.upperBound, of: largest))
+            let low = y(range.lowerBound, of: largest)
+            let high = y(range.upperBound, of: largest)
             path += "\(path.isEmpty ? "M" : "L")\(left + index) \(low)V\(high)"
         }
         return path

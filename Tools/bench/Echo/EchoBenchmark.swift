@@ -71,7 +71,8 @@ struct EchoBenchmark: AsyncParsableCommand {
                 messageBytes: bytes, messagesInBurst: inBurst,
                 bursts: max(20, 100_000 / connections / inBurst / max(1, bytes / 1024)))
             let messages = connections * load.messagesInBurst * load.bursts
-            var (oursTimes, stockTimes): ([Duration], [Duration]) = ([], [])
+            var oursTimes: [Duration] = []
+            var stockTimes: [Duration] = []
             for _ in 0..<runs {
                 oursTimes.append(try await ours.cost(of: load))
                 stockTimes.append(try await stock.cost(of: load))

@@ -45,7 +45,8 @@ struct GossipRound {
     }
 
     mutating func measureLeave() async throws {
-        let (node, start) = (nodes.removeLast(), ObservedNode.now)
+        let node = nodes.removeLast()
+        let start = ObservedNode.now
         node.process.send(SIGTERM)
         try await measure("leave: ms until all know", since: start) {
             $0.lines(with: ["node=\(node.name) ", "status=left"]).first
@@ -54,7 +55,8 @@ struct GossipRound {
     }
 
     mutating func measureKill() async throws {
-        let (node, start) = (nodes.remove(at: nodes.count / 2), ObservedNode.now)
+        let node = nodes.remove(at: nodes.count / 2)
+        let start = ObservedNode.now
         let survivors = nodes.map(\.name)
         node.process.send(SIGKILL)
         try await measure("kill: ms until all know", since: start) {

@@ -55,8 +55,12 @@ struct LoggedLine {
         let parts = text.prefix { $0 != " " }.split { !$0.isNumber }.compactMap { Int32($0) }
         precondition(parts.count == 7, "a log line must begin with its time: \(text)")
         var date = tm()
-        (date.tm_year, date.tm_mon, date.tm_mday) = (parts[0] - 1900, parts[1] - 1, parts[2])
-        (date.tm_hour, date.tm_min, date.tm_sec) = (parts[3], parts[4], parts[5])
+        date.tm_year = parts[0] - 1900
+        date.tm_mon = parts[1] - 1
+        date.tm_mday = parts[2]
+        date.tm_hour = parts[3]
+        date.tm_min = parts[4]
+        date.tm_sec = parts[5]
         return Double(timegm(&date)) + Double(parts[6]) / 1_000
     }
 

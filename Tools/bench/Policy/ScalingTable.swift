@@ -34,7 +34,9 @@ struct ScalingTable {
         let startSeconds: Int
 
         init(_ file: String, _ name: String, _ startSeconds: Int) {
-            (self.file, self.name, self.startSeconds) = (file, name, startSeconds)
+            self.file = file
+            self.name = name
+            self.startSeconds = startSeconds
         }
     }
 

@@ -36,7 +36,9 @@ struct Timings {
             now = now + .seconds(60)
         }
         var collector = MetricCollector()
-        var (total, slowest, count) = (Duration.zero, Duration.zero, 0)
+        var total = Duration.zero
+        var slowest = Duration.zero
+        var count = 0
         for tick in 0..<240 {
             now = now + .seconds(15)
             for (index, name) in names.enumerated() {
@@ -55,7 +57,9 @@ struct Timings {
                     staleAfter: policy.guards.missing.staleAfter)
                 _ = engine.decide(metrics: metrics, at: now)
             }
-            (total, slowest, count) = (total + time, max(slowest, time), count + 1)
+            total = total + time
+            slowest = max(slowest, time)
+            count += 1
         }
         return (total / count, slowest)
     }

@@ -115,7 +115,8 @@ struct SiteBenchmark: AsyncParsableCommand {
             try await office.ask("PUT", "/v1/matches/r\(start)", order.bytes)
             try await office.ask("DELETE", "/v1/matches/r\(start)")
         }
-        var (times, count) = ([TimeAmount](), 0)
+        var times = [TimeAmount]()
+        var count = 0
         for _ in 0..<200 {
             let sent = NIODeadline.now()
             count =

@@ -26,7 +26,9 @@ enum DoubleDummy {
         // 2 asks for all cards that reach the target, and 1 for a search also with one legal card.
         let status = SolveBoard(board, needed, 2, 1, &found, 0)
         precondition(status == RETURN_NO_FAULT, "libdds returned the error \(status)")
-        let (suits, ranks, equals) = (load(found.suit), load(found.rank), load(found.equals))
+        let suits = load(found.suit)
+        let ranks = load(found.rank)
+        let equals = load(found.equals)
         var bits: UInt64 = 0
         for index in 0..<Int(found.cards) where load(found.score)[index] >= needed {
             bits |= (UInt64(1 << ranks[index] | equals[index]) >> 2) << (suits[index] * 13)

@@ -91,10 +91,12 @@ struct Trainer {
     private mutating func addGradient(_ features: PlayFeatures) {
         let shares = choices.reduce(0) { $0 + $1.share }
         let average = choices.reduce(0) { $0 + $1.share * $1.value } / shares
-        var (hand, handSlope) = (Vector.zero, Vector.zero)
+        var hand = Vector.zero
+        var handSlope = Vector.zero
         features.forEachHandRow { hand += parameters[$0].weights }
         features.forEachSuit { options in
-            var (hidden, slope) = (hand, Vector.zero)
+            var hidden = hand
+            var slope = Vector.zero
             features.forEachRow(of: options) { hidden += parameters[$0].weights }
             let isOff = hidden .< Vector.zero
             hidden.replace(with: Vector.zero, where: isOff)
@@ -117,7 +119,8 @@ struct Trainer {
         for index in parameters.indices {
             var row = parameters[index]
             for lane in row.weights.indices {
-                let (weight, gradient) = (row.weights[lane], row.gradient[lane])
+                let weight = row.weights[lane]
+                let gradient = row.gradient[lane]
                 row.mean[lane] += 0.1 * (gradient - row.mean[lane])
                 row.meanSquare[lane] += 0.01 * (gradient * gradient - row.meanSquare[lane])
                 let step = row.mean[lane] / (row.meanSquare[lane].squareRoot() + 0.01)

@@ -113,7 +113,8 @@ package final class OpenSSLPeer {
         defer { unlink(name) }
         let seed = [UInt8](repeating: 1, count: 32)
         let key = EVP_PKEY_new_raw_private_key(NID_ED25519, nil, seed, seed.count)
-        let (certificate, file) = (X509_new(), BIO_new_fd(descriptor, BIO_CLOSE))
+        let certificate = X509_new()
+        let file = BIO_new_fd(descriptor, BIO_CLOSE)
         X509_gmtime_adj(X509_getm_notBefore(certificate), 0)
         X509_gmtime_adj(X509_getm_notAfter(certificate), 0)
         X509_set_pubkey(certificate, key)

@@ -9,7 +9,8 @@ enum RecordFuzz {
     static func read(_ bytes: [UInt8]) {
         do {
             var peer = try RecordPeer(suite: RecordSuite.allCases[bytes.count % 3])
-            var (steps, authentic) = (ByteBuffer(bytes: bytes), [UInt8]())
+            var steps = ByteBuffer(bytes: bytes)
+            var authentic = [UInt8]()
             while let (kind, count) = steps.readMultipleIntegers(as: (UInt8, UInt8).self),
                 let part = steps.readBytes(length: Int(count))
             {

@@ -22,7 +22,8 @@ package struct RecordPeer {
                 try TrafficKeys(suite: suite, secret: $0, sequence: sequence)
             }
         }
-        (writing, reading) = (try keys(1, 0), try keys(2, sequence))
+        writing = try keys(1, 0)
+        reading = try keys(2, sequence)
         layer = RecordLayer(cipher: cipher, reading: try keys(1, 0), writing: try keys(2, sequence))
     }
 

@@ -80,10 +80,12 @@ package struct BrokenPathRun {
 
     package mutating func simulate() -> Outcome {
         world.run(for: .milliseconds(random.pick(8_000...12_000)))
-        let (start, firstView) = (world.now, latestView)
+        let start = world.now
+        let firstView = latestView
         let newcomer = injectFault()
         let waitMax = newcomer == nil ? Self.waitMax : Self.waitMaxAtJoin
-        var (wait, restingView) = (Duration.zero, firstView)
+        var wait = Duration.zero
+        var restingView = firstView
         for count in 0..<Int(Self.duration / Self.step) where world.violation == nil {
             if count % Self.stepsPerNewTable == 0 {
                 clients.addTable()
@@ -111,7 +113,8 @@ package struct BrokenPathRun {
     /// - Returns: the server that joins, if the fault has one.
     private mutating func injectFault() -> Int? {
         servers.shuffle(using: &random)
-        let (server, other) = (servers[0], servers[1])
+        let server = servers[0]
+        let other = servers[1]
         let balancer = balancers.shuffled(using: &random).first { $0 != server } ?? other
         switch fault {
         case .betweenServers: _ = world.cut(.path(from: other, to: server))

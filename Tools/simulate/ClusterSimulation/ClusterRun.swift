@@ -91,11 +91,13 @@ package struct ClusterRun: FaultRun {
             }
             if variesPlacement {
                 let locations = RandomLocations(seed: seed)
-                (world.zoneOfNode, world.isSpotNode) = (locations.label, locations.isSpot)
+                world.zoneOfNode = locations.label
+                world.isSpotNode = locations.isSpot
                 if seed % 2 == 1 { Machines(seed: seed).apply(to: &world) }
             }
             world.attach(clients, site: site, hasCipher: hasCipher)
-            (world.hasDurableDisks, world.isBatching) = (hasDisks, isBatching)
+            world.hasDurableDisks = hasDisks
+            world.isBatching = isBatching
             clients.store.apply(
                 to: &world, sharesMachines: !variesPlacement && regions == nil, cloud: cloud)
         }

@@ -71,9 +71,11 @@ package struct PowerRun: FaultRun {
         clients.leavesTables = true
         let syncTime = Duration.milliseconds([1, 10, 120][random.pick(0...2)])
         clients.storage.syncTime = syncTime / 4...syncTime
-        (self.seed, self.clients) = (seed, clients)
+        self.seed = seed
+        self.clients = clients
         world = World(seed: random.next())
-        (world.trace.reader, world.isBatching) = (reader, isBatching)
+        world.trace.reader = reader
+        world.isBatching = isBatching
         // Without other faults, the oracle can demand more of the outages.
         let faults = random.chance(0.4) ? DiskFaults.Kind.ofOneDisk : []
         clients.store = StoreRun(clients, seed: seed, faults: faults, hasDatabase: hasDatabase)
@@ -288,7 +290,8 @@ package struct PowerRun: FaultRun {
         repeat {
             let nodes = ofAll ? running : drawNodes()
             // A killed process closes its sockets.
-            let (isKill, stepsMax) = (random.chance(0.3), random.chance(0.3) ? 50 : 0)
+            let isKill = random.chance(0.3)
+            let stepsMax = random.chance(0.3) ? 50 : 0
             for index in nodes.shuffled(using: &random) {
                 world.crash(index, isMachineUp: isKill)
                 pass(stepsMax: stepsMax)
@@ -324,7 +327,8 @@ package struct PowerRun: FaultRun {
     /// operator or a provisioner usually confirms that the former ones have ended.
     private mutating func start(_ nodes: [Int]) {
         let gapMax = [0, 50, 500, 4_000][random.pick(0...3)]
-        let (keepsNames, isConfirmed) = (random.chance(0.3), random.chance(0.8))
+        let keepsNames = random.chance(0.3)
+        let isConfirmed = random.chance(0.8)
         var ended: [Int] = []
         for index in nodes.shuffled(using: &random)
         where !world.nodes[index].isAlive && !absent.contains(index)

@@ -75,7 +75,8 @@ package struct RegionRun {
         world.clearStatusChanges()
         for index in lost { world.crash(index, isMachineUp: loss == .process) }
         let start = world.now
-        var (waiting, pause) = (rooms, Duration.zero)
+        var waiting = rooms
+        var pause = Duration.zero
         var view: Duration?
         _ = world.run(atMost: .seconds(20), step: .milliseconds(20)) { [clients] world in
             let time = start.duration(to: world.now)

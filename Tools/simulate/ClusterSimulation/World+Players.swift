@@ -13,7 +13,8 @@ extension World {
         linksArePinged = true
         actorsRequestProbes = true
         let outside: any ExternalClients = site ?? clients
-        (externalClients, deliversResults) = (outside, site != nil)
+        externalClients = outside
+        deliversResults = site != nil
         sum = hasCipher ? nil : Checksum.sum
         act(outside.wake(now: now))
     }

@@ -31,9 +31,16 @@ struct ClusterCommand {
     func run(findsBugs: Bool) throws {
         if findsBugs { return try findBugs() }
         let start = Cores.seconds
-        var (runs, failed, singleFaults) = (0, 0, 0)
-        var (hours, faultDuration, hash) = (0.0, 0.0, UInt64(0))
-        var (restored, dealtAnew, excused, lost) = (0, 0, 0, 0)
+        var runs = 0
+        var failed = 0
+        var singleFaults = 0
+        var hours = 0.0
+        var faultDuration = 0.0
+        var hash = UInt64(0)
+        var restored = 0
+        var dealtAnew = 0
+        var excused = 0
+        var lost = 0
         var received: [String: Int] = [:]
         var situations: [String: Int] = [:]
         var store: [String: Int] = [:]

@@ -156,7 +156,9 @@ struct ScenarioCommand {
     }
 
     private mutating func moves(in regions: Regions, loss: Double, _ what: String) {
-        var (moves, suspicions, views) = (Measurements(), 0, 0)
+        var moves = Measurements()
+        var suspicions = 0
+        var views = 0
         var violation: Violation?
         for seed in first..<first + seeds {
             var run = RegionRun(regions, seed: seed, tables: 4, hasLocalPlayers: true)
@@ -172,8 +174,11 @@ struct ScenarioCommand {
     }
 
     private mutating func failover(in regions: Regions, loss: RegionRun.Loss, _ what: String) {
-        var (view, pause) = (Measurements(), Measurements())
-        var (rooms, lost, falseDeaths) = (0, 0, 0)
+        var view = Measurements()
+        var pause = Measurements()
+        var rooms = 0
+        var lost = 0
+        var falseDeaths = 0
         var violation: Violation?
         for seed in first..<first + seeds {
             var run = RegionRun(regions, seed: seed)

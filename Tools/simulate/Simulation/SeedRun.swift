@@ -27,11 +27,16 @@ package struct SeedRun: FaultRun {
             of world: World, seed: UInt64, nodes: Int? = nil, injected: [FaultKind: Int],
             since start: Instant, agreedAfter: Duration? = nil
         ) {
-            (self.seed, self.nodes) = (seed, nodes ?? world.nodes.count)
-            (self.injected, self.agreedAfter) = (injected, agreedAfter)
-            (violation, isSurvivable) = (world.violation, world.isSurvivable)
-            (traceHash, steps) = (world.trace.hash, world.trace.steps)
-            (views, simulated) = (world.viewCheck.documents.count, start.duration(to: world.now))
+            self.seed = seed
+            self.nodes = nodes ?? world.nodes.count
+            self.injected = injected
+            self.agreedAfter = agreedAfter
+            violation = world.violation
+            isSurvivable = world.isSurvivable
+            traceHash = world.trace.hash
+            steps = world.trace.steps
+            views = world.viewCheck.documents.count
+            simulated = start.duration(to: world.now)
         }
 
         package var injectedCount: Int { injected.values.reduce(0, +) }

@@ -25,7 +25,10 @@ extension World {
 
     mutating func beginTurn(_ index: Int) {
         let node = nodes[index]
-        guard node.isUp, !node.inbox.isEmpty else { return node.loop.state = .waiting }
+        guard node.isUp, !node.inbox.isEmpty else {
+            node.loop.state = .waiting
+            return
+        }
         node.loop.state = .catchingUp
         replay(exchange(&node.inbox, with: []))
         node.loop.state = .waiting

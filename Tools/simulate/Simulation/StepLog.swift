@@ -34,7 +34,8 @@ package struct StepLog {
     /// A short checksum of a packet, for `note`.
     static func sum(_ bytes: [UInt8]) -> UInt64 {
         bytes.withUnsafeBufferPointer { bytes in
-            var (sum, index) = (UInt64(bytes.count), 0)
+            var sum = UInt64(bytes.count)
+            var index = 0
             while index < bytes.count {
                 sum = (sum ^ UInt64(bytes[index])) &* 0x100_0000_01B3
                 index += 8

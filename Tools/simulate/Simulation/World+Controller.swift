@@ -8,7 +8,8 @@ extension World {
     /// once.
     package mutating func control(scales: Bool = true, _ body: @escaping (inout World) -> Instant) {
         precondition(controller == nil, "a world has only one controller")
-        (controller, hasScaler) = (body, scales)
+        controller = body
+        hasScaler = scales
         eventQueue.add(.control, at: now)
     }
 

@@ -23,7 +23,8 @@ extension World {
                 hasActorChanges = true
                 var metadata = nodes[index].swim.own.metadata
                 guard metadata.state != .draining else { break }
-                (metadata.state, metadata.capacity) = (state, capacity)
+                metadata.state = state
+                metadata.capacity = capacity
                 nodes[index].swim.update(metadata, now: local(index))
             case .report(let links):
                 guard announcesBrokenLinks else { break }
@@ -84,7 +85,8 @@ extension World {
     mutating func breakSilent() {
         for id in links.ids {
             guard let link = links[id] else { continue }
-            let (one, other) = (link.ends[0].node, link.ends[1].node)
+            let one = link.ends[0].node
+            let other = link.ends[1].node
             let isCut = network.blocksLink(from: one, to: other)
             guard isCut || nodes[one].state == .paused || nodes[other].state == .paused else {
                 continue

@@ -95,7 +95,8 @@ extension World {
         nodes[index].isolated = false
         nodes[index].spins = 0
         nodes[index].isRetiring = false
-        (nodes[index].isStopping, nodes[index].departure) = (false, nil)
+        nodes[index].isStopping = false
+        nodes[index].departure = nil
         if !nodes[index].hasStateDirectory {
             nodes[index].disk.replace(id: VoterID.newDisk(isVolatile: true, using: &random))
             viewCheck.lostDisk(index)

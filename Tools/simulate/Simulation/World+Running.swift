@@ -65,7 +65,10 @@ extension World {
         guard deadline < next?.deadline ?? .never else { return }
         let at = Instant(
             nanoseconds: max(now, deadline).nanoseconds + random.nanoseconds(in: lateness))
-        if let next, next.at <= at { return node.nextWake = (next.at, deadline) }
+        if let next, next.at <= at {
+            node.nextWake = (next.at, deadline)
+            return
+        }
         node.nextWake = (at, deadline)
         eventQueue.add(.wake(index, startNumber: node.startNumber), at: at)
     }

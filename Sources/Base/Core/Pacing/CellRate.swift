@@ -8,7 +8,9 @@ public struct CellRate: Sendable {
     private var expected: Instant
 
     public init(interval: Duration, burst: Int, now: Instant) {
-        (self.interval, self.burst, expected) = (interval, burst, now)
+        self.interval = interval
+        self.burst = burst
+        expected = now
     }
 
     /// Counts an event, unless it exceeds the limit.

@@ -40,7 +40,8 @@ package enum Gregorian {
     fileprivate static func split(_ seconds: Int64) -> (day: Int, time: String) {
         let day = floorDivide(seconds, 86_400)
         let rest = seconds - day * 86_400
-        let (hour, minute) = ((rest / 3600).zeroPadded(to: 2), (rest / 60 % 60).zeroPadded(to: 2))
+        let hour = (rest / 3600).zeroPadded(to: 2)
+        let minute = (rest / 60 % 60).zeroPadded(to: 2)
         return (Int(day), "\(hour):\(minute):\((rest % 60).zeroPadded(to: 2))")
     }
 }

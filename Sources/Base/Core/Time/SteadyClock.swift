@@ -31,7 +31,10 @@ public struct ClockReading: Equatable, Sendable {
     public let system: Int64
     public let steady: Int64
 
-    public init(system: Int64, steady: Int64) { (self.system, self.steady) = (system, steady) }
+    public init(system: Int64, steady: Int64) {
+        self.system = system
+        self.steady = steady
+    }
 
     /// The time that a check for expiry uses.
     public var earliest: Int64 { min(system, steady) }

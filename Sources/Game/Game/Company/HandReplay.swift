@@ -17,7 +17,9 @@ package struct HandReplay {
         let hand = Hand(
             number: number, hakem: hakem, seed: seed, room: room, variant: identity.variant)
         position = Position(variant: identity.variant)
-        (position.score, position.hakem, position.handNumber) = (score, hakem, number)
+        position.score = score
+        position.hakem = hakem
+        position.handNumber = number
         position.enter(.choosingTrump(hand))
         opening = [
             .hakem(hakem, draw: []), .deal(hand: number, commitment: hand.commitment),

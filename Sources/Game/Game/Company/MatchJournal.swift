@@ -55,7 +55,8 @@ package struct MatchJournal: Equatable, Sendable {
     private static let bytesMax = 24 << 10
 
     package init(_ options: TableOptions, start: UInt64) {
-        (self.options, self.start) = (options, start)
+        self.options = options
+        self.start = start
     }
 
     /// Records an action that the table has accepted.
@@ -64,7 +65,8 @@ package struct MatchJournal: Equatable, Sendable {
     ) {
         switch action {
         case .trump, .play, .house:
-            let (index, shift) = (Maker.allCases.firstIndex(of: maker) ?? 0, 2 * seat.rawValue)
+            let index = Maker.allCases.firstIndex(of: maker) ?? 0
+            let shift = 2 * seat.rawValue
             if makers >> shift & 3 != index {
                 makers = makers & ~(3 << shift) | UInt8(index) << shift
                 bytes.append(Code.maker + 4 * UInt8(index) + seat.rawValue)
@@ -103,7 +105,8 @@ package struct MatchJournal: Equatable, Sendable {
     }
 
     package func items() throws(WireError) -> [Item] {
-        var (reader, items) = (WireReader(bytes.span.bytes), [Item]())
+        var reader = WireReader(bytes.span.bytes)
+        var items = [Item]()
         while reader.remaining > 0 {
             let code = try reader.byte()
             let seat = Seat(wrapping: code)

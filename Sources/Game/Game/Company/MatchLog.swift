@@ -39,7 +39,8 @@ public struct MatchLog: Sendable {
 
     /// Ends the match without the hand in progress.
     mutating func recordConcession(leadingTo position: Position) {
-        (moves, ending) = ([], [position])
+        moves = []
+        ending = [position]
     }
 
     /// The events of a hand, with those that were private.

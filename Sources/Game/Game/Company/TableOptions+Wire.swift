@@ -18,7 +18,9 @@ extension TableOptions {
         let botsAfter = try reader.count(max: Self.botsAfterSecondsRange.upperBound + 1)
         botsAfterSeconds = botsAfter == 0 ? nil : botsAfter - 1
         let flags = try reader.flags(count: 3)
-        (isPublic, isHosted, hasStandIn) = (flags[0], flags[1], flags[2])
+        isPublic = flags[0]
+        isHosted = flags[1]
+        hasStandIn = flags[2]
         guard let rules = HouseRules(rawValue: try reader.byte()) else { throw .badValue }
         houseRules = rules
     }

@@ -53,7 +53,8 @@ struct Exchange: Sendable {
     }
 
     mutating func draw(keep: Bool, by seat: Seat) -> (kept: Card, burned: Card) {
-        let (first, second) = (stock.removeFirst(), stock.removeFirst())
+        let first = stock.removeFirst()
+        let second = stock.removeFirst()
         burned[seat.index].insert(keep ? second : first)
         return keep ? (first, second) : (second, first)
     }

@@ -5,7 +5,9 @@ extension Hand {
     /// The result depends only on that seat's cards and on the played ones.
     package var claim: [Card] {
         guard turnKind == .play, trick.count == 0 else { return [] }
-        let (own, unseen, team) = (held[turn.index], unseenByLeader, variant.team(of: turn))
+        let own = held[turn.index]
+        let unseen = unseenByLeader
+        let team = variant.team(of: turn)
         var sure = CardSet()
         if let trump, own.of(trump).count < unseen.of(trump).count {
             sure = winners(of: trump, against: unseen)
@@ -34,7 +36,8 @@ extension Hand {
         } else {
             unseen = variant.pack
             for ply in 0..<plays.count {
-                let (played, led) = (plays[ply], plays[ply & ~1].card.suit)
+                let played = plays[ply]
+                let led = plays[ply & ~1].card.suit
                 unseen.remove(played.card)
                 if played.seat != turn, played.card.suit != led {
                     unseen = unseen.subtracting(unseen.of(led))
@@ -46,7 +49,8 @@ extension Hand {
 
     /// The leader's cards that win within a suit, even if one seat has all unseen cards of it.
     private func winners(of suit: Suit, against unseen: CardSet) -> CardSet {
-        let (own, others) = (held[turn.index].of(suit), unseen.of(suit))
+        let own = held[turn.index].of(suit)
+        let others = unseen.of(suit)
         guard let best = inUsualOrder(others).highest else { return own }
         let above = CardSet(bits: inUsualOrder(own).bits & (UInt64.max << best.rawValue))
         return above.count >= others.count ? own : inUsualOrder(above)

@@ -50,7 +50,8 @@ public struct Table: Sendable {
     ) throws(RuleViolation) -> [Event] {
         let before = position.currentTurn
         let handBefore = position.handNumber
-        let (hakem, wasPaused) = (position.hakem, position.isPaused)
+        let hakem = position.hakem
+        let wasPaused = position.isPaused
         let events = try position.perform(action, by: seat, of: identity)
         if let company = position.company {
             identity = company.identity

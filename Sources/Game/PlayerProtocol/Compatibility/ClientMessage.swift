@@ -76,7 +76,9 @@ extension ClientMessage {
     ///   In a message with a token, a missing or invalid `name` is read as an empty one.
     public init(json bytes: RawSpan, readsAuth: Bool) throws(ClientMessageError) {
         let message = try PlayerMessage(json: bytes, readsAuth: readsAuth)
-        (id, profile, auth) = (message.id, message.profile, message.auth)
+        id = message.id
+        profile = message.profile
+        auth = message.auth
         switch message.body {
         case .create(let name, let options): body = .create(name: name, options)
         case .join(let room, let name, let seat): body = .join(room, name: name, seat)

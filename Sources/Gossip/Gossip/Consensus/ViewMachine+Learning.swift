@@ -36,7 +36,7 @@ extension ViewMachine {
     /// since rooms wait for the slowest node.
     mutating func install(_ view: View) {
         if view.number == number { writes.installDeadline = .never }
-        guard view.number > installed?.number ?? 0 else { return }
+        guard view.number > (installed?.number ?? 0) else { return }
         installed = view
         effects.append(.install(view))
     }

@@ -104,7 +104,8 @@ public struct ViewMachine: Sendable {
     /// them, and need this node for that. Otherwise nil.
     func isNeededForStop(now: Instant) -> Bool? {
         guard let view else { return nil }
-        let (selection, present) = (VoterSelection(evidence: evidence, now: now), evidence.present)
+        let selection = VoterSelection(evidence: evidence, now: now)
+        let present = evidence.present
         let desired = selection.desired(after: view, of: present)
         let stop = PlannedStop(evidence: evidence)
         guard desired.contains(where: stop.isStopping) else {

@@ -59,21 +59,25 @@ public struct Voters: Equatable, Sendable {
     /// that only that side has, and splits the shared voters between the sides in every possible
     /// way.
     public func quorumsIntersect(_ other: Voters) -> Bool {
-        let (total, otherTotal) = (self.total, other.total)
-        var (onlyHere, onlyThere) = (total, otherTotal)
+        let total = self.total
+        let otherTotal = other.total
+        var onlyHere = total
+        var onlyThere = otherTotal
         // The votes of each shared voter in this set and in the other one.
         var here = InlineArray<16, Int>(repeating: 0)
         var there = InlineArray<16, Int>(repeating: 0)
         var shared = 0
         for voter in members where other.contains(voter) {
             precondition(shared < 16, "two views share at most 16 voters")
-            (here[shared], there[shared]) = (count(of: voter), other.count(of: voter))
+            here[shared] = count(of: voter)
+            there[shared] = other.count(of: voter)
             onlyHere -= here[shared]
             onlyThere -= there[shared]
             shared += 1
         }
         for part in 0..<1 << shared {
-            var (inside, otherInside) = (onlyHere, onlyThere)
+            var inside = onlyHere
+            var otherInside = onlyThere
             for index in 0..<shared {
                 if part >> index & 1 == 1 {
                     inside += here[index]

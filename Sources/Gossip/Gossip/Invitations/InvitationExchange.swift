@@ -96,7 +96,9 @@ private enum Direction: String {
     case answer = "invitation answer 1"
 
     func seal(_ plain: [UInt8], with key: Key) -> [UInt8] {
-        var (seal, generator, packet) = (Seal(cluster: rawValue), Randomness.system(), [UInt8]())
+        var seal = Seal(cluster: rawValue)
+        var generator = Randomness.system()
+        var packet = [UInt8]()
         let header = PacketHeader(
             keyID: key.id, sender: NodeID(rawValue: 0), instance: 0, sequence: 0)
         seal.seal(plain, header: header, key: key, using: &generator, into: &packet)
@@ -104,7 +106,8 @@ private enum Direction: String {
     }
 
     func open(_ packet: [UInt8], with key: Key) -> [UInt8]? {
-        var (seal, plain) = (Seal(cluster: rawValue), [UInt8]())
+        var seal = Seal(cluster: rawValue)
+        var plain = [UInt8]()
         return seal.open(packet.span.bytes, key: key, into: &plain) ? plain : nil
     }
 }
@@ -148,7 +151,8 @@ extension InvitationAnswer {
         guard lists.count >= 5 else { throw WireError.badValue }
         var grant = InvitationGrant(keyring: try Keyring(file: first))
         grant.options = Dictionary(zip(lists[1], lists[2])) { $1 }
-        (grant.members, grant.configured) = (lists[3], lists[4])
+        grant.members = lists[3]
+        grant.configured = lists[4]
         if lists.count >= 7 { grant.files = Dictionary(zip(lists[5], lists[6])) { $1 } }
         self = .granted(grant)
     }

@@ -267,7 +267,8 @@ public struct SWIM: Sendable {
     ///
     /// - Parameter doubt: the seconds by which that time may be behind.
     public mutating func setTime(wallClock: UInt64, doubt: UInt64 = 0) {
-        (keyManager.wallClock, keyManager.clockDoubt) = (wallClock, doubt)
+        keyManager.wallClock = wallClock
+        keyManager.clockDoubt = doubt
         keyManager.changeRetired(node: &node) { $0.dropExpired(wallClock: $1) }
     }
 

@@ -48,7 +48,7 @@ struct RegionMap: Sendable {
         var best: (number: Int, hash: UInt64)?
         for region in regions where region.prefix == key.prefix {
             let hash = PlacementKey.mix(key.hash ^ region.salt)
-            if hash >= best?.hash ?? 0 { best = (region.number, hash) }
+            if hash >= (best?.hash ?? 0) { best = (region.number, hash) }
         }
         return best?.number
     }

@@ -13,7 +13,8 @@ package final class GossipSuspension: Sendable {
     private let isReplaced = Atomic(false)
 
     init(_ driver: GossipDriver) {
-        let (sockets, store) = (driver.transport.sockets, driver.store)
+        let sockets = driver.transport.sockets
+        let store = driver.store
         let members = driver.swim.table.entries.dropFirst().filter { $0.member.status.isPresent }
         inheritance = GossipInheritance(
             descriptors: [sockets.datagrams.descriptor, sockets.streams.descriptor]

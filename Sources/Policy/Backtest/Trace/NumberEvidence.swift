@@ -7,7 +7,8 @@ struct NumberEvidence {
     private var ambiguous: (text: String, line: Int)?
     /// Whether such a value ends in 0, and whether a value has no mark. A program that writes
     /// `1.200` for a fraction also writes `950.000`, so both together show thousands.
-    private var (hasFinalZero, hasWholeNumber) = (false, false)
+    private var hasFinalZero = false
+    private var hasWholeNumber = false
     /// Whether a value such as `1104` shows that thousands are not separated.
     private var hasUngroupedThousands = false
 

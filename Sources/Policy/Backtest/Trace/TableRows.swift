@@ -49,9 +49,13 @@ struct TableRows {
         let first = text.prefix { $0 != Self.lineFeed }
         // Excel and Grafana may name the separator in the first line.
         if first.count == 5, first.starts(with: "sep=".utf8) {
-            (separator, position, line) = (first[4], min(6, text.count), 2)
+            separator = first[4]
+            position = min(6, text.count)
+            line = 2
         } else {
-            (separator, position, line) = (Self.separator(of: text), 0, 1)
+            separator = Self.separator(of: text)
+            position = 0
+            line = 1
         }
     }
 

@@ -69,7 +69,8 @@ package struct Trace: Equatable, Sendable {
         for tick in 0..<count {
             let at = start.milliseconds + Int64(tick) * stepMilliseconds
             while index + 2 < samples.count, samples[index + 1].at.milliseconds <= at { index += 1 }
-            let (one, other) = (samples[index], samples[index + 1])
+            let one = samples[index]
+            let other = samples[index + 1]
             let span = Double(other.at.milliseconds - one.at.milliseconds)
             let part = min(Double(at - one.at.milliseconds) / span, 1)
             values.append(one.value + (other.value - one.value) * part)

@@ -31,11 +31,14 @@ struct TraceColumns {
         self.names = names
         let samples = rows[start...].filter { !$0.isSummary || Self.hasTime($0) }
         guard let first = samples.first else {
-            (time, value, firstLine) = ([0], 1, .max)
+            time = [0]
+            value = 1
+            firstLine = .max
             return
         }
         let times = Self.timeColumns(names, first)
-        (time, firstLine) = (times, rows[start].line)
+        time = times
+        firstLine = rows[start].line
         if let column {
             guard
                 let index = names.cells.firstIndex(where: { Self.plain($0) == Self.plain(column) })
@@ -44,7 +47,8 @@ struct TraceColumns {
                 throw Trace.Fault(
                     line: names.line, reason: "no column \(quoted(column)); there are \(known)")
             }
-            (value, valueName) = (index, names[index])
+            value = index
+            valueName = names[index]
             return
         }
         // Columns after the time are preferred.
@@ -57,11 +61,13 @@ struct TraceColumns {
             guard let index = others.first(where: { Self.plain(names[$0]) == name }) else {
                 continue
             }
-            (value, valueName) = (index, names[index])
+            value = index
+            valueName = names[index]
             return
         }
         let chosen = numeric.first ?? others.first ?? 1
-        (value, valueName) = (chosen, names[chosen])
+        value = chosen
+        valueName = names[chosen]
         alternatives = numeric.dropFirst().map { names[$0] }
     }
 

@@ -36,7 +36,8 @@ struct TraceTable {
     }
 
     mutating func samples() throws(Trace.Fault) -> [Trace.Sample] {
-        var (times, numbers) = (TimeEvidence(order: dateOrder), NumberEvidence())
+        var times = TimeEvidence(order: dateOrder)
+        var numbers = NumberEvidence()
         var widths = RowWidths()
         _ = try forEachSample { row throws(Trace.Fault) in
             try times.add(columns.timeText(row), line: row.line)
@@ -82,7 +83,9 @@ struct TraceTable {
     ) throws(Trace.Fault) -> (endLine: Int, remark: String?) {
         var rows = TableRows(text)
         rows.columns = [0, columns.value, columns.value + 1] + columns.time
-        var (samples, omitted, footer) = (0, (count: 0, first: Int.max), [TableRows.Row]())
+        var samples = 0
+        var omitted = (count: 0, first: Int.max)
+        var footer = [TableRows.Row]()
         while let row = rows.next() {
             guard row.line >= columns.firstLine, !columns.isBlank(row) else { continue }
             let time = columns.timeText(row)
@@ -113,7 +116,8 @@ private struct RowWidths {
     private var hasRegularRow = false
 
     mutating func add(_ row: TableRows.Row, _ columns: TraceColumns) {
-        let (value, next) = (row[columns.value], row[columns.value + 1])
+        let value = row[columns.value]
+        let next = row[columns.value + 1]
         if row.cells.count <= columns.names.cells.count {
             hasRegularRow = true
         } else if split == nil, !columns.names.isEmpty, UInt(value) != nil, UInt(next) != nil {

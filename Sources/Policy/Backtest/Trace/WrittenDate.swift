@@ -25,7 +25,8 @@ enum WrittenDate {
         }
         let words = lower.split { " ,@".contains($0) }.filter { !fillers.contains($0) }
         let start = words.indices.first { isClock(words[$0...]) } ?? words.count
-        var (date, clock) = (Array(words[..<start]), Array(words[start...]))
+        var date = Array(words[..<start])
+        var clock = Array(words[start...])
         if let first = date.first?.prefix(while: \.isLetter), first.count >= 2,
             weekdays.contains(where: { $0.hasPrefix(first) })
         {

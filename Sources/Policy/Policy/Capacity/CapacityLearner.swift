@@ -90,11 +90,16 @@ package struct CapacityLearner: Sendable {
             let mayRise = !isQuieter || isDisproved || isExpired
             let isAtUsualPace = (pace ?? 0) > Self.paceShareMin * (keptPace[resource] ?? .infinity)
             if new.limit <= kept?.limit ?? .infinity {
-                if !isQuieter || isExpired { (kept, keptPace[resource]) = (new, pace) }
+                if !isQuieter || isExpired {
+                    kept = new
+                    keptPace[resource] = pace
+                }
             } else if mayRise, isAtUsualPace {
-                (kept, keptPace[resource]) = (new, pace)
+                kept = new
+                keptPace[resource] = pace
             } else if mayRise, run.count + 1 >= Self.raiseMinutes {
-                (kept, keptPace[resource]) = ((run + [new]).min { $0.limit < $1.limit }, pace)
+                kept = (run + [new]).min { $0.limit < $1.limit }
+                keptPace[resource] = pace
             } else {
                 higher[resource] = (run + [new]).suffix(Self.raiseMinutes - 1)
             }

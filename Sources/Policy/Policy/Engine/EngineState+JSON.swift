@@ -39,7 +39,9 @@ extension EngineState {
             RuleTimer(since: Moment(json: $0["since"]), fired: Moment(json: $0["fired"]))
         }
         target = json["target"]?.int
-        (self.highs, self.lows, self.players) = (highs, lows, players)
+        self.highs = highs
+        self.lows = lows
+        self.players = players
         watchedSince = Moment(json: json["watchedSince"])
         lastOut = Moment(json: json["lastOut"])
         lastIn = Moment(json: json["lastIn"])
@@ -48,7 +50,8 @@ extension EngineState {
         collapses = json["collapses"]?.array?.compactMap { Moment(json: $0) } ?? []
         self.failures = failures
         retryAt = Moment(json: json["retryAt"])
-        (self.day, self.spent) = (Int64(day), spent)
+        self.day = Int64(day)
+        self.spent = spent
         lastDecision = Moment(json: json["lastDecision"])
     }
 }

@@ -39,7 +39,10 @@ struct PolicyEvaluator {
     }
 
     private init(plan: Plan, input: DecisionInput, step: Plan.Step) {
-        (self.plan, self.input, self.step, state) = (plan, input, step, input.state)
+        self.plan = plan
+        self.input = input
+        self.step = step
+        state = input.state
         let range = plan.policy.limits.launched(beside: input.metrics.external.withinLimits)
         let present = input.metrics.ready + input.metrics.starting
         let current = input.state.target ?? min(max(present, range.lowerBound), range.upperBound)
@@ -60,8 +63,10 @@ struct PolicyEvaluator {
         let wanted = proposer.desiredInstances(of: step)
         // Emergency rules are not delayed, whatever the policy.
         let urgent = proposer.emergencies()
-        (outcome.wanted, outcome.urgent) = (wanted, urgent)
-        (outcome.proposals, outcome.rules) = (proposer.proposals, proposer.rules.map(\.state))
+        outcome.wanted = wanted
+        outcome.urgent = urgent
+        outcome.proposals = proposer.proposals
+        outcome.rules = proposer.rules.map(\.state)
         state.timers = proposer.timers
         var desired = hold(wanted, damping)
         desired = cooldown(desired, damping)
@@ -99,7 +104,10 @@ struct PolicyEvaluator {
     /// Adds the cost since the last decision, at the current price.
     private mutating func addCost() {
         let day = floorDivide(now.milliseconds, 86_400_000)
-        if day != state.day { (state.day, state.spent) = (day, 0) }
+        if day != state.day {
+            state.day = day
+            state.spent = 0
+        }
         guard let cost = policy.cost, let last = state.lastDecision, last < now else { return }
         // If the scaler was suspended over midnight, only today's part counts.
         let midnight = Moment(milliseconds: day * 86_400_000)
@@ -247,7 +255,8 @@ struct PolicyEvaluator {
     // MARK: Bounds
 
     private mutating func bound(_ desired: Int) -> Int {
-        let (limits, range) = (policy.limits, range)
+        let limits = policy.limits
+        let range = range
         var bounded = min(desired, current + limits.maxUp)
         limit(.maxUp, desired, bounded)
         let floor = current - limits.maxDown

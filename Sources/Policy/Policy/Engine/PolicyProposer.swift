@@ -21,8 +21,12 @@ struct PolicyProposer {
     private var external: ExternalServers { input.metrics.external }
 
     init(_ plan: Plan, _ input: DecisionInput, current: Int, isWidened: Bool) {
-        (self.plan, self.input, self.current, self.isWidened) = (plan, input, current, isWidened)
-        (context, timers) = (plan.context(for: input.metrics), input.state.timers)
+        self.plan = plan
+        self.input = input
+        self.current = current
+        self.isWidened = isWidened
+        context = plan.context(for: input.metrics)
+        timers = input.state.timers
     }
 
     /// Returns what the policy asks for: the largest of its proposals.
@@ -57,7 +61,8 @@ struct PolicyProposer {
     /// needed.
     private mutating func thresholds(_ rules: Range<Int>) -> Int {
         var largest: Int?
-        var (wantsFewer, opposed) = (false, Rule?.none)
+        var wantsFewer = false
+        var opposed = Rule?.none
         for number in rules where !plan.rules[number].ignoresCooldown {
             let rule = plan.rules[number]
             if let desired = evaluate(number) {

@@ -14,7 +14,8 @@ struct BodyDecoder {
     private var ruleIDs: Set<String> = []
 
     init(limits: InstanceLimits, zones: [String: Zone]) {
-        (self.limits, self.zones) = (limits, zones)
+        self.limits = limits
+        self.zones = zones
     }
 
     /// Decodes a policy. If it is named after a kind other than `chain` and `fixed`, it is of that
@@ -129,7 +130,8 @@ struct BodyDecoder {
 
     private func buffer(_ node: YAMLNode) throws(YAMLError) -> Buffer {
         _ = try node.mapping(allowedKeys: ["of", "free", "hold"])
-        let (of, free) = (try node.required("of"), try node.required("free"))
+        let of = try node.required("of")
+        let free = try node.required("free")
         return Buffer(
             of: try of.expression([.number], or: "a number of players"),
             free: try free.expression([.number, .share], or: "a number or a share of players"),

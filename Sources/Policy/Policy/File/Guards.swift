@@ -123,7 +123,8 @@ extension Guards {
                 let first = Duration(text: ends[0]), let last = Duration(text: ends[2]),
                 first > .zero, first <= last, last <= PolicyLimits.durationMax
             else { throw backoff.expected("two times with .. between, such as 1m..15m,") }
-            (failed.backoffFirst, failed.backoffMax) = (first, last)
+            failed.backoffFirst = first
+            failed.backoffMax = last
         }
         return failed
     }

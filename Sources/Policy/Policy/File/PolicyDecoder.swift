@@ -157,7 +157,8 @@ private struct PolicyDecoder {
     /// decision.
     private func refuseCycles(_ policies: [NamedPolicy]) throws(YAMLError) {
         for policy in policies {
-            var (seen, open) = (Set<String>(), policy.body.names)
+            var seen = Set<String>()
+            var open = policy.body.names
             while let name = open.popLast() {
                 guard name != policy.name else {
                     throw YAMLError(at: policy.mark, "policy \(quoted(name)) leads back to itself")

@@ -70,7 +70,8 @@ extension RolloutPolicy {
             guard Self.isVersion(version) else {
                 throw value.expected(Self.versionForm)
             }
-            (self.version, versionMark) = (version, value.mark)
+            self.version = version
+            versionMark = value.mark
         }
         if let value = node["strategy"] { strategy = try value.choice() }
         if let value = node["surge"] {
@@ -89,7 +90,7 @@ extension RolloutPolicy {
         var steps: [Double] = []
         for value in try node.sequence() {
             let share = try value.share(in: 0.01...1)
-            guard share > steps.last ?? 0 else {
+            guard share > (steps.last ?? 0) else {
                 throw YAMLError(at: value.mark, "each step must be larger than the one before")
             }
             steps.append(share)

@@ -45,7 +45,8 @@ extension ScalingPolicy {
 
     /// The name of a policy, and of all that it refers to directly or through others.
     func names(usedBy policy: String) -> Set<String> {
-        var (used, open) = (Set<String>(), [policy])
+        var used = Set<String>()
+        var open = [policy]
         while let name = open.popLast() {
             guard used.insert(name).inserted else { continue }
             open += policies.first { $0.name == name }?.body.names ?? []

@@ -83,7 +83,8 @@ struct DemandModels: Equatable, Sendable {
     private func seasonalRise(
         _ cycle: Int64, cycles: Int64, from minute: Int64, by minutes: Int64
     ) -> Double {
-        var (sum, count) = (0.0, 1.0)
+        var sum = 0.0
+        var count = 1.0
         let level = recent.level
         for back in 0..<min(cycles, history.span / cycle) {
             let then = minute - cycle * (back + 1)

@@ -29,7 +29,9 @@ struct ErrorHistogram: Equatable, Sendable {
         weight *= Self.growth
         guard weight > 1e6 else { return }
         for index in bins.indices { bins[index] /= 1e6 }
-        (weight, total, sizes) = (weight / 1e6, total / 1e6, sizes / 1e6)
+        weight = weight / 1e6
+        total = total / 1e6
+        sizes = sizes / 1e6
     }
 
     var meanSize: Double { total == 0 ? 0 : sizes / total }

@@ -29,7 +29,8 @@ struct HoltWinters: Equatable, Sendable {
         let next = floorDivide(minute, Self.bucketMinutes)
         if let bucket, bucket != next {
             close(bucket, mean: sum / Double(count))
-            (sum, count) = (0, 0)
+            sum = 0
+            count = 0
         }
         bucket = next
         sum += value
@@ -67,7 +68,8 @@ struct HoltWinters: Equatable, Sendable {
             level = mean
             return
         }
-        let (daily, weekly) = (day[dayIndex], week[weekIndex])
+        let daily = day[dayIndex]
+        let weekly = week[weekIndex]
         let new = Self.alpha * (mean - daily - weekly) + (1 - Self.alpha) * old
         level = new
         day[dayIndex] = Self.delta * (mean - new - weekly) + (1 - Self.delta) * daily

@@ -88,7 +88,8 @@ struct HorizonForecast: Equatable, Sendable {
         }
         pending.removeAll { $0.lastMinute <= minute }
 
-        let (level, horizon) = (models.recent.level, Double(minutes))
+        let level = models.recent.level
+        let horizon = Double(minutes)
         let unit = RecentDemand.scatter(level) * (horizon / Self.unitMinutes).squareRoot()
         let slopes = models.slopes(after: minute, horizon: Int64(minutes))
         let inputs = slopes.map { $0 * horizon / unit } + [Self.constant]
@@ -116,10 +117,14 @@ struct HorizonForecast: Equatable, Sendable {
     }
 
     private func strongestModel(_ inputs: [Double]) -> ForecastModel {
-        var (strongest, largest) = (ForecastModel.persist, 0.0)
+        var strongest = ForecastModel.persist
+        var largest = 0.0
         for index in sources.indices {
             let size = abs(inputs[index] * regression.coefficients[index])
-            if size > largest { (strongest, largest) = (sources[index], size) }
+            if size > largest {
+                strongest = sources[index]
+                largest = size
+            }
         }
         return strongest
     }

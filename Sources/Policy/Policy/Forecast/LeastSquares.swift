@@ -28,7 +28,8 @@ struct LeastSquares: Equatable, Sendable {
     }
 
     mutating func add(_ inputs: [Double], output: Double, weight: Double) {
-        let (count, decay) = (coefficients.count, Self.decay)
+        let count = coefficients.count
+        let decay = Self.decay
         for row in 0..<count {
             let weighted = weight * inputs[row]
             targets[row] = targets[row] * decay + weighted * output

@@ -45,7 +45,7 @@ struct OutageTracker: Equatable, Sendable {
             self.absence = nil
         }
         if let hold {
-            let isOver = now < hold.since || now - hold.since >= holdTime ?? .zero
+            let isOver = now < hold.since || now - hold.since >= (holdTime ?? .zero)
             if !isCollapsed, isOver || value >= hold.demand { self.hold = nil }
         } else if isCollapsed || (value < threshold && holdTime ?? .zero > .zero) {
             hold = Expectation(demand: levels.max() ?? value, since: now)

@@ -48,9 +48,13 @@ struct RecentDemand: Equatable, Sendable {
 
     /// The change per minute on each time scale, the shortest first.
     var slopes: [Double] {
-        var (newer, newerLag) = (level, 0.0)
+        var newer = level
+        var newerLag = 0.0
         return zip(means, Self.lags).map { mean, lag in
-            defer { (newer, newerLag) = (mean, lag) }
+            defer {
+                newer = mean
+                newerLag = lag
+            }
             return (newer - mean) / (lag - newerLag)
         }
     }

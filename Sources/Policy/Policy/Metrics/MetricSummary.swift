@@ -42,7 +42,8 @@ package struct MetricSummary: Hashable, Sendable {
     package init(_ values: [Double], expected: Int, joining: Int = 0) {
         guard !values.isEmpty else {
             self = .missing
-            (self.expected, self.joining) = (max(1, expected), joining)
+            self.expected = max(1, expected)
+            self.joining = joining
             return
         }
         let sorted = values.sorted()

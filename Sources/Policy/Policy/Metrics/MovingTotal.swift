@@ -37,12 +37,17 @@ struct MovingTotal: Sendable {
     /// - Parameter reporting: the active servers that have a recent report.
     /// - Returns: the total of these servers.
     mutating func update(reporting: [String], at now: Moment) -> Double {
-        if servers != Set(reporting) { (servers, serversChangedAt) = (Set(reporting), now) }
+        if servers != Set(reporting) {
+            servers = Set(reporting)
+            serversChangedAt = now
+        }
         let isMoving = serversChangedAt.map { $0 <= now && now - $0 < Self.moveTime } ?? false
         let series = reporting.compactMap { reports[$0] }
         var moment = max(series.compactMap(\.last?.at).min() ?? now, now - Self.delayMax)
         if isMoving { moment = moment - Self.reportAgeMax }
-        var (least, most, latest) = (0.0, 0.0, 0.0)
+        var least = 0.0
+        var most = 0.0
+        var latest = 0.0
         for reports in series {
             let before = reports.lastIndex { $0.at <= moment }
             let values = reports[(before ?? 0)...].map(\.value)

@@ -18,7 +18,9 @@ extension CivilTime {
         let days = floorDivide(wallSeconds, 86_400)
         let rest = Int(wallSeconds - days * 86_400)
         (year, month, day) = Gregorian.date(ofDay: Int(days))
-        (hour, minute, second) = (rest / 3600, rest / 60 % 60, rest % 60)
+        hour = rest / 3600
+        minute = rest / 60 % 60
+        second = rest % 60
     }
 
     package var wallSeconds: Int64 {

@@ -30,10 +30,14 @@ package struct Cron: Equatable, Sendable {
         let values = zip(CronField.all, fields).compactMap { $0.values(of: $1) }
         guard values.count == fields.count else { return nil }
         self.text = text
-        (minutes, hours, days, months) = (values[0], values[1], values[2], values[3])
+        minutes = values[0]
+        hours = values[1]
+        days = values[2]
+        months = values[3]
         // Both 0 and 7 are Sunday.
         weekdays = (values[4] | values[4] >> 7) & 0x7F
-        (anyDay, anyWeekday) = (fields[2].hasPrefix("*"), fields[4].hasPrefix("*"))
+        anyDay = fields[2].hasPrefix("*")
+        anyWeekday = fields[4].hasPrefix("*")
         isPeriodic = fields[0].hasPrefix("*") || fields[1].hasPrefix("*")
     }
 

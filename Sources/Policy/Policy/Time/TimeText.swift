@@ -35,9 +35,13 @@ package struct TimeText: Equatable {
         else { return nil }
         switch (one.digits, three.digits) {
         case (4, 1...2):
-            (year, first, second, form) = (one.value, two.value, three.value, .yearFirst)
+            year = one.value
+            first = two.value
+            second = three.value
+            form = .yearFirst
         case (1...2, 4), (1...2, 2):
-            (first, second) = (one.value, two.value)
+            first = one.value
+            second = two.value
             year = three.digits == 2 ? 2000 + three.value : three.value
             form = separator == UInt8(ascii: ".") ? .dayFirst : .open
         default: return nil
@@ -110,7 +114,8 @@ private struct DigitScanner {
         guard var hour = number(1...2)?.value, consume(UInt8(ascii: ":")),
             let minute = number(2...2)?.value
         else { return nil }
-        var (second, milliseconds) = (0, 0)
+        var second = 0
+        var milliseconds = 0
         if consume(UInt8(ascii: ":")) {
             guard let value = number(2...2)?.value else { return nil }
             second = value
@@ -122,7 +127,8 @@ private struct DigitScanner {
         }
         let start = position
         _ = consume(UInt8(ascii: " "))
-        let (isMorning, isAfternoon) = (word("AM"), word("PM"))
+        let isMorning = word("AM")
+        let isAfternoon = word("PM")
         if isMorning || isAfternoon {
             guard (1...12).contains(hour) else { return nil }
             hour = hour % 12 + (isAfternoon ? 12 : 0)
@@ -140,9 +146,11 @@ private struct DigitScanner {
         _ = consume(UInt8(ascii: " "))
         if word("UTC") || word("GMT") || word("Z") { return 0 }
         guard let sign = any(of: "+-"), let hours = number(2...4) else { return nil }
-        var (hour, minute) = (hours.value, 0)
+        var hour = hours.value
+        var minute = 0
         if hours.digits == 4 {
-            (hour, minute) = (hours.value / 100, hours.value % 100)
+            hour = hours.value / 100
+            minute = hours.value % 100
         } else if consume(UInt8(ascii: ":")) {
             guard let value = number(2...2)?.value else { return nil }
             minute = value

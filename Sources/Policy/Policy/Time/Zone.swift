@@ -30,7 +30,8 @@ package struct Zone: Equatable, Sendable {
             return rule?.offset(at: seconds) ?? earliestOffset
         }
         if seconds >= last.at { return rule?.offset(at: seconds) ?? last.offset }
-        var (low, high) = (0, transitions.count)
+        var low = 0
+        var high = transitions.count
         while low < high {
             let middle = (low + high) / 2
             if transitions[middle].at <= seconds { low = middle + 1 } else { high = middle }

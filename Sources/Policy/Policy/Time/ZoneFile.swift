@@ -59,8 +59,12 @@ private enum ZoneFile {
             let counts = (0..<6).map { number(bytes, at: start + 20 + 4 * $0, byteCount: 4) }
             // Each counted element takes at least one byte of the file.
             guard counts.allSatisfy({ (0...Int64(bytes.count)).contains($0) }) else { return nil }
-            (utcCount, standardCount, leapCount) = (Int(counts[0]), Int(counts[1]), Int(counts[2]))
-            (timeCount, typeCount, nameBytes) = (Int(counts[3]), Int(counts[4]), Int(counts[5]))
+            utcCount = Int(counts[0])
+            standardCount = Int(counts[1])
+            leapCount = Int(counts[2])
+            timeCount = Int(counts[3])
+            typeCount = Int(counts[4])
+            nameBytes = Int(counts[5])
         }
 
         func bodyBytes(timeBytes: Int) -> Int {

@@ -33,7 +33,8 @@ struct HeldCards {
     mutating func checkComplete(_ findings: inout [Finding]) {
         guard let change else { return }
         findings.add(.dealing, "no cards came after \(change)")
-        (self.change, isBurnDue) = (nil, false)
+        self.change = nil
+        isBurnDue = false
     }
 
     mutating func remove(_ card: RefereeCard) { cards.removeAll { $0 == card } }
@@ -62,7 +63,12 @@ struct HeldCards {
     }
 
     mutating func applyCards(_ sent: [RefereeCard], _ findings: inout [Finding]) {
-        defer { (cards, offer, change, isBurnDue) = (sent, nil, nil, false) }
+        defer {
+            cards = sent
+            offer = nil
+            change = nil
+            isBurnDue = false
+        }
         guard let change else {
             return findings.add(.dealing, "cards that are not due: \(sent)")
         }

@@ -36,6 +36,8 @@ struct LevelHistory {
     /// Continues from a state. Earlier states cannot be compared with later ones, since the events
     /// in between are unknown.
     mutating func restart(from fresh: MatchState, at version: Int) {
-        (log, match, past) = (RoomLog(from: version), fresh, [(version, fresh)])
+        log = RoomLog(from: version)
+        match = fresh
+        past = [(version, fresh)]
     }
 }

@@ -40,7 +40,8 @@ extension MatchReferee {
 
     /// Handles the frame `seat`. `OwnPlace` compares it with the events that follow.
     mutating func receivedSeat(_ message: JSONValue, by index: Int) {
-        let (seat, token) = (message.seat("seat"), message["token"]?.string)
+        let seat = message.seat("seat")
+        let token = message["token"]?.string
         if !viewers[index].hasLevelTwo { report(.level, "\(message)", index) }
         if (seat == nil) != (token == nil) {
             report(.ownSeat, "only one of seat and token is set: \(message)", index)

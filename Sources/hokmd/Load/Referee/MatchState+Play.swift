@@ -64,8 +64,12 @@ extension MatchState {
         }
         commitment = sent
         hand = number
-        (opening, turn, trick, tricks) = (HandOpening(), hakem, [], rules.zeroForEachTeam)
-        (playedCards, voids) = ([], [[], [], [], []])
+        opening = HandOpening()
+        turn = hakem
+        trick = []
+        tricks = rules.zeroForEachTeam
+        playedCards = []
+        voids = [[], [], [], []]
         counts = (0..<rules.players).map { $0 == hakem ? RefereeRules.firstCards : 0 }
         due = .turn(.trump)
     }
@@ -189,7 +193,8 @@ extension MatchState {
         if event["conceded"] == true, case .move = due, let winner = event["winner"]?.int,
             score.indices.contains(winner)
         {
-            (score[winner], due) = (target, .match)
+            score[winner] = target
+            due = .match
             if !isSeedOrDigest(event["reveal"]?["seed"]?.string) {
                 findings.add(.reveal, "no seed in \(event)")
             }

@@ -101,8 +101,12 @@ struct MatchState {
     }
 
     private mutating func returnToWaiting() {
-        (due, hand, hakem, turn) = (.start, nil, nil, nil)
-        (score, tricks) = (rules.zeroForEachTeam, rules.zeroForEachTeam)
+        due = .start
+        hand = nil
+        hakem = nil
+        turn = nil
+        score = rules.zeroForEachTeam
+        tricks = rules.zeroForEachTeam
         counts = Array(repeating: 0, count: rules.players)
     }
 

@@ -30,7 +30,8 @@ struct RoomLog {
     /// Whether the log of the other level has the same moves and chat lines after `start`, as far
     /// as both logs reach.
     func agrees(with other: RoomLog, after start: Int) -> Bool {
-        let (low, high) = (max(start, floor, other.floor), min(version, other.version))
+        let low = max(start, floor, other.floor)
+        let high = min(version, other.version)
         guard low < high else { return true }
         let digests = [self, other].map {
             $0.entries[$0.index(after: low)..<$0.index(after: high)].compactMap(\.commonDigest)
@@ -40,7 +41,8 @@ struct RoomLog {
 
     /// The index of the first entry after this version.
     func index(after version: Int) -> Int {
-        var (low, high) = (0, entries.count)
+        var low = 0
+        var high = entries.count
         while low < high {
             let middle = (low + high) / 2
             if entries[middle].version <= version { low = middle + 1 } else { high = middle }

@@ -52,7 +52,8 @@ struct SeatView {
         hand = state.number("hand")
         trick = state.placed("trick") ?? []
         isRedealt = state["redealt"] == true
-        (dealt, lacksCards) = (nil, false)
+        dealt = nil
+        lacksCards = false
         held = HeldCards(cards(in: state, &findings), offer: state.card("offer"))
         if seat == nil, !cards.isEmpty {
             findings.add(.privateCards, "a spectator got \(cards)")
@@ -72,7 +73,10 @@ struct SeatView {
     /// Applies the events of one frame, including private ones.
     mutating func apply(frame events: [JSONValue]) -> [Finding] {
         var findings: [Finding] = []
-        if seat == nil { (held, dealt) = (HeldCards(), nil) }
+        if seat == nil {
+            held = HeldCards()
+            dealt = nil
+        }
         for event in events {
             let known = findings.count
             if event.isPrivateEvent {
@@ -107,9 +111,15 @@ struct SeatView {
         case "redeal": isRedealt = true
         case "discarded" where isOwn: held.expect(.discard)
         case "drew" where isOwn: held.expect(.draw(keeps: event["kept"] == true))
-        case "hand": (held, turn, dealt) = (HeldCards(), nil, nil)
+        case "hand":
+            held = HeldCards()
+            turn = nil
+            dealt = nil
         case "match":
-            (held, turn, dealt, trick) = (HeldCards(), nil, nil, [])
+            held = HeldCards()
+            turn = nil
+            dealt = nil
+            trick = []
             place.apply(event)
         case "options":
             rules = RefereeRules(options: event["options"])
@@ -136,7 +146,11 @@ struct SeatView {
         hand = event.number("hand")
         commitment = event["commitment"]?.string
         ownPlayed = [[], ownPlayed[0]]
-        (held, trick, turn, dealt, isRedealt) = (HeldCards(), [], nil, nil, false)
+        held = HeldCards()
+        trick = []
+        turn = nil
+        dealt = nil
+        isRedealt = false
         if seat != nil, seat == hakem { held.expect(.deal(RefereeRules.firstCards)) }
     }
 
@@ -144,7 +158,8 @@ struct SeatView {
         if Set(event.cards("cards") ?? []) != Set(cards) {
             findings.add(.houseRule, "\(event), but the hakem held \(cards)")
         }
-        (held, isRedealt) = (HeldCards(), true)
+        held = HeldCards()
+        isRedealt = true
         held.expect(.deal(RefereeRules.firstCards))
     }
 

@@ -113,7 +113,8 @@ public struct SeatingChart: Sendable {
     }
 
     private mutating func applyOptions(_ event: JSONValue) -> Finding? {
-        let (old, new) = (options, event["options"])
+        let old = options
+        let new = event["options"]
         let count = RefereeRules(options: new).players
         let dropped = seats.dropFirst(count)
         seats = (0..<count).map { self[$0] }
@@ -126,7 +127,11 @@ public struct SeatingChart: Sendable {
     }
 
     private mutating func applyRematch(_ event: JSONValue) -> Finding? {
-        defer { (phase, match, ready) = (.waiting, event.number("match") ?? match + 1, []) }
+        defer {
+            phase = .waiting
+            match = event.number("match") ?? match + 1
+            ready = []
+        }
         guard phase != .over || event.number("match") != match + 1 else { return nil }
         return Finding(.rematch, "\(event) while match \(match) is \(phase)")
     }

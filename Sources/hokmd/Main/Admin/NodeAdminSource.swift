@@ -104,10 +104,12 @@ final class NodeAdminSource: AdminSource {
     }
 
     private func status() async -> StatusReport {
-        let (snapshot, unreadyReason) = (gossip.snapshot, await notReadyReason())
+        let snapshot = gossip.snapshot
+        let unreadyReason = await notReadyReason()
         await refreshOwnLoad()
         let reading = ClusterReading(snapshot, reports)
-        let (load, alarms) = (reading.load, alarms.update(await game.totals))
+        let load = reading.load
+        let alarms = alarms.update(await game.totals)
         let connections = snapshot.participants.compactMap { reportedStatus(of: $0)?.connections }
         let now = SystemClock.nanoseconds
         var status = StatusReport(

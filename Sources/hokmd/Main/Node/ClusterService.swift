@@ -24,7 +24,8 @@ struct ClusterService: Service {
     private static let newerViewAwaited = TimeAmount.seconds(5)
 
     func run() async throws {
-        let (gossip, hasRooms) = (gossip, hasRooms)
+        let gossip = gossip
+        let hasRooms = hasRooms
         let readiness = gossip.subscribe { update in
             guard !hasRooms, update.snapshot.view != nil, update.snapshot.own.state == .joining
             else { return }

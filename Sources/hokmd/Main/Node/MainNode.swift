@@ -52,6 +52,7 @@ extension Settings {
             .compactMap { try? PeerAddress(text: $0) }
         gossip = HostPort(host: gossip.host, port: 0)
         link = HostPort(host: link.host, port: 0)
-        (advertiseGossipPort, advertiseLinkPort) = (nil, nil)
+        advertiseGossipPort = nil
+        advertiseLinkPort = nil
     }
 }

@@ -14,7 +14,8 @@ struct ServerPorts {
 
     /// The first ports of the pairs; none if the range does not apply.
     private var pairs: [Int] {
-        let (listen, range) = (settings.listening(settings.gossip), settings.serverPorts.numbers)
+        let listen = settings.listening(settings.gossip)
+        let range = settings.serverPorts.numbers
         guard MainNode.isBeside, listen.port == 0, settings.link.port == 0,
             !Loopback.includes(listen.host)
         else { return [] }
@@ -39,7 +40,8 @@ struct ServerPorts {
     }
 
     func link(beside gossipPort: UInt16) -> HostPort {
-        let (listen, port) = (settings.listening(settings.link), Int(gossipPort))
+        let listen = settings.listening(settings.link)
+        let port = Int(gossipPort)
         return pairs.contains(port) ? HostPort(host: listen.host, port: port + 1) : listen
     }
 

@@ -49,7 +49,8 @@ final class RevocationFollower: Sendable {
 
     func run() async {
         let gossip = queries.gossip
-        var (end, hasAnswer) = (ContinuousClock.now + Self.loadingMax, false)
+        var end = ContinuousClock.now + Self.loadingMax
+        var hasAnswer = false
         var last = Revocation(user: 0, time: 0, storedAt: -1)
         var source: UInt64?
         while !Task.isCancelled {

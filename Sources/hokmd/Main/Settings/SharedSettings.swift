@@ -50,7 +50,9 @@ struct SharedSettings: Sendable {
     /// The options and files of an `InvitationGrant`. An option whose files are unreadable or too large is
     /// left out. This blocks.
     var forInvitation: (options: [String: String], files: [String: String]) {
-        var (options, encoded, space) = ([String: String](), [String: String](), Self.filesBytesMax)
+        var options = [String: String]()
+        var encoded = [String: String]()
+        var space = Self.filesBytesMax
         for setting in Self.brought {
             let text = settings.text(of: setting)
             // The new node's own tokens must not be taken away.

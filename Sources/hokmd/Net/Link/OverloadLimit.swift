@@ -53,7 +53,8 @@ public struct OverloadGate: Sendable {
             }
         }
         if limit.isExceeded(by: delay, players: players) {
-            (overload, isClosed) = ((overload?.start ?? now, now, players), true)
+            overload = (overload?.start ?? now, now, players)
+            isClosed = true
         }
     }
 }

@@ -27,7 +27,8 @@ public struct RoomPlacement: Sendable {
         self.view = view
         rendezvous = Rendezvous(view)
         loads = loads.filter { view.server($0.key) != nil }
-        (serving, regions) = ([], [:])
+        serving = []
+        regions = [:]
         for server in view.servers where server.state == .serving {
             serving.append(server.id)
             let region = server.location.region

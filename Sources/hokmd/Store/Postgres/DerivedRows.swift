@@ -35,7 +35,8 @@ struct DerivedRows {
     }
 
     private mutating func add(_ result: JSONValue, of entry: SiteEntry) {
-        let (id, winner) = (Self.text(.string(entry.key)), Self.integer(result["winner"]))
+        let id = Self.text(.string(entry.key))
+        let winner = Self.integer(result["winner"])
         let end = result["ended_at"]?.string.map { _ in RFC3339.text(seconds: entry.timestamp) }
         matches.append([
             "id": id, "room": Self.text(result["room"]), "pool": Self.text(result["pool"]),

@@ -31,7 +31,8 @@ package final class MarkFile {
         file = file ?? (try? File(path, .writeOnly, .create))
         let bytes = mark.checkedBytes
         guard (try? file?.write([UInt8(bytes.count)] + bytes, at: 0)) != nil else { return }
-        (written, isSynced) = (mark, false)
+        written = mark
+        isSynced = false
     }
 
     package func sync() {

@@ -73,7 +73,8 @@ package struct PostgresReader: StoreReader {
     {
         let range = Self.rowsPerQuery
         let count = min(max(bytesMax / Self.typicalRowBytes, range.lowerBound), range.upperBound)
-        var (page, bytes) = ([StoreRow](), 0)
+        var page = [StoreRow]()
+        var bytes = 0
         while case let found = try rows(after: page.last?.key ?? start, .integer(count)),
             !found.isEmpty
         {
@@ -90,11 +91,17 @@ package struct PostgresReader: StoreReader {
     private func rows(after key: StoreRow.Key?, _ limit: PostgresValue) throws(StoreFailure)
         -> [StoreRow]
     {
-        var (code, user, text): (Int64?, Int64?, String) = (nil, nil, "")
+        var code: Int64? = nil
+        var user: Int64? = nil
+        var text: String = ""
         switch key {
         case nil: return [.header(store.header())]
-        case .header: (code, user) = (-1, -1)
-        case .room(let number): (code, user) = (Int64(number), -1)
+        case .header:
+            code = -1
+            user = -1
+        case .room(let number):
+            code = Int64(number)
+            user = -1
         case .revocation(let number): user = Int64(clamping: number)
         case .entry(let key): text = key
         }

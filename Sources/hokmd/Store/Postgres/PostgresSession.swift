@@ -17,12 +17,14 @@ package final class PostgresSession {
 
     /// - Parameter timeLimit: for each statement.
     package init(_ url: PostgresURL, timeLimit: Duration = nodeTimeLimit) {
-        (self.url, self.timeLimit) = (url, timeLimit)
+        self.url = url
+        self.timeLimit = timeLimit
     }
 
     package var figures: NodeFigures.Database {
         var figures = NodeFigures.Database(address: connection?.address ?? url.description)
-        (figures.isUsable, figures.hasTLS) = (connection != nil, connection?.hasTLS ?? false)
+        figures.isUsable = connection != nil
+        figures.hasTLS = connection?.hasTLS ?? false
         return figures
     }
 

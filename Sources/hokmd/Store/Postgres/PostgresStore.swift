@@ -23,7 +23,8 @@ package final class PostgresStore: SharedStorage {
 
     /// - Parameter sizeMax: in bytes, for the entries.
     package init(_ session: PostgresSession, sizeMax: Int, keyring: Keyring) {
-        (self.session, self.sizeMax) = (session, sizeMax)
+        self.session = session
+        self.sizeMax = sizeMax
         seals.use(keyring)
     }
 
@@ -40,7 +41,8 @@ package final class PostgresStore: SharedStorage {
             FROM hokmd.store WHERE id
             """)
         let found = try StoreRecord(rows)
-        (isClaimed, record) = (isClaimed && found.token == record.token, found)
+        isClaimed = isClaimed && found.token == record.token
+        record = found
         bytes = Int(rows[0].integer(5))
         guard rows[0].text(6) == "off" else {
             session.close()
@@ -52,7 +54,9 @@ package final class PostgresStore: SharedStorage {
     package func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(StoreFailure)
         -> DatabaseState
     {
-        (isClaimed, cache, needsReseal) = (false, RowCache(), true)
+        isClaimed = false
+        cache = RowCache()
+        needsReseal = true
         let numbers = [
             former.lineage, former.view, owner.lineage, owner.view, .random(in: 1..<1 << 62),
         ]
@@ -95,7 +99,9 @@ package final class PostgresStore: SharedStorage {
     package func prefetch(_ keys: [StoreRow.Key]) throws(StoreFailure) {
         try requireClaim()
         cache.trim()
-        var (codes, texts, found) = ([Int64](), [String](), [StoreRow.Key: RowCache.Value]())
+        var codes = [Int64]()
+        var texts = [String]()
+        var found = [StoreRow.Key: RowCache.Value]()
         for key in keys where cache[key] == nil {
             switch key {
             case .room(let code): codes.append(Int64(code))
@@ -196,9 +202,12 @@ package final class PostgresStore: SharedStorage {
     package func write(_ rows: [StoreRow], at position: StorePosition?, isCopy: Bool)
         throws(StoreFailure)
     {
-        var (summary, changes) = (record.summary, RowChanges())
-        var (written, changesSchedule) = ([StoreRow.Key: RowCache.Value](), false)
-        (summary.position, summary.isCopy) = (position, isCopy)
+        var summary = record.summary
+        var changes = RowChanges()
+        var written = [StoreRow.Key: RowCache.Value]()
+        var changesSchedule = false
+        summary.position = position
+        summary.isCopy = isCopy
         let last = Dictionary(zip(rows.map(\.key), rows.indices)) { $1 }
         try prefetch(Array(last.keys))
         for row in last.values.sorted().map({ rows[$0] }) {
@@ -225,7 +234,8 @@ package final class PostgresStore: SharedStorage {
         let arguments = [.bytes(summary.checkedBytes)] + changes.arguments
         let numbers = (0...arguments.count).map { "$\($0 + 1)" }.joined(separator: ",")
         try fenced("SELECT hokmd.write(\(numbers))", arguments)
-        (record.token, record.summary) = (record.token + 1, summary)
+        record.token += 1
+        record.summary = summary
         for (key, value) in written { cache.put(value, for: key) }
         if changesSchedule { cache.schedule = nil }
     }
@@ -241,7 +251,8 @@ package final class PostgresStore: SharedStorage {
             BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = 0;
             SET LOCAL lock_timeout = '10s'
             """)
-        (record.summary, cache) = (PostgresSummary(), RowCache())
+        record.summary = PostgresSummary()
+        cache = RowCache()
         // From this write on, the transaction holds the fence's lock.
         try write([], at: nil, isCopy: true)
         try session.execute("TRUNCATE \(PostgresSchema1.dataTables)")

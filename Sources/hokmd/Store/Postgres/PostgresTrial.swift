@@ -14,9 +14,9 @@ package struct PostgresTrial {
     /// It blocks.
     package init(_ url: PostgresURL) throws(StoreFailure) {
         let connection = try PostgresConnection(url, timeLimit: PostgresSession.nodeTimeLimit)
-        (address, hasTLS, version) = (
-            connection.address, connection.hasTLS, connection.majorVersion
-        )
+        address = connection.address
+        hasTLS = connection.hasTLS
+        version = connection.majorVersion
         syncs = try connection.query("SHOW fsync").first?.text(0) == "on"
         hasSynchronousStandby =
             try connection.query("SHOW synchronous_standby_names").first?.text(0) != ""

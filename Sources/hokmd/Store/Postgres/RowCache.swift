@@ -33,6 +33,10 @@ struct RowCache {
 
     /// Only this removes rows, so those of one read stay until the next.
     mutating func trim() {
-        if bytes > Self.bytesMax { (older, newer, bytes) = (newer, [:], 0) }
+        if bytes > Self.bytesMax {
+            older = newer
+            newer = [:]
+            bytes = 0
+        }
     }
 }

@@ -54,7 +54,9 @@ extension StoredEntry {
     /// so that the site never gets a result that was edited in the database.
     fileprivate var rest: [UInt8] {
         var rest = self
-        (rest.entry.key, rest.entry.ref, rest.entry.data) = ("", [], digest)
+        rest.entry.key = ""
+        rest.entry.ref = []
+        rest.entry.data = digest
         return rest.checkedBytes
     }
 
@@ -64,7 +66,9 @@ extension StoredEntry {
     init(_ row: PostgresRow) throws(StoreFailure) {
         try self.init(row.bytes(3), in: "entries", key: row.text(0))
         let expected = entry.data
-        (entry.key, entry.ref, entry.data) = (row.text(0), row.bytes(1), row.bytes(2))
+        entry.key = row.text(0)
+        entry.ref = row.bytes(1)
+        entry.data = row.bytes(2)
         guard digest == expected else { throw .damaged("entries", entry.key) }
     }
 }

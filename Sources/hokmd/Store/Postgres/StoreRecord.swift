@@ -14,7 +14,8 @@ struct StoreRecord {
     init(_ rows: [PostgresRow]) throws(StoreFailure) {
         guard let row = rows.first else { throw .damaged("store") }
         try PostgresSchema.requireKnown(row.integer(0))
-        (owner, token) = (DatabaseOwner(lineage: row.bits(1), view: row.bits(2)), row.integer(3))
+        owner = DatabaseOwner(lineage: row.bits(1), view: row.bits(2))
+        token = row.integer(3)
         if !row.bytes(4).isEmpty { summary = try PostgresSummary(row.bytes(4), in: "store") }
     }
 
@@ -36,8 +37,10 @@ extension PostgresSummary: WireValue {
 
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
-        (position, header) = try (reader.next(), reader.next())
-        (usage, isCopy) = try (reader.next(), reader.next())
+        position = try reader.next()
+        header = try reader.next()
+        usage = try reader.next()
+        isCopy = try reader.next()
     }
 }
 

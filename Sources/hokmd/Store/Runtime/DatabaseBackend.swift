@@ -17,7 +17,9 @@ final class DatabaseBackend: StoreBackend {
     private static let measureInterval = Duration.milliseconds(900)
 
     init(_ store: PostgresStore, events: Set<WebhookEvent>, meter: StoreMeter) {
-        (self.store, self.meter, mark) = (store, meter, MarkFile(in: meter.totals.folder))
+        self.store = store
+        self.meter = meter
+        mark = MarkFile(in: meter.totals.folder)
         worker = DatabaseWorker(store, events: events)
     }
 

@@ -31,7 +31,9 @@ final class FileBackend: StoreBackend {
     private var loss: String?
 
     init(_ file: ReplicaFile, events: Set<WebhookEvent>, meter: StoreMeter) {
-        (self.file, self.meter, disk) = (file, meter, StoreDisk(file, events: events))
+        self.file = file
+        self.meter = meter
+        disk = StoreDisk(file, events: events)
     }
 
     var reader: any StoreReader { file }

@@ -35,7 +35,10 @@ final class StoreLoop: LocalStore {
     private var drained: EventLoopPromise<Void>?
 
     init(hub: LinkHub, disk: StoreThread, gossip: GossipService, log: Logger) {
-        (self.hub, self.disk, self.gossip, self.log) = (hub, disk, gossip, log)
+        self.hub = hub
+        self.disk = disk
+        self.gossip = gossip
+        self.log = log
         let own = gossip.snapshot.own
         node = StoreNode(
             ServerInstance(id: own.id, instance: own.instance), stamp: .random(in: 1 ... .max))
@@ -156,7 +159,8 @@ final class StoreLoop: LocalStore {
 
     private func handle(_ update: ClusterUpdate) {
         guard case .running = phase else { return }
-        let (before, snapshot) = (exchange(&cluster, with: update), update.snapshot)
+        let before = exchange(&cluster, with: update)
+        let snapshot = update.snapshot
         if update.keyring != before?.keyring {
             hub.use(update.keyring)
             disk.use(update.keyring)
@@ -166,7 +170,7 @@ final class StoreLoop: LocalStore {
             disk.open {}
             disk.use(update.keyring)
         }
-        if snapshot.replicaNames != before?.snapshot.replicaNames ?? [] {
+        if snapshot.replicaNames != (before?.snapshot.replicaNames ?? []) {
             let names = snapshot.replicaNames.joined(separator: ",")
             log.info("store replicas", metadata: ["nodes": "\(names)"])
         }
@@ -213,7 +217,9 @@ final class StoreLoop: LocalStore {
     }
 
     private func deliver(_ entry: SiteEntry) {
-        let (bound, meter, key) = (bound, disk.meter, entry.key)
+        let bound = bound
+        let meter = disk.meter
+        let key = entry.key
         disk.site?.sender.send(id: entry.webhookID, body: entry.body) { outcome in
             meter.record(outcome)
             bound.eventLoop.execute { bound.value.run { $0.delivered(key, outcome, now: $1) } }

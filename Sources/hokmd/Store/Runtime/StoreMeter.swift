@@ -33,7 +33,9 @@ package final class StoreMeter: Sendable {
         observeWrite: @escaping @Sendable (Duration) -> Void
     ) {
         state = Mutex(State(results: totals))
-        (self.hasWebhook, self.log, self.observeWrite) = (hasWebhook, log, observeWrite)
+        self.hasWebhook = hasWebhook
+        self.log = log
+        self.observeWrite = observeWrite
     }
 
     var status: StoreStatus { state.withLock { $0.status } }
@@ -54,7 +56,8 @@ package final class StoreMeter: Sendable {
     }
 
     package var totals: StoreTotals {
-        var (totals, status) = (state.withLock { $0.results }, status)
+        var totals = state.withLock { $0.results }
+        var status = status
         totals.isListed = status.isListed
         totals.isSender = status.isPrimary
         if let slow = state.withLock({ $0.slowWrite }), .now - slow.at < Self.slowWriteShownFor {
@@ -62,9 +65,13 @@ package final class StoreMeter: Sendable {
         }
         totals.pruned = status.site.pruned
         // The rows of an unlisted disk are outdated, and so is a former primary's state of the site.
-        if !status.isListed { (totals.backlog, totals.isTooLarge) = (nil, false) }
+        if !status.isListed {
+            totals.backlog = nil
+            totals.isTooLarge = false
+        }
         guard status.isPrimary else { return totals }
-        (totals.isFull, totals.pausedSeconds) = (status.site.isFull, status.site.pausedSeconds)
+        totals.isFull = status.site.isFull
+        totals.pausedSeconds = status.site.pausedSeconds
         totals.lastDeliveryFailure = status.site.lastFailure
         return totals
     }
@@ -91,7 +98,10 @@ package final class StoreMeter: Sendable {
 
     package func record(loss: String?) {
         guard let loss else { return }
-        update { ($0.discarded, $0.discardedAt) = (loss, .now) }
+        update {
+            $0.discarded = loss
+            $0.discardedAt = .now
+        }
     }
 
     func record(_ database: NodeFigures.Database) { state.withLock { $0.database = database } }
@@ -102,8 +112,9 @@ package final class StoreMeter: Sendable {
         let backlog = !hasWebhook || usage?.undelivered == 0 ? nil : try? store.backlog()
         if let usage { state.withLock { $0.results.rooms = usage.rooms } }
         update {
-            ($0.bytes, $0.backlog) = (bytes, backlog)
-            $0.isTooLarge = usage?.excessBytes ?? 0 > 0 && bytes > $0.bytesMax
+            $0.bytes = bytes
+            $0.backlog = backlog
+            $0.isTooLarge = (usage?.excessBytes ?? 0) > 0 && bytes > $0.bytesMax
         }
     }
 

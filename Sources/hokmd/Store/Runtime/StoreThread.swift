@@ -138,7 +138,10 @@ package final class StoreThread: Sendable {
             meter.update { $0.busySince = .now }
             body(backend)
             backend.maintain()
-            meter.update { ($0.busySince, $0.secretProblem) = (nil, site?.sender.secretProblem) }
+            meter.update {
+                $0.busySince = nil
+                $0.secretProblem = site?.sender.secretProblem
+            }
         }
     }
 }

@@ -90,7 +90,7 @@ struct DeckOracle {
             ?? Match(secret: table.identity.secret, runner: runner)
         let before = match.states.last
         let isUnsent = before?.isUnsent ?? false
-        let isNewHand = position.handNumber > before?.hand ?? 0 || isUnsent
+        let isNewHand = position.handNumber > (before?.hand ?? 0) || isUnsent
         if isNewHand, let hakem = position.hakem {
             match.deals[position.handNumber] = Deal(
                 match.secret.subkey(position.handNumber), hakem: hakem)
@@ -99,7 +99,7 @@ struct DeckOracle {
         if case .over = position.phase { isOver = true }
         var open = isNewHand || isOver ? CardSet(position.lastPlays) : CardSet()
         if let plays = position.hand?.plays { open = open.union(CardSet(plays)) }
-        if isNewHand, before?.hand ?? 0 == 0 || isUnsent && position.handNumber == 1 {
+        if isNewHand, (before?.hand ?? 0) == 0 || isUnsent && position.handNumber == 1 {
             let draw = Shuffle.hakemDraw(from: match.secret.subkey(0))
             open = open.union(CardSet(draw.map(\.card)))
         }
@@ -195,7 +195,8 @@ extension DeckOracle.Match {
     /// Returns the first known state at or after a version, since a table may advance by several
     /// versions at once.
     fileprivate func state(at version: UInt64) -> DeckOracle.MatchState? {
-        var (low, high) = (0, states.count)
+        var low = 0
+        var high = states.count
         while low < high {
             let middle = (low + high) / 2
             if states[middle].version < version { low = middle + 1 } else { high = middle }

@@ -10,7 +10,8 @@ enum EventDigest {
 
     static func of(_ message: [UInt8]) -> UInt64 {
         // Copied here, so that the static properties are not accessed for each byte.
-        let (privateEvents, deadline) = (Self.privateEvents, Self.deadline)
+        let privateEvents = Self.privateEvents
+        let deadline = Self.deadline
         return message.withUnsafeBufferPointer { bytes in
             var hash: UInt64 = 0xCBF2_9CE4_8422_2325
             var index = 0

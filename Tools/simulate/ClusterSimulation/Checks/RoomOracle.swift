@@ -229,7 +229,7 @@ final class RoomOracle {
             let history = histories[status.instance]
             // A server that was paused may take a room over in an outdated view. That is harmless
             // as long as no successor accepts its copy.
-            let isFenced = !status.isSafe && status.epoch < history?.safe?.epoch ?? 0
+            let isFenced = !status.isSafe && status.epoch < (history?.safe?.epoch ?? 0)
             if wasTakenOver(status), !isFenced, !excused.contains(status.instance), let history {
                 expect(
                     status.version >= history.acknowledged, .acknowledgedStays,
@@ -238,7 +238,7 @@ final class RoomOracle {
                     \(history.acknowledged) was acknowledged
                     """)
             }
-            guard status.isSafe, status.epoch >= history?.safe?.epoch ?? 0 else { continue }
+            guard status.isSafe, status.epoch >= (history?.safe?.epoch ?? 0) else { continue }
             if let safe = history?.safe, safe.epoch == status.epoch,
                 safe.holders == status.holders
             {
@@ -292,7 +292,7 @@ final class RoomOracle {
             view == nil || view?.server($0.id)?.instance == $0.instance
         }
         if safe.holders.allSatisfy({ !present.contains($0) }) { return true }
-        if layouts.keys.max() ?? 0 >= safe.epoch + UInt64(ServerMap.entriesMax) { return true }
+        if (layouts.keys.max() ?? 0) >= safe.epoch + UInt64(ServerMap.entriesMax) { return true }
         for (number, layout) in layouts where number >= safe.epoch {
             let place = layout.placement.place(PlacementKey(code: code.number))
             let holders = [place?.owner, place?.successor, place?.third].compactMap { id in

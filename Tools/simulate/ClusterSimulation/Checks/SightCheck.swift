@@ -25,7 +25,10 @@ struct SightCheck {
 
     /// The viewer, a spectator, sends `sit`.
     mutating func askForSeat() {
-        if !isInLine { (barredSeed, isInLine) = (seed, true) }
+        if !isInLine {
+            barredSeed = seed
+            isInLine = true
+        }
     }
 
     /// The viewer has a right to the cards of the running hand.
@@ -71,7 +74,9 @@ struct SightCheck {
         case "hakem": hakem = event["seat"]?.int ?? 0
         case "deal":
             seed = event["commitment"]?.string.flatMap { seeds[$0] }
-            (isRedealt, isCalled, stock) = (false, false, 42)
+            isRedealt = false
+            isCalled = false
+            stock = 42
         case "redeal": isRedealt = true
         case "trump", "no_trump": isCalled = true
         case "drew": stock -= 2

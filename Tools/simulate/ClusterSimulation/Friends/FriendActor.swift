@@ -41,7 +41,8 @@ final class FriendActor {
         guard nextStepAt != .never, awakeAt <= now, player.isQuiet, !friend.expectsClose else {
             return
         }
-        let (seat, chart) = (table.referee.seat(of: viewer), table.referee.chart(of: viewer))
+        let seat = table.referee.seat(of: viewer)
+        let chart = table.referee.chart(of: viewer)
         switch friend.nextStep(on: seat, at: chart, using: &clients.generator) {
         case .send(let request):
             friend.expectsClose = request["type"] == "leave"

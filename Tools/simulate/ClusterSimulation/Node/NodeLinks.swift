@@ -53,7 +53,10 @@ final class NodeLinks {
         var deadline = Instant.never
 
         init(_ id: LinkID, of hub: Hub, to node: NodeID, isDialled: Bool) {
-            (self.id, self.hub, self.node, self.isDialled) = (id, hub, node, isDialled)
+            self.id = id
+            self.hub = hub
+            self.node = node
+            self.isDialled = isDialled
         }
 
         var socket: WorldLinkID? {

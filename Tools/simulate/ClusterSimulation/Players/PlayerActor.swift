@@ -99,7 +99,10 @@ final class PlayerActor {
     func wake(now: Instant) {
         switch stage {
         case .disconnected(let until) where until <= now && table.isReady(for: self):
-            guard table.ending == nil else { return stage = .done }
+            guard table.ending == nil else {
+                stage = .done
+                return
+            }
             connect(now: now)
         case .joined:
             if botsAt <= now, table.wantsBots(self, now: now) {

@@ -71,7 +71,10 @@ final class DiskEvidence {
     }
 
     /// Call this when a node with a disk begins to stop, or the operator gives disks up.
-    func allowOneMachine() { (threeMachinesSince, needsTwoSince) = (.never, .never) }
+    func allowOneMachine() {
+        threeMachinesSince = .never
+        needsTwoSince = .never
+    }
 
     /// Failures never lower the number of machines that a commit needs. Clean stops do.
     func observe(_ world: World) {
@@ -89,7 +92,10 @@ final class DiskEvidence {
         }
         guard work, running.count >= 3, Set(running.map(\.machine)).count >= 3, !hasLostCommits,
             world.disagreement == nil
-        else { return threeMachinesSince = .never }
+        else {
+            threeMachinesSince = .never
+            return
+        }
         threeMachinesSince = min(threeMachinesSince, world.now)
         if threeMachinesSince.duration(to: world.now) >= Self.spreadTime {
             needsTwoSince = world.now

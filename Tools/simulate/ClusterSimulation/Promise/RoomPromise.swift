@@ -91,7 +91,10 @@ final class RoomPromise {
         let isOwed = durability != .off && !(isStoreDown && mayPlayOn(status.code))
         room.latest = Shown(
             state: state, version: version, at: clients.now, isOwed: isOwed, isExact: isOwed)
-        if isOwed { (room.owed, room.hasPlayedOn) = (state, false) }
+        if isOwed {
+            room.owed = state
+            room.hasPlayedOn = false
+        }
     }
 
     /// Call this after each step of a room's server.
@@ -121,13 +124,14 @@ final class RoomPromise {
         run.trace("\(status.code) is restored at version \(status.version)")
         // A server that was paused may restore in an outdated view. It can show nothing then.
         guard var room = rooms[status.instance],
-            status.epoch >= clients.oracle.histories[status.instance]?.safe?.epoch ?? 0
+            status.epoch >= (clients.oracle.histories[status.instance]?.safe?.epoch ?? 0)
         else { return }
         let shown = room.latest?.version ?? 0
         let isContinued = areOfOneHistory(status.version, shown)
         if run.disks.lostRooms.contains(room.code) {
             excuse(&room, by: .disksLost)
-            (room.latest, room.owed) = (nil, nil)
+            room.latest = nil
+            room.owed = nil
         } else if let fault = fault(of: room, restoredAs: state, status, in: view) {
             clients.oracle.expect(
                 false, .stored,
@@ -137,9 +141,8 @@ final class RoomPromise {
             room.latest = nil
         }
         room.hasJumped = room.hasJumped || !isContinued
-        (room.restored, room.stage) = (
-            (status.epoch, max(shown, room.restored?.after ?? 0)), .running
-        )
+        room.restored = (status.epoch, max(shown, room.restored?.after ?? 0))
+        room.stage = .running
         rooms[status.instance] = room
     }
 

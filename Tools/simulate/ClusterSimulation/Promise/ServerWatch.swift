@@ -33,7 +33,8 @@ final class ServerWatch {
     }
 
     private func startWaiting(now: Milliseconds) {
-        (latest, waitingSince) = (nil, waitingSince ?? now)
+        latest = nil
+        waitingSince = waitingSince ?? now
     }
 
     func linkDown(_ link: LinkID, now: Milliseconds) {
@@ -42,7 +43,8 @@ final class ServerWatch {
 
     func sent(_ batch: FrameBatch<StoreFrame>, on link: LinkID, now: Milliseconds) {
         for case .command(let number, let command) in batch.frames {
-            (latest, waitingSince) = ((number, link), waitingSince ?? now)
+            latest = (number, link)
+            waitingSince = waitingSince ?? now
             if case .remove(_, let instance, _) = command { run.rooms.isEnding(instance) }
         }
     }
@@ -51,7 +53,8 @@ final class ServerWatch {
         // A primary of a later view answers nothing until the server has that view.
         for case .primary in batch.frames where batch.view > viewNumber { startWaiting(now: now) }
         for case .reply(let number, _) in batch.frames where number == latest?.number {
-            (hasWaited, waitingSince) = (isUnanswered(at: now), nil)
+            hasWaited = isUnanswered(at: now)
+            waitingSince = nil
         }
     }
 

@@ -27,7 +27,8 @@ struct Sighting: Equatable {
         case "events":
             let events = message["events"]?.array ?? []
             guard let end = events.first(where: { $0["type"] == "match" }) else { return nil }
-            (sighting.score, sighting.winner) = (end["score"], end["winner"])
+            sighting.score = end["score"]
+            sighting.winner = end["winner"]
             sighting.seed = events.first { $0["type"] == "hand" }?["reveal"]?["seed"]
         case "joined" where message["state"]?["phase"] == "over":
             sighting.score = message["state"]?["score"]

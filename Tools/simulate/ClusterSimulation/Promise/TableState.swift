@@ -13,7 +13,9 @@ struct TableState {
 
     init(_ table: Table) {
         let position = table.position
-        (version, score, hakem) = (table.version, position.score, position.hakem)
+        version = table.version
+        score = position.score
+        hakem = position.hakem
         progress = [position.company?.match ?? 1, position.isWaiting ? -1 : score.total]
         hand = position.handNumber
         deal = position.hand.flatMap { hand in

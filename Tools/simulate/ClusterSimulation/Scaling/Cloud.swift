@@ -179,7 +179,10 @@ final class Cloud {
 
     /// Stops all faults and resumes the scalers.
     func endFaults() {
-        (isPaused, haveFaultsEnded, isAuditWritable, players) = (false, true, true, 80)
+        isPaused = false
+        haveFaultsEnded = true
+        isAuditWritable = true
+        players = 80
     }
 
     /// The time that the scalers have to reach the target, with all retries, holds and drains one
@@ -189,7 +192,7 @@ final class Cloud {
     /// The time for which scalers still keep the servers that are out of reach, if these fill the roster.
     var lostServersTime: Duration {
         let lost = scalers.values.map { $0.machine.report.instances.count { $0.state == .lost } }
-        return lost.max() ?? 0 > 2 * policy.limits.max - 2 ? settings.lostFor : .zero
+        return (lost.max() ?? 0) > 2 * policy.limits.max - 2 ? settings.lostFor : .zero
     }
 
     func conclude(in world: inout World) {

@@ -26,7 +26,8 @@ struct ObservedCluster {
             members[member.id] = member
             if member.id == own.id { own = member }
         case .reachability(let seesMajority, let isIsolated):
-            (self.seesMajority, self.isIsolated) = (seesMajority, isIsolated)
+            self.seesMajority = seesMajority
+            self.isIsolated = isIsolated
         default: return false
         }
         return true

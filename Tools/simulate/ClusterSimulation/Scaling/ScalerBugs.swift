@@ -19,14 +19,16 @@ extension InjectedClusterBug {
             cluster.fences = nil
             for index in cluster.servers.indices
             where [.draining, .failed].contains(cluster.servers[index].state) {
-                (cluster.servers[index].rooms, cluster.servers[index].isInView) = (0, false)
+                cluster.servers[index].rooms = 0
+                cluster.servers[index].isInView = false
                 // Otherwise the scaler waits, and the drain is over by then.
                 cluster.servers[index].state = .left
             }
         case .everyScalerActs: cluster.scalers = [cluster.own]
         case .deathUnseen:
             for index in cluster.servers.indices where cluster.servers[index].state == .failed {
-                (cluster.servers[index].state, cluster.servers[index].isInView) = (.ready, true)
+                cluster.servers[index].state = .ready
+                cluster.servers[index].isInView = true
             }
         default: break
         }

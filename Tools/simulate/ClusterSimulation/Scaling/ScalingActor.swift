@@ -69,7 +69,8 @@ final class ScalingActor: SimulatedActor, @unchecked Sendable {  // One thread r
     }
 
     private func start(_ member: Gossip.Member, now: Instant) {
-        (own, name) = (member.id, member.name)
+        own = member.id
+        name = member.name
         instance = member.incarnation.instance
         let isServer = member.metadata.modes.contains(.server)
         let isScaler = member.metadata.modes.contains(.scaler)

@@ -45,7 +45,9 @@ final class OrderedMatch: SocketOwner {
 
     /// - Parameter firstCode: replaces the hash of the ID.
     init(_ number: Int, site: SimulatedSite, firstCode: RoomCode?) {
-        (id, self.site, self.firstCode) = ("m\(number)", site, firstCode)
+        id = "m\(number)"
+        self.site = site
+        self.firstCode = firstCode
         order = Self.drawOrder(of: id, using: &site.random)
         add(.order(body: 0), in: 0...0)
         if site.random.chance(0.2) { add(.order(body: 0), in: 0...300) }
@@ -136,7 +138,8 @@ final class OrderedMatch: SocketOwner {
 
     private func retry(_ index: Int, in milliseconds: ClosedRange<Int>) {
         if let socket = requests[index].socket { site.close(socket) }
-        (requests[index].socket, requests[index].at) = (nil, site.moment(in: milliseconds))
+        requests[index].socket = nil
+        requests[index].at = site.moment(in: milliseconds)
     }
 
     func opened(_ socket: SocketID) {

@@ -41,7 +41,8 @@ final class SimulatedSite: ExternalClients {
     private static let settleTimeMax = Duration.seconds(1_500)
 
     init(beside players: SimulatedPlayers, seed: UInt64) {
-        (self.players, oracle) = (players, players.store.results)
+        self.players = players
+        oracle = players.store.results
         random = Randomness(seed: seed)
         endpoint = WebhookEndpoint(oracle, players: players, seed: random.next())
         pauseMax = [1_500, 4_000, 10_000][random.pick(0...2)]
@@ -66,7 +67,8 @@ final class SimulatedSite: ExternalClients {
     // MARK: Nodes
 
     func installed(_ view: View, at node: SimulatedNode) {
-        (views[node.index], nodes[node.id]) = (view, node.index)
+        views[node.index] = view
+        nodes[node.id] = node.index
     }
 
     /// The view of any node, whose admin port gets the next request.

@@ -45,7 +45,10 @@ final class UserDevice: SocketOwner {
         of user: String?, seat: Int?, in match: OrderedMatch, arrivesIn time: ClosedRange<Int>,
         conduct: Conduct = .moves
     ) {
-        (self.user, self.seat, self.match, self.conduct) = (user, seat, match, conduct)
+        self.user = user
+        self.seat = seat
+        self.match = match
+        self.conduct = conduct
         hasLevelTwo = !match.order.options.houseRules.isStandard || match.site.random.chance(0.7)
         viewer = referee.addViewer()
         connectAt = match.site.moment(in: time)
@@ -63,7 +66,8 @@ final class UserDevice: SocketOwner {
             guard let node = site.players.knownGateways.randomElement(using: &site.random) else {
                 return
             }
-            (socket, connectAt) = (site.connect(self, to: node), site.moment(in: 40_000...40_000))
+            socket = site.connect(self, to: node)
+            connectAt = site.moment(in: 40_000...40_000)
         } else if moveAt <= site.now {
             moveAt = .never
             if conduct == .reconnects { return disconnect(for: 100...12_000) }
@@ -77,13 +81,18 @@ final class UserDevice: SocketOwner {
     private func disconnect(for time: ClosedRange<Int>) {
         if let socket { site.close(socket) }
         referee.disconnected(viewer)
-        (socket, isJoined, nextID, moveID, moveAt) = (nil, false, 1, nil, .never)
+        socket = nil
+        isJoined = false
+        nextID = 1
+        moveID = nil
+        moveAt = .never
         connectAt = site.moment(in: time)
     }
 
     private func quit() {
         disconnect(for: 0...0)
-        (connectAt, departAt) = (.never, .never)
+        connectAt = .never
+        departAt = .never
     }
 
     private func request(_ message: JSONValue) {
@@ -156,7 +165,8 @@ final class UserDevice: SocketOwner {
     }
 
     private func joined(_ message: JSONValue) {
-        (isJoined, connectAt) = (true, .never)
+        isJoined = true
+        connectAt = .never
         match.expect(message["seat"]?.int == seat, "\(name) gets another seat: \(message)")
         guard seat == nil else {
             if hasLevelTwo { request(["type": "back"]) }

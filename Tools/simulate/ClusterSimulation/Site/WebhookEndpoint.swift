@@ -26,7 +26,9 @@ final class WebhookEndpoint {
     private static let timeMax = Duration.seconds(15)
 
     init(_ oracle: ResultPromise, players: SimulatedPlayers, seed: UInt64) {
-        (self.oracle, self.players, random) = (oracle, players, Randomness(seed: seed))
+        self.oracle = oracle
+        self.players = players
+        random = Randomness(seed: seed)
         faultShare = [0, 0.3, 0.6, 0.9][random.pick(0...3)]
     }
 

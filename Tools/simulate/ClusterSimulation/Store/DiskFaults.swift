@@ -44,7 +44,9 @@ final class DiskFaults {
         self.kinds = kinds.filter { _ in random.chance(0.35) }
         pauseMax = [6_000, 15_000, 40_000][random.pick(0...2)]
         nextAt = Instant(milliseconds: Int64(random.pick(1_000...pauseMax)))
-        (self.run, self.random, replacement) = (run, random, DiskReplacement(in: run))
+        self.run = run
+        self.random = random
+        replacement = DiskReplacement(in: run)
     }
 
     /// From when on only clean stops and starts have happened.

@@ -19,7 +19,10 @@ final class DiskReplacement {
     var isRunning: Bool { if case .idle = step { !waiting.isEmpty } else { true } }
 
     func begin(with files: [SimulatedReplica]) { waiting = files }
-    func cancel() { (waiting, step) = ([], .idle) }
+    func cancel() {
+        waiting = []
+        step = .idle
+    }
 
     func advance(_ world: inout World) {
         let isCalm = run.faults.calmSince <= world.now
@@ -29,18 +32,21 @@ final class DiskReplacement {
             step = .starting(world.startNode(like: old.node), for: old)
         case .starting(let new, let old):
             guard new.lifecycle == .staying, old.node.lifecycle == .staying else {
-                return step = .idle
+                step = .idle
+                return
             }
             guard new.isUp, new.swim.own.metadata.state == .ready, old.node.isUp,
                 world.disagreement == nil || isCalm
             else { return }
             // Under other faults, only a drain waits until the voters can do without the node.
             if isCalm { world.terminate(old.node.index) } else { world.drain(old.node.index) }
-            (old.node.isRetiring, step) = (true, .stopping(old))
+            old.node.isRetiring = true
+            step = .stopping(old)
         case .stopping(let old):
             guard !old.node.isAlive || old.node.lifecycle == .staying else { return }
             // A stop that other faults have disturbed raises an alarm, and the operator keeps the disk.
-            (old.isDiscarded, step) = (isCalm && old.isRetired, .idle)
+            old.isDiscarded = isCalm && old.isRetired
+            step = .idle
             if old.isRetired { run.count("replaced") }
         }
     }

@@ -23,9 +23,12 @@ final class DiskThread {
     private static let hangStep = Duration.milliseconds(100)
 
     init(on file: SimulatedReplica, in run: StoreRun) {
-        (self.file, self.run, random) = (file, run, Randomness(seed: run.random.next()))
+        self.file = file
+        self.run = run
+        random = Randomness(seed: run.random.next())
         storage = MemoryStorage(run.clients.bug == .storeNotRead ? .init() : file.contents)
-        (storage.logBytesMax, storage.entryBytesMax) = (run.sizes.log, run.sizes.entries)
+        storage.logBytesMax = run.sizes.log
+        storage.entryBytesMax = run.sizes.entries
         let events: Set<WebhookEvent> = run.clients.site == nil ? [] : [.matchEnded, .matchStarted]
         disk = StoreDisk(storage, events: events)
         guard let database = run.database else { return }
@@ -39,7 +42,10 @@ final class DiskThread {
     }
 
     private func beginJob(now: Instant) {
-        guard let job = jobs.first else { return nextDeadline = .never }
+        guard let job = jobs.first else {
+            nextDeadline = .never
+            return
+        }
         var time = random.duration(in: .microseconds(20)...(.microseconds(500)))
         if job.isWrite {
             run.clients.storage.happened(.write)

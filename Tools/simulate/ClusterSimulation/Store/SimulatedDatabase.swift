@@ -41,7 +41,9 @@ final class SimulatedConnection: SharedStorage {
     private var claim: (token: Int, state: DatabaseState)?
 
     init(to database: SimulatedDatabase, of file: SimulatedReplica, seed: UInt64) {
-        (self.database, self.file, random) = (database, file, Randomness(seed: seed))
+        self.database = database
+        self.file = file
+        random = Randomness(seed: seed)
     }
 
     var claimed: DatabaseState? { claim?.state }
@@ -58,7 +60,8 @@ final class SimulatedConnection: SharedStorage {
         claim = nil
         try transmit(lossChance: 0.1)
         guard database.owner == former else { throw .fenced }
-        (database.owner, database.token) = (owner, database.token + 1)
+        database.owner = owner
+        database.token += 1
         try transmit(lossChance: 0.1)
         claim = (database.token, database.state)
         return database.state

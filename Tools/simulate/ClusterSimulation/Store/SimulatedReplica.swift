@@ -34,7 +34,9 @@ final class SimulatedReplica {
     var actor: StoreActor?
 
     init(on node: SimulatedNode, machine: String) {
-        (self.node, self.machine, directory) = (node, machine, node.disk.id)
+        self.node = node
+        self.machine = machine
+        directory = node.disk.id
     }
 
     var isRetired: Bool { node.isRetiring && node.hasGone }

@@ -41,8 +41,12 @@ final class StoreActor {
         _ own: ServerInstance, on file: SimulatedReplica, links: NodeLinks, rooms: RoomsActor?,
         in run: StoreRun
     ) {
-        (node, self.links, self.rooms, self.run) = (file.node, links, rooms, run)
-        (cluster, thread) = ((own, nil, StoreRoster()), DiskThread(on: file, in: run))
+        node = file.node
+        self.links = links
+        self.rooms = rooms
+        self.run = run
+        cluster = (own, nil, StoreRoster())
+        thread = DiskThread(on: file, in: run)
         store = StoreNode(own, stamp: run.random.next())
         if run.database != nil { store.useDatabase(mark: file.mark) }
     }
@@ -178,7 +182,8 @@ final class StoreActor {
             if bug == .timestampRenewed { entry.timestamp = run.clients.wallClock }
             let (outcome, delay) = site.endpoint.receive(
                 entry.body, id: entry.webhookID, from: node.index)
-            (posts[index].outcome, posts[index].at) = (outcome, now.advanced(by: delay))
+            posts[index].outcome = outcome
+            posts[index].at = now.advanced(by: delay)
         }
     }
 

@@ -24,10 +24,14 @@ extension InjectedClusterBug {
         where view.store?.replicas.map(\.node).contains(where: isPresent) == false:
             view.changingStore {
                 $0.replicas = [.init(node: own.id, instance: own.instance, state: .current)]
-                ($0.minimum, $0.floor) = (1, StoreView.Floor())
+                $0.minimum = 1
+                $0.floor = StoreView.Floor()
             }
         case .primaryCommitsAlone:
-            view.changingStore { ($0.replicas, $0.minimum) = (Array($0.replicas.prefix(1)), 1) }
+            view.changingStore {
+                $0.replicas = Array($0.replicas.prefix(1))
+                $0.minimum = 1
+            }
         case .restartedDiskTrusted:
             view.changingStore { store in
                 store.floor = StoreView.Floor()

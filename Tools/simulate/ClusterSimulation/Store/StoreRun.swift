@@ -44,7 +44,10 @@ final class StoreRun {
         )
         // With these entries, a refill takes several steps.
         if random.chance(0.1) { commands = (0..<8).map { .post(Self.ballast($0)) } }
-        (self.clients, self.seed, self.random, faultKinds) = (clients, seed, random, faults)
+        self.clients = clients
+        self.seed = seed
+        self.random = random
+        faultKinds = faults
         if hasDatabase { database = SimulatedDatabase(in: self) }
     }
 

@@ -61,7 +61,10 @@ package struct Injector {
             default: inject(kind, in: &world)
             }
         // If the fault was not possible now, try another one soon.
-        guard wasDone else { return next = now.advanced(by: wait / 10) }
+        guard wasDone else {
+            next = now.advanced(by: wait / 10)
+            return
+        }
         done[kind, default: 0] += 1
     }
 

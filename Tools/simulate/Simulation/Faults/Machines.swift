@@ -9,7 +9,8 @@ package struct Machines {
 
     /// Call this last: all nodes of a machine get the location that `world` gives its number.
     package func apply(to world: inout World) {
-        let (zone, isSpot) = (world.zoneOfNode, world.isSpotNode)
+        let zone = world.zoneOfNode
+        let isSpot = world.isSpotNode
         world.machineOfNode = { "m\(number(of: $0))" }
         world.zoneOfNode = { zone(number(of: $0)) }
         world.isSpotNode = { isSpot(number(of: $0)) }

@@ -28,7 +28,8 @@ struct HouseSearch {
     /// Deals the unseen cards, first to the seat with the least choice. A seat gets a suit that it
     /// did not follow only if no other cards are left.
     private func world(using generator: inout some RandomNumberGenerator) -> HouseSituation {
-        var (world, rest) = (situation, situation.unseen)
+        var world = situation
+        var rest = situation.unseen
         let others = situation.variant.seats.filter { $0 != situation.turn }
         for seat in others.sorted(by: { possible(for: $0).count < possible(for: $1).count }) {
             var fitting = rest.intersection(possible(for: seat))

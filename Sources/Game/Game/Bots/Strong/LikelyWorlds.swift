@@ -52,7 +52,8 @@ struct LikelyWorlds {
     /// Proposes to deal a random half of two seats' cards anew between them.
     private mutating func exchange(using generator: inout some RandomNumberGenerator) {
         let offset = Int.random(in: 1...3, using: &generator)
-        let (one, two) = (world.turn.advanced(by: offset), world.turn.advanced(by: offset % 3 + 1))
+        let one = world.turn.advanced(by: offset)
+        let two = world.turn.advanced(by: offset % 3 + 1)
         let both = world.held[one.index].union(world.held[two.index])
         var pool = CardSet(bits: both.bits & generator.next())
         for suit in Suit.allCases
@@ -81,7 +82,8 @@ struct LikelyWorlds {
             guard new[seat.index] > needed else { return }
             needed /= new[seat.index]
         }
-        (world, likelihoods) = (changed, new)
+        world = changed
+        likelihoods = new
     }
 
     /// The probability of a seat's earlier moves if it holds these cards now. It is above 0.

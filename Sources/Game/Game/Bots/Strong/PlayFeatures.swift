@@ -37,7 +37,8 @@ struct PlayFeatures {
         own = Int(truncatingIfNeeded: situation.own.bits)
         unseen = ~(own | Int(truncatingIfNeeded: situation.playedCards.bits))
         guard let led = situation.led else {
-            (legal, firstRow) = (own, 0)
+            legal = own
+            firstRow = 0
             return
         }
         let following = own & 0x1FFF &<< (Int(led.rawValue) &* 13)
@@ -65,7 +66,8 @@ struct PlayFeatures {
 
     @inline(__always)
     private func options(in suit: Suit) -> Options {
-        let (cards, others) = (own.ranks(of: suit), unseen.ranks(of: suit))
+        let cards = own.ranks(of: suit)
+        let others = unseen.ranks(of: suit)
         var winning = cards
         if situation.cardsInTrick > 0 {
             if suit.rawValue == situation.winningCard.suit.rawValue {
@@ -88,8 +90,11 @@ struct PlayFeatures {
     @inline(__always)
     func forEachHandRow(_ body: (Int) -> Void) {
         var rows = Rows(next: firstRow)
-        let (seat, trump, tricks) = (situation.turn, situation.trump, situation.tricks)
-        let (trumps, others) = (own.ranks(of: trump), unseen.ranks(of: trump))
+        let seat = situation.turn
+        let trump = situation.trump
+        let tricks = situation.tricks
+        let trumps = own.ranks(of: trump)
+        let others = unseen.ranks(of: trump)
         body(rows.take((seat.index &- situation.hakem.index) & 3, of: 4))
         body(rows.take(tricks[seat.team], of: 7))
         body(rows.take(tricks[seat.next.team], of: 7))
@@ -114,8 +119,10 @@ struct PlayFeatures {
     @inline(__always)
     func forEachRow(of options: Options, _ body: (Int) -> Void) {
         var rows = Rows(next: firstRow &+ Self.handRows)
-        let (seat, suit) = (situation.turn, options.suit)
-        let (cards, others) = (own.ranks(of: suit), unseen.ranks(of: suit))
+        let seat = situation.turn
+        let suit = options.suit
+        let cards = own.ranks(of: suit)
+        let others = unseen.ranks(of: suit)
         let first = cards.highestBit
         let second = (cards ^ first).highestBit
         let third = (cards ^ first ^ second).highestBit

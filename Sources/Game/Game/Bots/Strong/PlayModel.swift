@@ -36,7 +36,8 @@ struct PlayModel: Sendable {
 
     /// The probability of a card, for a player who follows the ratings loosely.
     func probability(of card: Card, in situation: Situation) -> Double {
-        var (own, total) = (0.0, 0.0)
+        var own = 0.0
+        var total = 0.0
         rate(situation) { rated, rating in
             // This is close to e to the power of 2/3 of the scaled rating, and needs no C library.
             var odds = 1 + Double(rating) * (1 / (48 * Self.ratingScale))

@@ -131,7 +131,8 @@ extension ViewMessage {
             body = .prepareChange(proposal.ballot, proposal.view, try StoreChange(from: &reader))
         case .ended: body = .ended(try [StoreView.Departed](from: &reader))
         case .fence:
-            let (view, servers) = try (reader.varint(), reader.nodes(max: StoreView.fencedMax))
+            let view = try reader.varint()
+            let servers = try reader.nodes(max: StoreView.fencedMax)
             let request = FenceRequest(view: view, servers: servers)
             guard request.servers == servers else { throw .badValue }
             body = .fence(request)

@@ -58,7 +58,8 @@ public struct Voter: Equatable, Sendable {
     /// Whether this state takes back no promise and no vote of an earlier one.
     func keepsPromises(of earlier: Voter) -> Bool {
         guard number == earlier.number else { return number > earlier.number }
-        let (vote, earlierVote) = (accepted?.ballot ?? .none, earlier.accepted?.ballot ?? .none)
+        let vote = accepted?.ballot ?? .none
+        let earlierVote = earlier.accepted?.ballot ?? .none
         return promised >= earlier.promised && vote >= earlierVote
     }
 }

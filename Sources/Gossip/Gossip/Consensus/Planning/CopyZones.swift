@@ -29,7 +29,8 @@ struct CopyZones {
     }
 
     private func labels(of servers: [View.Server], _ announced: [Metadata]) -> [String] {
-        let (zones, machines) = (announced.map(\.zone), announced.map(\.machine))
+        let zones = announced.map(\.zone)
+        let machines = announced.map(\.machine)
         let unknown = servers.indices.filter { machines[$0].isEmpty }
         guard unknown.isEmpty else {
             // If another voter knew these machines, this node's records are still short.
@@ -53,7 +54,8 @@ struct CopyZones {
         for (index, machine) in machines.enumerated() {
             let first = firstServer[machine] ?? index
             firstServer[machine] = first
-            let (kept, merged) = (groups[first], groups[index])
+            let kept = groups[first]
+            let merged = groups[index]
             if kept != merged { groups = groups.map { $0 == merged ? kept : $0 } }
         }
         return groups

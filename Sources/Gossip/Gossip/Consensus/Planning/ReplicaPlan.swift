@@ -36,9 +36,12 @@ struct ReplicaPlan {
         case nil: next = adjusted(listed, minimum: next.minimum)
         case .replicas(let request):
             next = adjusted(request.replicas, minimum: request.minimum)
-            (floor, learners) = (max(floor, request.floor), request.learners)
+            floor = max(floor, request.floor)
+            learners = request.learners
         case .recovery(_, let lost):
-            (next, floor, known) = (recovered(without: lost), StoreView.Floor(), [])
+            next = recovered(without: lost)
+            floor = StoreView.Floor()
+            known = []
         }
         precondition(
             change?.isRecovery == true || floor >= view.store?.floor ?? floor,

@@ -46,7 +46,8 @@ public struct StoreView: Equatable, Sendable {
         public var number: UInt64
 
         public init(view: UInt64 = 0, number: UInt64 = 0) {
-            (self.view, self.number) = (view, number)
+            self.view = view
+            self.number = number
         }
 
         public static func < (one: Floor, other: Floor) -> Bool {

@@ -183,7 +183,8 @@ struct FailureDetector: Sendable {
     /// Requests pings from helpers and opens a stream to the target. This happens together with the
     /// second direct ping, or at once after a hint.
     private mutating func escalate(_ index: Int, at address: Address, node: inout MembershipState) {
-        let (token, target) = (probes[index].token, probes[index].target)
+        let token = probes[index].token
+        let target = probes[index].target
         let chosen = probes[index].chooseHelpers(node: &node)
         for position in chosen {
             let helper = node.table.entries[position].member

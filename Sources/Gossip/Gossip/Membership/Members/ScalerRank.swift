@@ -16,9 +16,10 @@ public enum ScalerRank: UInt8, Sendable {
     ) -> [Scaler] {
         let isRanked = scalers.allSatisfy { key($0).rank != nil }
         return scalers.sorted { one, other in
-            let (one, other) = (key(one), key(other))
+            let one = key(one)
+            let other = key(other)
             guard isRanked, one.rank != other.rank else { return one.id < other.id }
-            return one.rank?.rawValue ?? 0 > other.rank?.rawValue ?? 0
+            return (one.rank?.rawValue ?? 0) > (other.rank?.rawValue ?? 0)
         }
     }
 }

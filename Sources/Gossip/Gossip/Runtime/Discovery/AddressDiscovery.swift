@@ -68,10 +68,8 @@ final class AddressDiscovery {
         guard driver.options.advertise == nil, driver.transport.sockets.address.isUnspecified else {
             return
         }
-        let (machine, present) = (
-            OwnAddress(bound: driver.options.mapped(driver.transport.sockets.address)),
-            driver.swim.own.address
-        )
+        let machine = OwnAddress(bound: driver.options.mapped(driver.transport.sockets.address))
+        let present = driver.swim.own.address
         let members = driver.swim.table.entries.dropFirst().map(\.member.address)
         let address: Address? =
             if let home {

@@ -244,7 +244,8 @@ final class GossipDriver {
 
     func finishDeparture(missing: [NodeID]) {
         departed?.succeed(missing.map(name(of:)))
-        (departure, departed) = (nil, nil)
+        departure = nil
+        departed = nil
     }
 
     /// Closes all connections without informing other nodes.

@@ -33,7 +33,7 @@ struct RejectionLog {
             ("event-overflows", counters.eventOverflows), ("streams", refusedStreams),
         ]
         var line: Logger.Metadata = [:]
-        for (name, count) in counts where count > reported[name] ?? 0 {
+        for (name, count) in counts where count > (reported[name] ?? 0) {
             line[name] = "\(count - (reported[name] ?? 0))"
             reported[name] = count
         }

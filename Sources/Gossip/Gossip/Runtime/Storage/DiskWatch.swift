@@ -66,12 +66,14 @@ final class DiskWatch {
         if running == nil, now >= next {
             next = now + Self.interval
             probe.startedAt.withLock { $0 = now }
-            let (path, attempts) = (folder + "/probe", finding == nil ? Self.attempts : 1)
+            let path = folder + "/probe"
+            let attempts = finding == nil ? Self.attempts : 1
             DispatchQueue.global().async { [probe] in probe.measure(path, attempts: attempts) }
         }
         var time = probe.syncTime.withLock { $0 }
         if let running, running >= Self.hangsFrom { time = max(time, running) }
-        let (before, step) = (finding, Duration.milliseconds(100))
+        let before = finding
+        let step = Duration.milliseconds(100)
         finding =
             time < Self.slowFrom ? nil : SlowDisk(folder: folder, syncTime: step * Int(time / step))
         return finding != before

@@ -13,7 +13,9 @@ package struct StateOwner: Equatable, Sendable {
     private static let bytesMax = 64 << 10
 
     package init(name: String, cluster: String, hasKeyFile: Bool) {
-        (self.name, self.cluster, self.hasKeyFile) = (name, cluster, hasKeyFile)
+        self.name = name
+        self.cluster = cluster
+        self.hasKeyFile = hasKeyFile
     }
 
     /// Nil if no node has run there, or only an older version that stored no owner.

@@ -22,7 +22,8 @@ public struct VersionConflict: Equatable, Sendable, CustomStringConvertible {
     }
 
     private func text(of side: Side) -> String {
-        let (oldest, newest) = (side.versions.lowerBound, side.versions.upperBound)
+        let oldest = side.versions.lowerBound
+        let newest = side.versions.upperBound
         let versions = oldest == newest ? "\(oldest)" : "\(oldest)-\(newest)"
         return "hokmd \(side.release) with \(layer.rawValue) protocol \(versions)"
     }

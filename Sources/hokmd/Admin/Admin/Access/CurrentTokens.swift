@@ -55,6 +55,7 @@ final class CurrentTokens: Sendable {
         if tokens != state.tokens {
             log.notice("admin tokens reloaded", metadata: ["tokens": "\(tokens.count)"])
         }
-        (state.tokens, state.fingerprint) = (tokens, fingerprint)
+        state.tokens = tokens
+        state.fingerprint = fingerprint
     }
 }

@@ -32,7 +32,8 @@ struct AuditDisk: AuditStorage {
     }
 
     func change() -> AuditFileChange? {
-        var (open, there) = (stat(), stat())
+        var open = stat()
+        var there = stat()
         guard fstat(descriptor, &open) == 0 else { return .deleted }
         let isThere =
             stat(path, &there) == 0 && there.st_ino == open.st_ino && there.st_dev == open.st_dev
@@ -49,19 +50,23 @@ struct AuditDisk: AuditStorage {
             throw error
         }
         closeFiles()
-        (headDescriptor, descriptor, bytesCount) = (head, log.descriptor, log.bytesCount)
+        headDescriptor = head
+        descriptor = log.descriptor
+        bytesCount = log.bytesCount
         return unfinishedBytes
     }
 
     /// The number of bytes after the last line feed.
     private var unfinishedBytes: Int {
-        var (end, count) = (bytesCount, 0)
+        var end = bytesCount
+        var count = 0
         while end > 0 {
             let part = Self.contents(
                 descriptor, from: max(0, end - Self.partBytes), bytesMax: min(end, Self.partBytes))
             guard !part.isEmpty else { break }
             if let feed = part.lastIndex(of: 0x0A) { return count + part.count - feed - 1 }
-            (end, count) = (end - part.count, count + part.count)
+            end = end - part.count
+            count = count + part.count
         }
         return count
     }

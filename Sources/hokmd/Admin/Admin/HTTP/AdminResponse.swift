@@ -29,7 +29,8 @@ struct AdminResponse: Equatable, Sendable {
 
     init(_ status: Int, error: String, reason: String, headers: HTTPHeaders = [:]) {
         self.init(report: ErrorReport(error: error, reason: reason))
-        (self.status, self.headers) = (status, headers)
+        self.status = status
+        self.headers = headers
     }
 
     init(_ refusal: AdminRefusal) {

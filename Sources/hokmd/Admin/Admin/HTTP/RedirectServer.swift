@@ -66,7 +66,9 @@ private final class RedirectHandler: ChannelInboundHandler {
         _ target: RedirectTarget, _ challenges: @escaping RedirectServer.Challenges,
         _ deadline: AdminDeadline
     ) {
-        (self.target, self.challenges, self.deadline) = (target, challenges, deadline)
+        self.target = target
+        self.challenges = challenges
+        self.deadline = deadline
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
@@ -121,7 +123,10 @@ package struct RedirectTarget: Sendable {
     let port: Int
     let isTLS: Bool
 
-    package init(port: Int, isTLS: Bool) { (self.port, self.isTLS) = (port, isTLS) }
+    package init(port: Int, isTLS: Bool) {
+        self.port = port
+        self.isTLS = isTLS
+    }
 
     /// The same host and path on the player port; nil if the request names none.
     func url(host header: String, _ path: String) -> String? {

@@ -15,11 +15,14 @@ extension MatchOrder {
         do { json = try TextDecoder.decode(bytes) } catch {
             throw .invalid("the body: \(error.sentence)")
         }
-        let (value, ref, canonical): (JSONValue, [UInt8], [UInt8])
+        let value: JSONValue
+        let ref: [UInt8]
+        let canonical: [UInt8]
         do throws(JSONError) {
             value = try JSONValue.parse(json)
             var scanner = try JSONScanner(json.span.bytes)
-            (ref, canonical) = (try Self.ref(in: scanner), try Self.canonicalText(&scanner))
+            ref = try Self.ref(in: scanner)
+            canonical = try Self.canonicalText(&scanner)
         } catch { throw .invalid("the body: \(error.explained(in: json).sentence)") }
         let body = OrderField(path: "", value: value)
         try body.allow("seats", "options", "join_within", "on_absence", "watchers", "ref")

@@ -16,7 +16,9 @@ struct MatchRoute: Hashable, Sendable {
             throw .method(wantsRecord ? "GET, HEAD" : "GET, HEAD, PUT, DELETE")
         }
         self.wantsRecord = wantsRecord
-        (id, method, body) = (AdminRequest.decoded(name[...]), request.method, request.body)
+        id = AdminRequest.decoded(name[...])
+        method = request.method
+        body = request.body
         // Only the servers give IDs that begin with `~`, to matches that were not ordered.
         let chosen = id.utf8.dropFirst(method != .put && id.hasPrefix("~") ? 1 : 0)
             .map { Character(Unicode.Scalar($0)) }

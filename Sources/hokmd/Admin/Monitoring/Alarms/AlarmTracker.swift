@@ -14,7 +14,8 @@ package struct AlarmTracker: Sendable {
 
         package init(_ kind: AlarmKind, _ text: String, age: Duration? = nil) {
             alarm = Alarm(kind.rawValue, kind.severity, text)
-            (self.age, raisedAfter) = (age, kind.raisedAfter)
+            self.age = age
+            raisedAfter = kind.raisedAfter
         }
 
         /// A cause whose text ends with what to do.
@@ -25,7 +26,8 @@ package struct AlarmTracker: Sendable {
         ) -> Cause {
             let todo = todo ?? kind.todo
             var cause = Cause(kind, "\(summary) \(todo)")
-            (cause.alarm.summary, cause.alarm.todo) = (summary, todo)
+            cause.alarm.summary = summary
+            cause.alarm.todo = todo
             cause.alarm.node = nodes.count == 1 ? nodes[0] : nil
             return cause
         }
@@ -37,7 +39,8 @@ package struct AlarmTracker: Sendable {
             if let todo = self.alarm.todo, alarm.text.hasSuffix(" \(todo)") {
                 self.alarm.summary = String(self.alarm.text.dropLast(todo.count + 1))
             }
-            (self.node, raisedAfter) = (node, .zero)
+            self.node = node
+            raisedAfter = .zero
             age = alarm.ageSeconds.map { .seconds($0) }
         }
     }

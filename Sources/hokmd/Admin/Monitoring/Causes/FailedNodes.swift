@@ -21,7 +21,8 @@ struct FailedNodes {
         guard let zone = failed.first?.zone else { return nil }
         let started = failed.filter { !$0.isLaunched }.map(\.name)
         let launched = failed.filter(\.isLaunched).map(\.name)
-        var (facts, advice): ([String], [String]) = ([], [])
+        var facts: [String] = []
+        var advice: [String] = []
         if failed.count > 1, !zone.isEmpty, failed.allSatisfy({ $0.zone == zone }),
             !snapshot.present.contains(where: { $0.zone == zone })
         {

@@ -19,7 +19,8 @@ package struct ServerSpread {
         let servers = nodes.filter { snapshot.view?.server($0.id)?.state == .serving }
         // A single server has the alarm `rooms_unreplicated`.
         guard servers.count > 1, let first = servers.first else { return nil }
-        let (place, hasOther): (String, Bool)
+        let place: String
+        let hasOther: Bool
         if servers.allSatisfy({ shareMachine($0, first) }) {
             place = "on one machine"
             hasOther = nodes.contains { !shareMachine($0, first) }

@@ -44,8 +44,11 @@ package struct ClusterReading {
 
     func sample(seatsPerServer: Int?) -> LiveHistory.Sample {
         var sample = LiveHistory.Sample()
-        (sample.players, sample.waiting, sample.rooms) = (load.players, load.queue, load.rooms)
-        (sample.servers, sample.seats) = (readyServers, seats(perServer: seatsPerServer))
+        sample.players = load.players
+        sample.waiting = load.queue
+        sample.rooms = load.rooms
+        sample.servers = readyServers
+        sample.seats = seats(perServer: seatsPerServer)
         sample.connections = statuses.reduce(0) { $0 + $1.status.connections }
         sample.cpu = statuses.filter { $0.member.modes.contains(.server) }
             .compactMap(\.status.cpuPermille).map { Double($0) / 1_000 }

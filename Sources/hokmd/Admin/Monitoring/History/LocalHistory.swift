@@ -20,7 +20,9 @@ package struct LocalHistory {
     private static let reportsAwaited = Duration.seconds(10)
 
     init(continuing live: LiveHistory = LiveHistory(), after formerRun: FormerRun? = nil) {
-        (self.live, self.formerRun, outages) = (live, formerRun, OutageMeter(formerRun))
+        self.live = live
+        self.formerRun = formerRun
+        outages = OutageMeter(formerRun)
         hasPlayers = formerRun?.hadPlayers ?? false
     }
 

@@ -14,7 +14,10 @@ package struct RecentActivity: Sendable {
 
     /// - Parameter seconds: the time in seconds since 1970.
     mutating func add(_ activity: ActivityCounts, uptime: Duration, at seconds: Int) {
-        if seconds / 86_400 != day { (day, today) = (seconds / 86_400, ActivityCounts()) }
+        if seconds / 86_400 != day {
+            day = seconds / 86_400
+            today = ActivityCounts()
+        }
         today += activity
         recent.removeAll { uptime - $0.uptime >= Self.window }
         recent.append((uptime, activity))

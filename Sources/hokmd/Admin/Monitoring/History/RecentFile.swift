@@ -54,9 +54,11 @@ package final class RecentFile: Sendable {
 
     private func load(isHandover: Bool) throws -> LocalHistory? {
         let bytes = try File.read(path, bytesMax: 1 << 20)
-        var (status, reader) = (stat(), WireReader(bytes.span.bytes))
+        var status = stat()
+        var reader = WireReader(bytes.span.bytes)
         guard stat(path, &status) == 0, try reader.byte() == Self.format else { return nil }
-        let (hasStopped, hadPlayers) = try (reader.byte() == 1, reader.byte() == 1)
+        let hasStopped = try reader.byte() == 1
+        let hadPlayers = try reader.byte() == 1
         let now = Int(SystemClock.seconds)
         let age = now - (try reader.count(max: 1 << 40))
         let down = max(0, now - status.st_mtim.tv_sec)

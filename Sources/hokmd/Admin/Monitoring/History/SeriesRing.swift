@@ -19,7 +19,10 @@ struct SeriesRing<Sample>: Sendable {
             _ name: StaticString, _ summary: Summary, scale: Double = 1,
             _ value: @escaping @Sendable (Sample) -> Double?
         ) {
-            (self.name, self.summary, self.scale, self.value) = (name, summary, scale, value)
+            self.name = name
+            self.summary = summary
+            self.scale = scale
+            self.value = value
         }
     }
 
@@ -34,7 +37,9 @@ struct SeriesRing<Sample>: Sendable {
     private var steps = 0..<0
 
     init(_ series: [Series], stepSeconds: Int, stepsMax: Int) {
-        (self.series, self.stepSeconds, self.stepsMax) = (series, stepSeconds, stepsMax)
+        self.series = series
+        self.stepSeconds = stepSeconds
+        self.stepsMax = stepsMax
         values = Array(repeating: .nan, count: series.count * stepsMax)
         samples = Array(repeating: 0, count: series.count)
     }

@@ -26,6 +26,7 @@ package struct MachineCapacity {
         // Machines of one kind differ a little in their memory. With two digits they get equal shares.
         let exact = Int(max(min(byCPU, byMemory), Self.playersMin).rounded())
         let unit = exact < 1_000 ? 10 : exact < 10_000 ? 100 : 1_000
-        (players, limitedBy) = (exact - exact % unit, byMemory < byCPU ? .memory : .cpu)
+        players = exact - exact % unit
+        limitedBy = byMemory < byCPU ? .memory : .cpu
     }
 }

@@ -10,7 +10,8 @@ enum CompatibilityForms {
             let sides = entry.split(separator: "=").map { side in
                 side.split { !$0.isHexDigit }.compactMap { UInt32($0, radix: 16) }
             }
-            let (first, last) = (sides[0][0], sides[0][sides[0].count - 1])
+            let first = sides[0][0]
+            let last = sides[0][sides[0].count - 1]
             for value in first...last {
                 guard let scalar = Unicode.Scalar(value) else { continue }
                 plain[scalar] = sides[1].compactMap { Unicode.Scalar($0 + value - first) }

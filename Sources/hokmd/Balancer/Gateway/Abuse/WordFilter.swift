@@ -60,7 +60,8 @@ public struct WordFilter: Sendable {
     private func refuses(_ runs: [LetterRun], _ scope: Scope) -> Bool {
         var exceptedThrough = -1
         for start in runs.indices {
-            var (node, refusedThrough) = (0, -1)
+            var node = 0
+            var refusedThrough = -1
             for end in start..<runs.count {
                 guard let child = children[Edge(node: node, scalar: runs[end].scalar)] else {
                     break

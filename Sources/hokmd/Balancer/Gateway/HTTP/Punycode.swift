@@ -12,7 +12,9 @@ enum Punycode {
         let basicCount = output.count
         if basicCount > 0 { output.append(UInt8(ascii: "-")) }
 
-        var (delta, bias, handled) = (0, 72, basicCount)
+        var delta = 0
+        var bias = 72
+        var handled = basicCount
         var next: UInt32 = 0x80
         while let smallest = scalars.filter({ $0 >= next }).min() {
             delta += Int(smallest - next) * (handled + 1)

@@ -31,7 +31,8 @@ public struct WebOrigin: Hashable, Sendable, CustomStringConvertible {
 
     /// Parses the value of a `Host` header, for a page that was loaded with this scheme.
     public init?(_ scheme: Scheme, authority: some StringProtocol) {
-        var (name, digits) = (String(authority), "")
+        var name = String(authority)
+        var digits = ""
         // A colon within brackets is part of an IPv6 address.
         if let colon = name.lastIndex(of: ":"), !name[colon...].contains("]") {
             digits = String(name[colon...].dropFirst())

@@ -78,7 +78,8 @@ final class PlayerTransfer {
     /// Continues the held connections in this process.
     func resume() {
         release { socket, player in
-            let (peer, now) = (WebSocketConnection.Peer(address: player.address), loop.now)
+            let peer = WebSocketConnection.Peer(address: player.address)
+            let now = loop.now
             guard let saved = player.session else {
                 return WebSocketHandler(EchoSession(), loop: loop, peer: peer, now: now)
                     .resume(socket, as: player)

@@ -37,7 +37,8 @@ extension SavedSession {
     init(from reader: inout WireReader) throws(WireError) {
         id = SessionID(try reader.fixed())
         for _ in 0..<(try reader.count(max: reader.remaining)) {
-            let (tag, bytes) = (try reader.byte(), try reader.bytes(max: reader.remaining))
+            let tag = try reader.byte()
+            let bytes = try reader.bytes(max: reader.remaining)
             var fields = WireReader(bytes.span.bytes)
             if let part = Part(rawValue: tag) { try read(part, from: &fields) }
         }

@@ -108,7 +108,8 @@ public final class Authenticator: Sendable {
         guard let algorithm = header["alg"]?.string.flatMap(SignatureAlgorithm.init(name:)) else {
             throw .algorithm
         }
-        let (keys, keyID) = (keys, try Self.member(header["kid"], \.text, or: .malformed))
+        let keys = keys
+        let keyID = try Self.member(header["kid"], \.text, or: .malformed)
         if let keyID, !keys.has(keyID) { lacksKey.store(true, ordering: .relaxed) }
         try keys.verify(
             signature, of: Array(token.utf8.prefix(parts[1].endIndex)), algorithm: algorithm,

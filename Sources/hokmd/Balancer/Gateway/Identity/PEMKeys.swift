@@ -61,7 +61,8 @@ enum PEMKeys {
         if EVP_PKEY_is_a(key, "EC") == 1, EVP_PKEY_get_bits(key) == 256 {
             return ["kty": "EC", "crv": "P-256", "x": number("qx"), "y": number("qy")]
         }
-        var (bytes, count) = ([UInt8](repeating: 0, count: 32), 32)
+        var bytes = [UInt8](repeating: 0, count: 32)
+        var count = 32
         guard EVP_PKEY_is_a(key, "ED25519") == 1,
             EVP_PKEY_get_raw_public_key(key, &bytes, &count) == 1
         else {

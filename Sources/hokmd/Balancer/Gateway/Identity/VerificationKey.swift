@@ -130,7 +130,8 @@ final class VerificationKey: @unchecked Sendable {
     }
 
     private static func rsaKey(n: [UInt8], e: [UInt8]) throws(Invalid) -> OpaquePointer {
-        let (n, e) = (n.drop { $0 == 0 }, e.drop { $0 == 0 })
+        let n = n.drop { $0 == 0 }
+        let e = e.drop { $0 == 0 }
         let bits = n.count * 8 - (n.first?.leadingZeroBitCount ?? 0)
         guard modulusBits.contains(bits) else {
             throw Invalid(
@@ -195,7 +196,8 @@ extension [UInt8] {
     init?(base64URL text: ArraySlice<UInt8>) {
         // libsodium 1.0.18 decodes each byte above 127 like `_`.
         guard text.allSatisfy({ $0 < 0x80 }) else { return nil }
-        var (bytes, count) = ([UInt8](repeating: 0, count: text.count), 0)
+        var bytes = [UInt8](repeating: 0, count: text.count)
+        var count = 0
         let status = text.withUnsafeBytes { text in
             sodium_base642bin(
                 &bytes, text.count, text.assumingMemoryBound(to: CChar.self).baseAddress,

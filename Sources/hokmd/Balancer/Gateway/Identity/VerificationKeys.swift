@@ -26,7 +26,8 @@ public struct VerificationKeys: Sendable {
 
     /// Parses a key set, a single key, or PEM. A weak or damaged key makes the whole set invalid.
     public init(jwks: [UInt8]) throws(Invalid) {
-        let (root, converted): (JSONValue, JSONValue?)
+        let root: JSONValue
+        let converted: JSONValue?
         converted = try PEMKeys.keySet(jwks)
         do throws(TextError) {
             root = if let converted { converted } else { try JSONValue(written: jwks) }
@@ -81,7 +82,8 @@ public struct VerificationKeys: Sendable {
     /// The keys of both sets.
     package func adding(_ other: VerificationKeys) -> VerificationKeys {
         var both = self
-        (both.keys, both.algorithms) = (keys + other.keys, algorithms + other.algorithms)
+        both.keys = keys + other.keys
+        both.algorithms = algorithms + other.algorithms
         return both
     }
 

@@ -60,7 +60,8 @@ final class ClientAdmission {
     }
 
     private func reportRefusal() {
-        let (limits, perAddress) = (loop.limits, loop.limits.connectionsPerAddressMax)
+        let limits = loop.limits
+        let perAddress = loop.limits.connectionsPerAddressMax
         switch decision {
         case .admitted: return
         case .refused(.connections), .dropped(.connections):

@@ -126,7 +126,8 @@ extension ConnectionLoop {
     /// - Returns: the number of connections that were not checked.
     @discardableResult
     private func reachDeadlines(now: Instant, below end: Int = .max, callsMax: Int = .max) -> Int {
-        var (index, calls) = (min(end, connections.count) - 1, 0)
+        var index = min(end, connections.count) - 1
+        var calls = 0
         while index >= 0, calls < callsMax {
             if index < connections.count, deadlines[index] <= now {
                 deadlines[index] = .never

@@ -39,7 +39,8 @@ struct PresenceProbe {
     private(set) var deadline = Instant.never
 
     init(interval: Duration, now: Instant) {
-        (halfInterval, lastActivity) = (interval.nanoseconds / 2, now)
+        halfInterval = interval.nanoseconds / 2
+        lastActivity = now
         deadline = time(.latestPing, after: now)
     }
 
@@ -67,13 +68,14 @@ struct PresenceProbe {
 
     mutating func record(_ activity: Instant) {
         guard activity > lastActivity else { return }
-        (state, lastActivity, deadline) = (.listening, activity, time(.latestPing, after: activity))
+        state = .listening
+        lastActivity = activity
+        deadline = time(.latestPing, after: activity)
     }
 
     private mutating func awaitAnswer(now: Instant) {
-        (state, deadline) = (
-            .pinged, max(time(.answerDue, after: lastActivity), time(.answerMin, after: now))
-        )
+        state = .pinged
+        deadline = max(time(.answerDue, after: lastActivity), time(.answerMin, after: now))
     }
 
     private func time(_ span: Span, after start: Instant) -> Instant {

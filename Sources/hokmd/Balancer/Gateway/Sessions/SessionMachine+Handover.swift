@@ -33,7 +33,8 @@ extension SessionMachine {
     mutating func restore(
         _ saved: SavedSession, now: Instant, router: Router, effects: inout [SessionEffect]
     ) {
-        (profile, signedName) = (saved.profile, saved.signedName)
+        profile = saved.profile
+        signedName = saved.signedName
         switch saved.place {
         case .outside: break
         case .queued(let name, let position):

@@ -58,9 +58,11 @@ extension SessionMachine {
             room = router.placeNewRoom(using: &generator)
             attach = .create(name: name, options)
         case .join(let code, let name, let seat):
-            (room, attach) = (code, .join(name: name, seat))
+            room = code
+            attach = .join(name: name, seat)
         case .watch(let code):
-            (room, attach) = (code, .watch)
+            room = code
+            attach = .watch
         case .resume(let token, let version):
             guard let claim = tokens.open(token) else {
                 // This node may have yet to receive the key of a valid token. The answer
@@ -70,7 +72,8 @@ extension SessionMachine {
                     effects: &effects)
             }
             router.gate.recordReturn(to: claim.room, now: now)
-            (room, attach) = (claim.room, .resume(claim, version: version))
+            room = claim.room
+            attach = .resume(claim, version: version)
         case .quick(let name):
             let settings = profile.user?.poolSettings ?? PoolSettings()
             guard settings.options.houseRules.isStandard || profile.level > 1 else {

@@ -69,9 +69,8 @@ public struct SessionTable {
 
     /// Sets how busy the event loop is.
     mutating func setLoad(isOverloaded: Bool, hasHandshakeQueue: Bool) {
-        (router.gate.isOverloaded, router.gate.hasHandshakeQueue) = (
-            isOverloaded, hasHandshakeQueue
-        )
+        router.gate.isOverloaded = isOverloaded
+        router.gate.hasHandshakeQueue = hasHandshakeQueue
     }
 
     /// The number of player sessions and echo sessions.

@@ -27,16 +27,24 @@ struct RecentValues<Key: Hashable, Value> {
 
     mutating func set(_ value: Value, for key: Key, now: Instant) {
         expire(now: now)
-        if newer.count >= generationMax { (older, newer, newerSince) = (newer, [:], now) }
+        if newer.count >= generationMax {
+            older = newer
+            newer = [:]
+            newerSince = now
+        }
         newer[key] = value
     }
 
     mutating func expire(now: Instant) {
         let age = newerSince.duration(to: now)
         if age >= lifetime * 2 {
-            (older, newer, newerSince) = ([:], [:], now)
+            older = [:]
+            newer = [:]
+            newerSince = now
         } else if age >= lifetime {
-            (older, newer, newerSince) = (newer, [:], newerSince.advanced(by: lifetime))
+            older = newer
+            newer = [:]
+            newerSince = newerSince.advanced(by: lifetime)
         }
     }
 }

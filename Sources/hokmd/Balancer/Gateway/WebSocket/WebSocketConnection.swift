@@ -214,7 +214,7 @@ extension WebSocketConnection: Flushable {
         reportEnd()
     }
 
-    private var isBehind: Bool { socket?.unsentBytes ?? 0 > loop.limits.waitingBytesMax }
+    private var isBehind: Bool { (socket?.unsentBytes ?? 0) > loop.limits.waitingBytesMax }
 
     /// Stops or continues the reading, after one of its conditions has changed.
     func updateReading() {
@@ -281,7 +281,9 @@ extension WebSocketConnection {
             isBoundToProcess = true
             return nil
         }
-        (self.socket, socket.reader, owner) = (nil, nil, nil)
+        self.socket = nil
+        socket.reader = nil
+        owner = nil
         loop.remove(self)
         return (socket, state)
     }

@@ -98,7 +98,8 @@ extension ClientStatistics {
     /// Call this if the test made rooms end on purpose, so that they are no problems.
     package mutating func allowEndedRooms() {
         allowedEndedRooms = endedRooms
-        (endedRooms, movesOfEndedRooms) = ([:], 0)
+        endedRooms = [:]
+        movesOfEndedRooms = 0
     }
 }
 

@@ -22,7 +22,9 @@ package struct OrderedTable: Sendable {
     private var deals: [JSONValue]
 
     package init(room: String, tokens: [String], level: Int = 1) {
-        (self.room, self.tokens, self.level) = (room, tokens, level)
+        self.room = room
+        self.tokens = tokens
+        self.level = level
         deals = tokens.map { _ in .object([]) }
     }
 

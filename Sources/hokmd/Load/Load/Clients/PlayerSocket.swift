@@ -24,7 +24,8 @@ final class PlayerSocket: StreamReader {
     private static let controlBytesMax = 125
     /// The key of every handshake, and the answer that the server must give to it (RFC 6455,
     /// section 4.2.2).
-    private static let (key, accept) = ("AAAAAAAAAAAAAAAAAAAAAA==", "ICX+Yqv66kxgM0FcWaLWlFLwTAI=")
+    private static let key = "AAAAAAAAAAAAAAAAAAAAAA=="
+    private static let accept = "ICX+Yqv66kxgM0FcWaLWlFLwTAI="
 
     /// Receives the events; nil after the last one.
     private var handler: ((Incoming) -> Void)?

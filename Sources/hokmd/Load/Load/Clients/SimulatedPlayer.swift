@@ -81,7 +81,8 @@ final class SimulatedPlayer: CustomStringConvertible {
     }
 
     func connect() {
-        let (fallbacks, sources) = (table.pool.options.fallbacks, table.pool.options.sources)
+        let fallbacks = table.pool.options.fallbacks
+        let sources = table.pool.options.sources
         let endpoints = failures % 2 == 1 && !fallbacks.isEmpty ? fallbacks : table.pool.endpoints
         guard !endpoints.isEmpty, !table.isEnded else { return retry() }
         // Players of one table use different balancers, and each try uses another one.
@@ -214,7 +215,10 @@ final class SimulatedPlayer: CustomStringConvertible {
         switch message["type"]?.string {
         case "joined":
             if !hasJoined { table.pool.statistics.latencies.join.record(.now() - began) }
-            (isJoined, hasJoined, failures, overloads) = (true, true, 0, 0)
+            isJoined = true
+            hasJoined = true
+            failures = 0
+            overloads = 0
             if let lostAt {
                 table.pool.statistics.resumeTimes.append(.now() - lostAt)
                 table.pool.statistics.latencies.resume.record(.now() - lostAt)

@@ -148,7 +148,9 @@ final class SimulatedTable: CustomStringConvertible {
         var request = pool.options.houseRules.adding(to: request)
         let key = firstKey + Int64(player.viewer)
         if pool.options.page != nil {
-            (request["level"], request["extras"], request["key"]) = (2, true, .int(key))
+            request["level"] = 2
+            request["extras"] = true
+            request["key"] = .int(key)
             request["options"]?["hosted"] = true
             request["options"]?["stand_in"] = true
         }

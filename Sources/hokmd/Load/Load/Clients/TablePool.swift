@@ -97,7 +97,8 @@ final class TablePool {
             refusals: statistics.refusals.values.reduce(0, +),
             problems: statistics.problemCount - statistics.faults.count + faultCount,
             max: recent.max)
-        (recent, movesBefore) = (Latency(), statistics.moves)
+        recent = Latency()
+        movesBefore = statistics.moves
         if statistics.samples.count < ClientStatistics.samplesMax {
             statistics.samples.append(sample)
         }
@@ -114,7 +115,10 @@ package struct TableShare: Equatable, Sendable {
     let number: Int
     let count: Int
 
-    package init(number: Int = 0, of count: Int = 1) { (self.number, self.count) = (number, count) }
+    package init(number: Int = 0, of count: Int = 1) {
+        self.number = number
+        self.count = count
+    }
 
     /// How many of the first `all` tables belong to this share.
     package func tables(of all: Int) -> Int { (all + count - 1 - number) / count }

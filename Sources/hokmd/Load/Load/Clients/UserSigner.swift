@@ -19,14 +19,16 @@ package struct UserSigner: Sendable {
         }
         guard let written = key?["k"]?.string else { return nil }
         let text = String(written.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 })
-        var (bytes, count) = ([UInt8](repeating: 0, count: text.utf8.count), 0)
+        var bytes = [UInt8](repeating: 0, count: text.utf8.count)
+        var count = 0
         guard
             sodium_base642bin(
                 &bytes, bytes.count, text, text.utf8.count, "=", &count, nil, Self.variant) == 0
         else { return nil }
         var header: JSONValue = ["alg": "HS256"]
         header["kid"] = key?["kid"]
-        (secret, self.header) = (Array(bytes.prefix(count)), Self.encode(header.bytes))
+        secret = Array(bytes.prefix(count))
+        self.header = Self.encode(header.bytes)
     }
 
     package func token(of user: String, name: String) -> String {

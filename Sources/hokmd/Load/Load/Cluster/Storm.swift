@@ -27,7 +27,9 @@ package final class Storm {
         package let recovery: TimeAmount
 
         package init(stalls: [TimeAmount], view: TimeAmount, recovery: TimeAmount) {
-            (self.stalls, self.view, self.recovery) = (stalls, view, recovery)
+            self.stalls = stalls
+            self.view = view
+            self.recovery = recovery
         }
     }
 

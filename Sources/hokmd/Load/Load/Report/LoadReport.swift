@@ -100,7 +100,8 @@ extension TimeAmount {
             case ..<100_000: (microseconds + 50) / 100 * 10
             default: (microseconds + 500) / 1_000 * 100
             }
-        let (whole, rest) = (hundredths / 100, hundredths % 100)
+        let whole = hundredths / 100
+        let rest = hundredths % 100
         guard microseconds < 100_000 else { return "\(whole) ms" }
         guard microseconds < 10_000 else { return "\(whole).\(rest / 10) ms" }
         return "\(whole).\(rest < 10 ? "0" : "")\(rest) ms"

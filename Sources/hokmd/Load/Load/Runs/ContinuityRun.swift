@@ -31,7 +31,8 @@ package struct ContinuityRun: Sendable {
         isStopped: () -> Bool, onSample: @escaping @Sendable (ClientSample) -> Void,
         onProgress: (String) -> Void
     ) async throws -> LoadReport {
-        let (start, processor) = (NIODeadline.now(), SystemClock.processTime)
+        let start = NIODeadline.now()
+        let processor = SystemClock.processTime
         let network = cuts ? try await VirtualNetwork() : nil
         let fleet: Fleet
         do {

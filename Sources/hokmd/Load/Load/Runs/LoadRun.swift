@@ -57,7 +57,8 @@ package struct LoadRun: Sendable {
     package func run(
         isStopped: () -> Bool, onSample: @escaping @Sendable (ClientSample) -> Void
     ) async throws -> LoadReport {
-        let (start, processor) = (NIODeadline.now(), SystemClock.processTime)
+        let start = NIODeadline.now()
+        let processor = SystemClock.processTime
         let clients = try await SimulatedClients(options, onSample: onSample)
         try await clients.setEndpoints(endpoints)
         var players = 0

@@ -19,16 +19,17 @@ struct RoomLoss {
 
     /// Must be created before the recovery.
     init(_ gossip: GossipService, _ reports: ReportStore) {
-        (before, loop, self.reports) = (gossip.snapshot, gossip.eventLoop, reports)
+        before = gossip.snapshot
+        loop = gossip.eventLoop
+        self.reports = reports
         for member in before.present { takenOver[member.id] = takenOver(by: member.id) }
     }
 
     /// Waits for the reports of the surviving servers, and returns the result for the operator.
     func summary(after view: View) async -> String {
-        let (survivors, lost) = (
-            before.view?.servers.filter { view.server($0.id)?.instance == $0.instance } ?? [],
-            before.view?.servers.filter { view.server($0.id)?.instance != $0.instance } ?? []
-        )
+        let survivors =
+            before.view?.servers.filter { view.server($0.id)?.instance == $0.instance } ?? []
+        let lost = before.view?.servers.filter { view.server($0.id)?.instance != $0.instance } ?? []
         let counts = lost.map(lastRooms(of:))
         let unknown = zip(lost, counts).filter { $1 == nil }.map { before.name(of: $0.0.id) }
         guard unknown.isEmpty else {

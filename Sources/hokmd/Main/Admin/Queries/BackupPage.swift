@@ -30,7 +30,9 @@ struct BackupPage: Codable {
                 (try reader.rows(after: start, bytesMax: Self.bytesMax), try reader.usage().entries)
             }
         }
-        (rows, count, self.total) = (Self.text(page), page.count, total)
+        rows = Self.text(page)
+        count = page.count
+        self.total = total
         self.cursor = page.last.map { Self.text($0.key) }
     }
 

@@ -29,7 +29,9 @@ struct ClusterObserver {
             switch event {
             case .member(let member, _) where !snapshot.isOfOtherCluster(member):
                 observe(member, in: snapshot, at: time)
-            case .forgotten(let id): (members[id], unconfirmed[id]) = (nil, nil)
+            case .forgotten(let id):
+                members[id] = nil
+                unconfirmed[id] = nil
             case .majority(let isThere): observeMajority(isThere, in: snapshot, at: time)
             case .member, .dismissed, .installed, .isolated, .announcement: break
             }
@@ -65,7 +67,10 @@ struct ClusterObserver {
         guard isThere != loss.isOver, !snapshot.isLeaving, let view = snapshot.view?.number else {
             return
         }
-        if !isThere { (loss.view, loss.count) = (view, view == loss.view ? loss.count + 1 : 1) }
+        if !isThere {
+            loss.count = view == loss.view ? loss.count + 1 : 1
+            loss.view = view
+        }
         loss.isOver = isThere
         outbox.add(
             NodeEvent(

@@ -39,7 +39,8 @@ final class EventCourier: Sendable {
     /// Adds an operator's action. It returns after one attempt to deliver it, so that the operator
     /// finds the action in the timeline at once.
     func recordAction(_ fields: [String: String]) async {
-        let (name, time) = (queries.name, SystemClock.nanoseconds)
+        let name = queries.name
+        let time = SystemClock.nanoseconds
         let event = NodeEvent(
             key: "action:\(name):\(time)", milliseconds: time / 1_000_000, kind: .action,
             node: name, fields: fields)

@@ -22,12 +22,15 @@ struct MatchRouter: Sendable {
 
     func answer(_ request: MatchRequest) async -> MatchAnswer {
         let end = ContinuousClock.now + timeMax
-        var (request, pause, codes) = (request, Self.pauses.lowerBound, 1)
+        var request = request
+        var pause = Self.pauses.lowerBound
+        var codes = 1
         while true {
             let answer = await send(request, min(end - .now, QueryLimits.answerTimeMax))
             switch answer {
             case .elsewhere(let room) where codes < Self.codesMax:
-                (request.room, codes) = (room, codes + 1)
+                request.room = room
+                codes += 1
             // The last attempt needs time for an answer, or its timeout would hide the reason.
             case .unavailable where .now + pause + Self.pauses.upperBound < end:
                 let timer = loop.scheduleTask(in: TimeAmount(pause)) {}
@@ -50,7 +53,8 @@ extension NodeQueries {
     }
 
     private func askOwner(_ request: MatchRequest, within time: Duration) async -> MatchAnswer {
-        let (snapshot, key) = (gossip.snapshot, PlacementKey(code: request.room.number))
+        let snapshot = gossip.snapshot
+        let key = PlacementKey(code: request.room.number)
         guard let id = snapshot.view.flatMap({ Rendezvous($0).owner(of: key) }) else {
             return .unavailable("no server takes rooms")
         }

@@ -20,9 +20,8 @@ final class RevenueDesk: Sendable {
         guard case .json(let json) = answer, var costs = try? CostsReport(json: json),
             let field = costs.revenueField
         else { return answer }
-        let (query, end) = (
-            NodeQuery(.revenue, ["field": field]), ContinuousClock.now + Self.revenueTimeMax
-        )
+        let query = NodeQuery(.revenue, ["field": field])
+        let end = ContinuousClock.now + Self.revenueTimeMax
         var totals: ResultTotals?
         for replica in queries.gossip.snapshot.presentReplicas where totals == nil && .now < end {
             totals = try? await ResultTotals(

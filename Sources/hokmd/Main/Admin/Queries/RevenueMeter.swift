@@ -53,7 +53,8 @@ struct RevenueMeter: Sendable {
     private func totals(of minute: Int64, in store: some StoreReading) async throws
         -> ResultTotals
     {
-        var (sum, position) = (ResultTotals(), EventPosition(time: UInt64(minute * 60)))
+        var sum = ResultTotals()
+        var position = EventPosition(time: UInt64(minute * 60))
         while true {
             let page = try await store.read { [position] storage throws(StoreFailure) in
                 try storage.results(after: position, limit: Self.resultsPerQuery)
@@ -74,7 +75,8 @@ struct RevenueMeter: Sendable {
             .flatMap { abs($0) <= Self.amountMax ? $0 : nil }
         if result["winner"]?.int != nil { totals.amount = amount ?? 0 }
         if result["reason"] == "completed" || result["reason"] == "conceded" {
-            (totals.completed, totals.completedWithoutAmount) = (1, amount == nil ? 1 : 0)
+            totals.completed = 1
+            totals.completedWithoutAmount = amount == nil ? 1 : 0
         }
         return totals
     }

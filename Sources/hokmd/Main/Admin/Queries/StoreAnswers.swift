@@ -79,7 +79,8 @@ struct StoreAnswers {
     }
 
     private var report: WebhooksReport.Replica {
-        let (totals, site) = (store.meter.totals, store.site?.address)
+        let totals = store.meter.totals
+        let site = store.site?.address
         let role =
             totals.isSender && site != nil ? "sender" : totals.isListed ? "standby" : "copying"
         return WebhooksReport.Replica(
@@ -109,7 +110,8 @@ struct StoreAnswers {
                     \.entry)
             }
         }
-        var (writer, taken) = (JSONWriter(reserving: 4_096), 0)
+        var writer = JSONWriter(reserving: 4_096)
+        var taken = 0
         writer.beginObject()
         writer.key("matches")
         writer.beginArray()

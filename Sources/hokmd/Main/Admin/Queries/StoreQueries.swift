@@ -75,7 +75,8 @@ struct StoreQueries: Sendable {
     private func askPrimary(_ query: NodeQuery)
         async throws(AdminRefusal) -> NodeQueries.Answer
     {
-        let (gossip, end) = (queries.gossip, ContinuousClock.now + Self.attemptTimeMax)
+        let gossip = queries.gossip
+        let end = ContinuousClock.now + Self.attemptTimeMax
         guard !gossip.snapshot.replicas.isEmpty else {
             throw AdminRefusal(.unavailable, "no node with a state-dir runs")
         }

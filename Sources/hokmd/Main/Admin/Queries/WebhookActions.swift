@@ -93,7 +93,8 @@ struct WebhookActions {
         from first: EventPosition, before end: UInt64 = .max, undeliveredOnly: Bool,
         _ body: ([String]) async throws -> Void
     ) async throws -> (count: Int, rest: UInt64?) {
-        var (start, count) = (first, 0)
+        var start = first
+        var count = 0
         let deadline = ContinuousClock.now + Self.changeTimeMax
         repeat {
             let events = try await store.committed {

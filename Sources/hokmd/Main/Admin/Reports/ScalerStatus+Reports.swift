@@ -126,11 +126,13 @@ extension DecisionReport {
         self.init(
             ScalerDigest.Decision(decision), at: now, figures: Figures(values: decision.figures))
         let others = decision.input.metrics.external.count
-        (from, to) = (decision.current + others, decision.target + others)
+        from = decision.current + others
+        to = decision.target + others
     }
 
     init(_ decision: ScalerDigest.Decision, at now: Moment, figures: Figures = Figures()) {
-        let (change, time) = (decision.change, Moment(milliseconds: decision.milliseconds))
+        let change = decision.change
+        let time = Moment(milliseconds: decision.milliseconds)
         self.init(
             at: RFC3339.text(time), ageSeconds: max(0, Int((now - time) / .seconds(1))),
             action: change == 0 ? "none" : change > 0 ? "add" : "remove", count: abs(change),
@@ -145,7 +147,8 @@ extension DecisionReport {
                 milliseconds: event.at.milliseconds, change: change.to - change.from,
                 rule: change.rule, reason: event.text), at: now,
             figures: Figures(values: change.figures.map { ($0.key, $0.value.double ?? 0) }))
-        (from, to) = (change.from + change.others, change.to + change.others)
+        from = change.from + change.others
+        to = change.to + change.others
         result = event.result(at: now)
     }
 }

@@ -54,10 +54,10 @@ struct StatusReport: Codable {
             }
             let usable = all.filter(\.figures.isUsable)
             guard let first = (usable.first ?? all.first)?.figures else { return nil }
-            (address, tls) = (first.address, first.hasTLS && usable.allSatisfy(\.figures.hasTLS))
-            (connected, failing) = (
-                usable.map(\.name), all.filter { !$0.figures.isUsable }.map(\.name)
-            )
+            address = first.address
+            tls = first.hasTLS && usable.allSatisfy(\.figures.hasTLS)
+            connected = usable.map(\.name)
+            failing = all.filter { !$0.figures.isUsable }.map(\.name)
         }
     }
 
@@ -155,7 +155,8 @@ struct StatusReport: Codable {
 
     /// Sets the dashboard's headline numbers.
     mutating func addOverview(_ reading: ClusterReading, seats: Int, today: ActivityCounts) {
-        let (scaling, ready) = (reading.scaling, reading.readyServers)
+        let scaling = reading.scaling
+        let ready = reading.readyServers
         self.seats = seats
         seatsPerServer = ready > 0 ? seats / ready : scaling?.seatsPerServer
         spectators = reading.figures.reduce(0) { $0 + $1.spectators }

@@ -95,7 +95,9 @@ private struct Dependencies {
 
     init(view: View, nodes: [ClusterMember], hasDatabase: Bool) {
         self.hasDatabase = hasDatabase
-        (self.view, self.placement, self.nodes) = (view, Rendezvous(view), nodes)
+        self.view = view
+        self.placement = Rendezvous(view)
+        self.nodes = nodes
         voters = nodes.map { VoterID(node: $0.id, disk: $0.metadata.disk) }
             .filter(view.voters.contains)
         let staying = nodes.filter { $0.state != .draining }

@@ -33,7 +33,8 @@ struct RunningMatchList {
     func matches(_ query: NodeQuery) async throws(AdminRefusal) -> (
         matches: [RunningMatches.Match], hasMore: Bool
     ) {
-        let (gossip, end) = (queries.gossip, ContinuousClock.now + Self.timeMax)
+        let gossip = queries.gossip
+        let end = ContinuousClock.now + Self.timeMax
         while true {
             do throws(AdminRefusal) {
                 let pages = try await pages(query)
@@ -66,7 +67,8 @@ struct RunningMatchList {
     func answer(_ query: NodeQuery, with rooms: RoomsService?) async -> NodeAnswer {
         var filter = RunningMatches.Filter(
             view: query.parameters["view"].flatMap { UInt64($0) } ?? 0)
-        (filter.user, filter.after) = (query.parameters["user"], query.parameters["cursor"] ?? "")
+        filter.user = query.parameters["user"]
+        filter.after = query.parameters["cursor"] ?? ""
         filter.state = query.parameters["state"].flatMap { $0 == "running" ? nil : $0 }
         guard let page = try? await rooms?.matches(filter).get() else {
             return .refused(.unavailable, "rooms are moving to \(queries.name)")

@@ -38,17 +38,19 @@ struct UserOrders {
             throw AdminRefusal(
                 .conflict, "the user has a match without a result; repeat this when it has ended")
         }
-        var (query, count, undelivered) = (NodeQuery(.erase, ["user": user]), 0, 0)
+        var query = NodeQuery(.erase, ["user": user])
+        var count = 0
+        var undelivered = 0
         let end = ContinuousClock.now + Self.erasingTimeMax
         repeat {
             let answer = try await StoreQueries(queries: queries).ask(query)
             guard let step = try? UserActions.Erased(json: answer.json), .now < end else {
                 throw AdminRefusal(.unavailable, "not all events are erased yet; repeat this")
             }
-            (count, undelivered) = (count + step.count, undelivered + step.undelivered)
-            (query.parameters["time"], query.parameters["key"]) = (
-                step.time.map(String.init), step.key
-            )
+            count = count + step.count
+            undelivered = undelivered + step.undelivered
+            query.parameters["time"] = step.time.map(String.init)
+            query.parameters["key"] = step.key
         } while query.parameters["key"] != nil
         let done = "the user is erased from \(Quantities.counted(count, "event"))"
         guard undelivered == 0 else {

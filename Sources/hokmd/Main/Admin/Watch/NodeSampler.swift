@@ -188,7 +188,8 @@ struct FiguresWindow {
     ) {
         samples = samples.suffix(LatencyWindow.samplesMax) + [(uptime, traffic, pause)]
         figures.longestPauseSeconds = samples.reduce(pause) { max($0, $1.pause) } / .seconds(1)
-        let (old, seconds) = (samples[0].traffic, (uptime - samples[0].uptime) / .seconds(1))
+        let old = samples[0].traffic
+        let seconds = (uptime - samples[0].uptime) / .seconds(1)
         guard seconds > 0.1 else { return }
         func rates(_ read: Double, _ written: Double) -> NodeFigures.Traffic {
             NodeFigures.Traffic(read: Int(read / seconds), written: Int(written / seconds))

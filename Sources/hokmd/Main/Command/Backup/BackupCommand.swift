@@ -91,7 +91,9 @@ struct BackupCommand: ParsableCommand {
     private func writeRows(from client: AdminClient, to backup: inout BackupFile.Writer) throws
         -> Int
     {
-        var (count, cursor, progress) = (0, "", ProgressLine())
+        var count = 0
+        var cursor = ""
+        var progress = ProgressLine()
         while true {
             let page = try page(after: cursor, from: client)
             guard let next = page.cursor else { return count }
@@ -99,7 +101,8 @@ struct BackupCommand: ParsableCommand {
                 throw Failure(.failed, "the node's answer is invalid")
             }
             try backup.write(.rows, rows)
-            (count, cursor) = (count + page.count, next)
+            count = count + page.count
+            cursor = next
             progress.show("saved \(count) of \(max(count, page.total)) orders and events")
         }
     }

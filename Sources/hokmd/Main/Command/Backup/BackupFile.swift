@@ -61,7 +61,8 @@ enum BackupFile {
         private static let unsyncedBytesMax = 256 << 10
 
         init(_ path: String) throws(SystemError) {
-            (self.path, draft) = (path, "\(path).new.\(UInt64.random(in: 0 ... .max))")
+            self.path = path
+            draft = "\(path).new.\(UInt64.random(in: 0 ... .max))"
             file = try File(draft, .writeOnly, [.create, .exclusiveCreate])
         }
 
@@ -112,7 +113,9 @@ enum BackupFile {
                 throw Failure(
                     .failed, "\(path) is the backup of a newer release; install that release")
             }
-            (self.path, self.file, offset) = (path, file, line.utf8.count + 1)
+            self.path = path
+            self.file = file
+            offset = line.utf8.count + 1
         }
 
         var damaged: Failure {
@@ -131,7 +134,7 @@ enum BackupFile {
         }
 
         private mutating func read(_ count: Int) throws(Failure) -> [UInt8] {
-            guard count <= (try? file.size()).map({ $0 - offset }) ?? 0 else { throw damaged }
+            guard count <= ((try? file.size()).map({ $0 - offset }) ?? 0) else { throw damaged }
             let bytes = try failing(as: .failed, about: path) {
                 try file.read(from: offset, bytesMax: count)
             }

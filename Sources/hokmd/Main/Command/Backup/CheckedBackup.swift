@@ -26,7 +26,8 @@ struct CheckedBackup {
         guard let first = try reader.next(),
             let manifest = try? BackupFile.Manifest(json: first.payload)
         else { throw reader.damaged }
-        (self.manifest, self.reader) = (manifest, reader)
+        self.manifest = manifest
+        self.reader = reader
         var progress = ProgressLine()
         while let content = try Self.next(from: &reader) {
             switch content {
@@ -48,7 +49,9 @@ struct CheckedBackup {
     ///
     /// - Parameter isFounding: whether no other node may have newer data.
     func restore(isFounding: Bool) throws(Failure) {
-        var (reader, count, progress) = (reader, 0, ProgressLine())
+        var reader = reader
+        var count = 0
+        var progress = ProgressLine()
         var store: RestoredFile?
         let now = UInt64(clamping: SystemClock.seconds)
         while let content = try Self.next(from: &reader) {

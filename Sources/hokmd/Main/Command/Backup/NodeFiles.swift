@@ -25,7 +25,8 @@ struct NodeFiles {
     private static let fileBytesMax = 1 << 30
 
     init(_ settings: Settings, isService: Bool) {
-        (self.settings, self.isService) = (settings, isService)
+        self.settings = settings
+        self.isService = isService
     }
 
     mutating func write(to backup: inout BackupFile.Writer) throws {

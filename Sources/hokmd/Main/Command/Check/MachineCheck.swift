@@ -27,12 +27,16 @@ struct MachineCheck {
 
         /// A port for connections from other nodes.
         init(_ name: String, ofNodes wanted: HostPort, _ kinds: [BoundSocket.Kind] = [.stream]) {
-            (self.name, self.wanted, self.kinds) = (name, wanted, kinds)
+            self.name = name
+            self.wanted = wanted
+            self.kinds = kinds
             address = (try? wanted.seed.ownAddress())?.socketAddress
         }
 
         init(_ name: String, _ wanted: HostPort) {
-            (self.name, self.wanted, kinds) = (name, wanted, [.stream])
+            self.name = name
+            self.wanted = wanted
+            kinds = [.stream]
             address = SocketAddress.listening(on: wanted.host, port: wanted.port)
         }
 
@@ -87,7 +91,8 @@ struct MachineCheck {
         let isTaken = refused.contains { if case .taken = $0.1 { true } else { false } }
         let isRunning = isTaken && AdminClient.status(of: settings)?.ownName == settings.nodeName
         return refused.map { port, refusal in
-            let (subject, address) = ("port \(port.name)", port.wanted.text)
+            let subject = "port \(port.name)"
+            let address = port.wanted.text
             switch refusal {
             case nil: return CheckFinding(subject, .ok, "\(address): free")
             case .taken where isRunning:
@@ -137,7 +142,8 @@ struct MachineCheck {
     }
 
     static func acceptQueue(allowed: Int) -> CheckFinding {
-        let (subject, wanted) = ("accept queue", Int(BoundSocket.acceptQueueMax))
+        let subject = "accept queue"
+        let wanted = Int(BoundSocket.acceptQueueMax)
         return allowed >= wanted
             ? CheckFinding(subject, .ok, "\(wanted) connections")
             : CheckFinding(

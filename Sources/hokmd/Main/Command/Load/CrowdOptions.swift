@@ -61,7 +61,8 @@ struct CrowdOptions: ParsableArguments {
             title: "\(title) against \(target.urls.map(\.text).joined(separator: ", "))")
         run.plateau = plateau
         let count = try processCount(for: players)
-        let (stop, progress) = (await StopRequest.watch(), LoadProgress())
+        let stop = await StopRequest.watch()
+        let progress = LoadProgress()
         if let worker {
             run.options.share = TableShare(number: worker, of: count)
             let own = try await run.run(isStopped: { stop.isMade }) {

@@ -53,8 +53,10 @@ struct LoadContinuityCommand: AsyncParsableCommand {
             "continuity: \(players) players, \(Quantities.counted(rounds, "round")) of kill, "
             + "drain, join and scale\(cut ? " and cut" : "")"
         var run = ContinuityRun(binary: try Self.ownBinary(), options: options, title: title)
-        (run.rounds, run.cuts) = (rounds, cut)
-        let (stop, progress) = (await StopRequest.watch(), LoadProgress())
+        run.rounds = rounds
+        run.cuts = cut
+        let stop = await StopRequest.watch()
+        let progress = LoadProgress()
         let outcome: LoadReport
         do {
             outcome = try await run.run(

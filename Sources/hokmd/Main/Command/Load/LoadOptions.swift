@@ -96,7 +96,8 @@ struct ReportOptions: ParsableArguments {
     func conclude(_ report: LoadReport) throws(Failure) {
         var bounds = LoadReport.Bounds()
         bounds.p99Max = p99Max?.amount
-        (bounds.lostMax, bounds.closedMax) = (lostMax, closedMax)
+        bounds.lostMax = lostMax
+        bounds.closedMax = closedMax
         let failures = report.failures(bounds)
         print(
             json

@@ -69,7 +69,7 @@ struct LoadTriggersCommand: AsyncParsableCommand {
         try requireOption("--most", most, in: 1...100_000)
         if let servers { try requireOption("--servers", servers, in: 1...1_000) }
         try requireOption("--capacity", capacity, in: 4...100_000)
-        guard !own || servers ?? 2 <= Self.ownServersMax else {
+        guard !own || (servers ?? 2) <= Self.ownServersMax else {
             throw ValidationError("--own takes at most \(Self.ownServersMax) servers")
         }
     }
@@ -154,7 +154,8 @@ struct LoadTriggersCommand: AsyncParsableCommand {
             disturb: cluster.map { cluster in
                 { clients in try await cluster.disturb { try await clients.moveOnce() } }
             })
-        let (stop, progress) = (await StopRequest.watch(), LoadProgress())
+        let stop = await StopRequest.watch()
+        let progress = LoadProgress()
         let rows = try await run.run(isStopped: { stop.isMade }, progress)
         progress.end()
         printRows(rows)

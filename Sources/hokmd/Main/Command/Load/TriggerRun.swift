@@ -74,7 +74,9 @@ struct TriggerRun {
         // On a busy machine the errors can stop for a while, and the rule's time starts again.
         let time = TimeAmount(step.hold * (step.load == .faults ? 3 : 1)) + patience
         let before = try await clients?.statistics.tables ?? 0
-        var (tables, added, grown) = (before, 0, start)
+        var tables = before
+        var added = 0
+        var grown = start
         let waitingClients = try await QuickJoinClients(endpoint)
         defer { waitingClients.leave() }
         while true {
@@ -96,7 +98,8 @@ struct TriggerRun {
                 let further = min(missing, most - added, Self.waitingAtOnce)
                 if further > 0 {
                     waitingClients.add(further)
-                    (added, grown) = (added + further, now)
+                    added = added + further
+                    grown = now
                 }
             case .faults:
                 if let clients { try await disturb?(clients) }

@@ -40,7 +40,8 @@ struct VisitorOptions: ParsableArguments {
             else {
                 throw .unreadable(file: path, reason: "this is no JWKS with a secret for HS256")
             }
-            (signer.issuer, signer.audience) = (authIssuer, authAudience)
+            signer.issuer = authIssuer
+            signer.audience = authAudience
             options.signer = signer
         } catch { throw Failure(error) }
     }

@@ -23,7 +23,7 @@ struct AuditListCommand: ParsableCommand {
     var json = false
 
     func validate() throws {
-        guard last ?? 1 > 0 else { throw ValidationError("--last must be 1 or more") }
+        guard (last ?? 1) > 0 else { throw ValidationError("--last must be 1 or more") }
     }
 
     func run() throws {

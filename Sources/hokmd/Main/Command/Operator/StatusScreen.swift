@@ -114,7 +114,8 @@ struct StatusScreen {
     /// Nil until a player has sent a request, or the cluster has been down.
     private var availability: String? {
         guard let today = status.availabilityToday else { return nil }
-        let (good, missed) = (Double(today.requestsInTime), Double(today.requestsMissed))
+        let good = Double(today.requestsInTime)
+        let missed = Double(today.requestsMissed)
         let down = today.downSeconds.flatMap {
             $0 > 0 ? "down for \(Quantities.time(seconds: $0))" : nil
         }

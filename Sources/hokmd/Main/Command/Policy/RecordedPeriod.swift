@@ -26,7 +26,8 @@ struct RecordedPeriod {
                 "nothing was recorded in that time; the history goes from \(whole.start.text) to "
                     + whole.end.text)
         }
-        (self.history, self.trace) = (history, trace)
+        self.history = history
+        self.trace = trace
         self.from = Moment(seconds: start.seconds / 60 * 60)
     }
 

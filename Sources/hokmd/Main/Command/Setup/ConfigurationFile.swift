@@ -20,7 +20,8 @@ struct ConfigurationFile {
     }
 
     init(_ path: String, text: String) throws(SettingsError) {
-        (self.path, self.text) = (path, text)
+        self.path = path
+        self.text = text
         settings = try Settings(flags: ["--config", path], variable: { _ in nil }) { _ in
             Array(text.utf8)
         }
@@ -29,7 +30,8 @@ struct ConfigurationFile {
     /// The file with these options. Commas separate the items of a list, and an empty text unsets an
     /// option. Nothing is written yet.
     func setting(_ options: [String: String]) throws(Failure) -> ConfigurationFile {
-        var (edited, expected) = (ConfigurationText(text), settings)
+        var edited = ConfigurationText(text)
+        var expected = settings
         for setting in Settings.table {
             guard let text = options[setting.name] else { continue }
             let values = text.isEmpty ? [] : setting.values(in: text)
@@ -59,7 +61,9 @@ struct ConfigurationFile {
         let target = OwnedFile.absolute(path)
         var status = stat()
         if stat(target, &status) != 0 {
-            (status.st_uid, status.st_gid, status.st_mode) = (geteuid(), getegid(), 0o644)
+            status.st_uid = geteuid()
+            status.st_gid = getegid()
+            status.st_mode = 0o644
         }
         try OwnedFile(path: target, status).write(Array(text.utf8))
     }

@@ -55,7 +55,8 @@ struct HTTPSCommand: ParsableCommand {
         // The authority prefers IPv6 if the name has such an address.
         let host =
             players.host == "0.0.0.0" || Loopback.includes(players.host) ? "::" : players.host
-        let (plain, secure) = (HostPort(host: host, port: 80), HostPort(host: host, port: 443))
+        let plain = HostPort(host: host, port: 80)
+        let secure = HostPort(host: host, port: 443)
         for port in [plain, secure] { try requireFree(port) }
         let folder = old.settings.acmeWebroot?.text ?? Self.webroot
         let answering = try old.setting([

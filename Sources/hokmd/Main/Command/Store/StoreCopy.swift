@@ -10,7 +10,8 @@ struct StoreCopy {
     private static let pageBytes = 2 << 20
 
     init(of source: any StoreReader) throws(StoreFailure) {
-        (self.source, usage) = (source, try source.usage())
+        self.source = source
+        usage = try source.usage()
     }
 
     var summary: String {
@@ -40,11 +41,14 @@ struct StoreCopy {
     private func forEachPage(_ verb: String, _ body: (StoreRow.Key?, [StoreRow]) throws -> Void)
         throws
     {
-        var (start, count, progress) = (StoreRow.Key?.none, 0, ProgressLine())
+        var start = StoreRow.Key?.none
+        var count = 0
+        var progress = ProgressLine()
         repeat {
             let page = try source.rows(after: start, bytesMax: Self.pageBytes)
             try body(start, page)
-            (start, count) = (page.last?.key, count + page.count)
+            start = page.last?.key
+            count = count + page.count
             progress.show("\(verb) \(count) of \(max(count, usage.rooms + usage.entries)) rows")
         } while start != nil
     }

@@ -39,7 +39,9 @@ struct StoreMove {
         guard fstat(lock.descriptor, &status) == 0, status.st_uid == geteuid() else {
             throw Failure(.failed, "run this as the user who owns \(folder)/lock")
         }
-        (self.settings, self.url, stored) = (settings, url, StoredState(folder: folder))
+        self.settings = settings
+        self.url = url
+        stored = StoredState(folder: folder)
         keyring = try KeyFile.keyring(of: settings)
         guard let view = stored.view else {
             throw Failure(.failed, "the node of \(folder) is in no cluster")

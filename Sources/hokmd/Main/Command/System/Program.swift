@@ -33,7 +33,8 @@ enum Program {
         defer { posix_spawnattr_destroy(&attributes) }
         // Swift's threads block signals. The attributes' mask is empty.
         posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
-        var (pid, status): (pid_t, CInt) = (0, 0)
+        var pid: pid_t = 0
+        var status: CInt = 0
         let error = posix_spawnp(&pid, words[0], &actions, &attributes, arguments, variables)
         guard error == 0 else {
             throw Failure(.failed, "\(words[0]): \(SystemError(number: error))")

@@ -37,7 +37,8 @@ struct SavedResult: CustomStringConvertible {
                 throw Fault(description: "a result has no id")
             }
             do throws(Fault) {
-                let (result, text) = (try SavedResult(value, id: id), value.bytes)
+                let result = try SavedResult(value, id: id)
+                let text = value.bytes
                 let earlier = seen.updateValue(text, forKey: id)
                 try require([nil, text].contains(earlier), "it has two different results")
                 if earlier == nil { results.append(result) }
@@ -83,14 +84,18 @@ struct SavedResult: CustomStringConvertible {
             let players = value["seats"]?.array?.count, HouseRules.playersRange.contains(players)
         else { throw Fault(description: "room, reason, seats or hands is malformed") }
         let variant = Variant(HouseRules(players: players))
-        var (counts, last) = (variant.emptyCounts, SavedHand?.none)
+        var counts = variant.emptyCounts
+        var last = SavedHand?.none
         for hand in hands {
             let hand = try SavedHand(hand, in: room, of: variant, after: last)
             counts[hand.winner] += hand.points
             last = hand
         }
-        (self.id, self.reason, handCount) = (id, reason, hands.count)
-        (winner, score) = (value["winner"]?.int, variant.teams.map { counts[$0] })
+        self.id = id
+        self.reason = reason
+        handCount = hands.count
+        winner = value["winner"]?.int
+        score = variant.teams.map { counts[$0] }
         try Self.require(
             value["score"]?.array?.map(\.int) == score, "the points of its hands give \(score)")
         let leaders = variant.teams.filter { counts[$0] == counts.highest }
@@ -136,8 +141,10 @@ private struct SavedHand {
             let commitment = value["commitment"]?.string.flatMap({ Hex.decode($0) }),
             let seed = value["seed"]?.string.flatMap({ Hex.decode($0) }).flatMap(Seed.init(bytes:))
         else { throw SavedResult.Fault(description: "a hand is malformed") }
-        (self.number, self.winner, self.points) = (number, winner, points)
-        try SavedResult.require(number > last?.number ?? 0, "hand \(number) is out of order")
+        self.number = number
+        self.winner = winner
+        self.points = points
+        try SavedResult.require(number > (last?.number ?? 0), "hand \(number) is out of order")
         try SavedResult.require(
             Commitment(seed: seed, room: room, hand: number).bytes == commitment,
             SavedHands.Fault.broken(hand: number).description)

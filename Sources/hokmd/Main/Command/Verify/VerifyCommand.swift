@@ -27,7 +27,8 @@ struct VerifyCommand: ParsableCommand {
     private static let bytesMax = 64 << 20
 
     func run() throws {
-        var (hands, matches) = (SavedHands(), SavedResult.List())
+        var hands = SavedHands()
+        var matches = SavedResult.List()
         do {
             let text = try File.readText(file, bytesMax: Self.bytesMax)
             try SavedResult.verifyRecordFile(text)

@@ -29,7 +29,8 @@ struct MachineFile {
         let stored = stored
         guard !stored.isEmpty else { return !isOwnerFileCopied }
         let traits = traits
-        let (cards, formerCards) = (Set(traits.dropFirst(2)), stored.dropFirst(2))
+        let cards = Set(traits.dropFirst(2))
+        let formerCards = stored.dropFirst(2)
         return stored.prefix(2) == traits.prefix(2)
             && (formerCards.isEmpty || !cards.isDisjoint(with: formerCards))
     }

@@ -43,12 +43,14 @@ final class AuthKeys: Sendable {
     init(_ settings: Settings, alarms: AlarmBoard, revocations: RevocationFollower, log: Logger)
         async throws(SettingsError)
     {
-        (site, url, timeScale) = (settings.site, AuthKeysURL(settings), settings.timeScale)
-        (self.alarms, self.log) = (alarms, log)
+        site = settings.site
+        url = AuthKeysURL(settings)
+        timeScale = settings.timeScale
+        self.alarms = alarms
+        self.log = log
         var names = Authenticator.ClaimNames()
-        (names.user, names.name) = (
-            site.authUserClaim?.text ?? names.user, site.authNameClaim?.text ?? names.name
-        )
+        names.user = site.authUserClaim?.text ?? names.user
+        names.name = site.authNameClaim?.text ?? names.name
         authenticator = Authenticator(
             mode: site.auth, keys: VerificationKeys(), issuer: site.authIssuer?.text,
             audience: site.authAudience?.text, names: names)
@@ -56,7 +58,10 @@ final class AuthKeys: Sendable {
         if let path = site.authKeysFile?.text {
             let content = AuthKeysFile.read(path)
             let keys = try content.get().keys()
-            change { ($0.content, $0.file.keys) = (content, keys) }
+            change {
+                $0.content = content
+                $0.file.keys = keys
+            }
             log.info("auth keys loaded", metadata: ["keys": "\(Self.summary(keys))"])
         }
         guard let stored = url?.storedKeys() else {
@@ -70,7 +75,8 @@ final class AuthKeys: Sendable {
     /// Checks the options and the file. It sends no request.
     static func findings(for settings: Settings) -> [CheckFinding] {
         guard settings.checksTokens else { return [] }
-        var (findings, isPublic) = ([CheckFinding](), settings.site.authKeysURL != nil)
+        var findings = [CheckFinding]()
+        var isPublic = settings.site.authKeysURL != nil
         if let path = settings.site.authKeysFile?.text {
             findings.append(
                 .of("auth keys") {

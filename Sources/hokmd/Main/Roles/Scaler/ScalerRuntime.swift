@@ -92,7 +92,8 @@ final class ScalerRuntime: Service {
     func run() async throws {
         // Links use this node's instance number, which is final only now.
         await gossip.waitForView(within: Self.settlingMax)
-        let (policy, signature) = (policy.policy, policy.signature)
+        let signature = policy.signature
+        let policy = policy.policy
         var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
         scaling.isDryRun = settings.dryRun
         scaling.launchedShare =

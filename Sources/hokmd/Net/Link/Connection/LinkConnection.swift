@@ -65,7 +65,9 @@ extension LinkConnection: StreamReader {
     }
 
     func secured(_ socket: StreamSocket, keyID: UInt32?) {
-        (self.socket, self.keyID, cancelOpening) = (socket, keyID, nil)
+        self.socket = socket
+        self.keyID = keyID
+        cancelOpening = nil
         socket.reader = self
         if machine.hello.purpose == .gateway { socket.readBytesMax = Self.gatewayReadBytesMax }
         if let keyID, !hub.tls.keys.contains(keyID) { return end(.keyRemoved) }
@@ -229,7 +231,8 @@ extension LinkConnection: Flushable {
         socket.write(outbound)
         hub.counters.countFlush(bytes: outbound.readableBytes, frames: waitingFrames)
         outbound.empty(keepingAtMost: Self.retainedBytesMax)
-        (waitingBytes, waitingFrames) = (0, 0)
+        waitingBytes = 0
+        waitingFrames = 0
         reportWritten(bytesMin: 1)
     }
 

@@ -99,7 +99,9 @@ package struct LinkRegistry: Sendable {
                 address: address, instance: instance, redial: Redial(timing: timing, now: now),
                 health: health)
         // The time in which a server was restarted says nothing about the path to it.
-        (peer.address, peer.instance, peer.health) = (address, instance, health)
+        peer.address = address
+        peer.instance = instance
+        peer.health = health
         if outgoing[node] != nil { peer.health.linkUp(now: now) }
         peer.redial.resetBackoff(now: now)
         peers[node] = peer

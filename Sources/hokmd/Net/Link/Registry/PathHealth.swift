@@ -30,7 +30,8 @@ struct PathHealth: Sendable {
 
     mutating func linkUp(now: Instant) {
         downtime = min(timing.brokenAfter, downtime + since.duration(to: now))
-        (isUp, since) = (true, now)
+        isUp = true
+        since = now
     }
 
     /// Handles the end of a link or of an attempt.
@@ -41,7 +42,8 @@ struct PathHealth: Sendable {
             downtime = max(.zero, downtime - lasted / 2)
             if downtime == .zero { failures = 0 }
             if lasted >= timing.forgivenAfter { losses = 0 }
-            (isUp, since) = (false, now)
+            isUp = false
+            since = now
         }
         guard !ending.isIntended else { return }
         failures += 1

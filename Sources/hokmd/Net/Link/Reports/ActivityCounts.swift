@@ -77,7 +77,8 @@ public struct ActivityCounts: Equatable, Sendable {
         var lower = 0.0
         for (upper, count) in zip(Self.stayBounds, stays.map(Double.init)) {
             if count >= rank { return lower + (upper - lower) * rank / count }
-            (rank, lower) = (rank - count, upper)
+            rank -= count
+            lower = upper
         }
         return lower
     }

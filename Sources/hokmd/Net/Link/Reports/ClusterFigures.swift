@@ -117,8 +117,10 @@ public struct ClusterFigures: Equatable, Sendable {
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
         seatsPerServer = try reader.figure()
-        (wanted, starting) = (try reader.figure(), try reader.figure())
-        (min, max) = (try reader.figure(), try reader.figure())
+        wanted = try reader.figure()
+        starting = try reader.figure()
+        min = try reader.figure()
+        max = try reader.figure()
         shortSeconds = try reader.figure()
         today = try ActivityCounts(from: &reader)
         if try reader.count(max: 1) == 1 {
@@ -130,7 +132,8 @@ public struct ClusterFigures: Equatable, Sendable {
         if try reader.count(max: 1) == 1 {
             let policy = try reader.digestText()
             let by = try reader.digestText()
-            let (since, until) = (try reader.time(), try reader.time())
+            let since = try reader.time()
+            let until = try reader.time()
             override = Override(
                 policy: policy, by: by.isEmpty ? nil : by, since: since,
                 until: until == 0 ? nil : until)

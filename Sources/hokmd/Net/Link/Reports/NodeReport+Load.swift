@@ -86,9 +86,8 @@ extension NodeReport {
         /// Reads what `encode` wrote. Fields that a newer node added are skipped.
         public init(decoding bytes: RawSpan) throws(WireError) {
             var reader = WireReader(bytes)
-            let (players, capacity) = (
-                try reader.count(max: 1 << 31), try reader.count(max: 1 << 31)
-            )
+            let players = try reader.count(max: 1 << 31)
+            let capacity = try reader.count(max: 1 << 31)
             guard let weight = UInt32(exactly: try reader.varint()) else { throw .badValue }
             self.init(
                 players: players, capacity: capacity, weight: weight,

@@ -7,7 +7,10 @@ public struct OpenTable: Equatable, Sendable {
         public let name: String?
         public let picture: UInt8
 
-        public init(name: String?, picture: UInt8) { (self.name, self.picture) = (name, picture) }
+        public init(name: String?, picture: UInt8) {
+            self.name = name
+            self.picture = picture
+        }
     }
 
     public let room: RoomID
@@ -31,8 +34,12 @@ public struct OpenTable: Equatable, Sendable {
     public init(
         room: RoomID, target: Int, hand: Int, score: [UInt8], seats: Int, players: [Player]
     ) {
-        (self.room, self.target, self.hand) = (room, target, hand)
-        (self.score, self.seats, self.players) = (score, seats, players)
+        self.room = room
+        self.target = target
+        self.hand = hand
+        self.score = score
+        self.seats = seats
+        self.players = players
     }
 
     public var isRunning: Bool { hand > 0 }

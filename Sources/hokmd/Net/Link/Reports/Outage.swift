@@ -7,7 +7,9 @@ public struct Outage: Equatable, Sendable {
     public var hasPausedRooms: Bool
 
     public init(start: Int, seconds: Int, hasPausedRooms: Bool = false) {
-        (self.start, self.seconds, self.hasPausedRooms) = (start, max(0, seconds), hasPausedRooms)
+        self.start = start
+        self.seconds = max(0, seconds)
+        self.hasPausedRooms = hasPausedRooms
     }
 
     public var pauseSeconds: Double { hasPausedRooms ? Double(seconds) : 0 }

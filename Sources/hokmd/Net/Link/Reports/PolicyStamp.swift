@@ -5,7 +5,10 @@ public struct PolicyStamp: Comparable, Sendable {
     /// Identifies the content, and orders edits with the same time.
     public var digest: UInt64
 
-    public init(time: Int64, digest: UInt64) { (self.time, self.digest) = (time, digest) }
+    public init(time: Int64, digest: UInt64) {
+        self.time = time
+        self.digest = digest
+    }
 
     public static func < (left: Self, right: Self) -> Bool {
         (left.time, left.digest) < (right.time, right.digest)

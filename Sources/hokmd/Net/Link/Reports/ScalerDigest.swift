@@ -57,7 +57,8 @@ public struct ScalerDigest: Equatable, Sendable {
     @_lifetime(reader: copy reader)
     private static func decision(from reader: inout WireReader) throws(WireError) -> Decision? {
         guard try reader.count(max: 1) == 1 else { return nil }
-        let (milliseconds, change) = (try reader.fixed(Int64.self), try reader.fixed(Int32.self))
+        let milliseconds = try reader.fixed(Int64.self)
+        let change = try reader.fixed(Int32.self)
         guard DigestText.times.contains(milliseconds) else { throw .badValue }
         let rule = try reader.digestText()
         return Decision(

@@ -13,7 +13,10 @@ final class LinkSockets {
     private var openCount = 0
     private var stopped: EventLoopPromise<Void>?
 
-    init(loop: SocketLoop, logger: Logger) { (self.loop, self.logger) = (loop, logger) }
+    init(loop: SocketLoop, logger: Logger) {
+        self.loop = loop
+        self.logger = logger
+    }
 
     func listen(on address: Address, accept: @escaping (OpeningChannel) -> Void) throws -> Address {
         precondition(listener == nil, "the hub is already listening")

@@ -43,7 +43,8 @@ final class DelayProbe: DescriptorOwner {
     }
 
     private func schedule(at time: NIODeadline?) {
-        (dueAt, turns) = (time, 0)
+        dueAt = time
+        turns = 0
         hokmd_timerfd_set(descriptor, (time ?? .distantFuture).uptimeNanoseconds)
     }
 

@@ -54,7 +54,8 @@ final class LoopTimers: DescriptorOwner {
 
     /// Runs the timers that are due, but not those that they add.
     func run() {
-        let (now, last) = (NIODeadline.now(), lastNumber)
+        let now = NIODeadline.now()
+        let last = lastNumber
         while let first = entries.min,
             first.deadline <= now && first.number <= last || first.timer.isComplete
         {

@@ -43,7 +43,8 @@ package final class SocketDialler: DescriptorOwner {
     }
 
     package func handle(_ readiness: Readiness) {
-        var (code, bytes) = (CInt(0), socklen_t(MemoryLayout<CInt>.size))
+        var code = CInt(0)
+        var bytes = socklen_t(MemoryLayout<CInt>.size)
         getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &code, &bytes)
         guard code == 0 else { return fail(code) }
         finish()?(Result { () throws(IOError) in try StreamSocket(descriptor, on: loop) })

@@ -189,7 +189,8 @@ extension StreamSocket {
     func end(_ error: (any Error)?) {
         guard !isClosed else { return }
         state = .closed
-        (tls, unsent) = (nil, nil)
+        tls = nil
+        unsent = nil
         loop.poller.remove(descriptor)
         Glibc.close(descriptor)
         loop.assumeIsolated().execute {

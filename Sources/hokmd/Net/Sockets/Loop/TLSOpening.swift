@@ -13,7 +13,9 @@ package final class TLSOpening: ChannelInboundHandler {
     private init(
         _ channel: OpeningChannel, _ reader: any StreamReader, _ secured: @escaping Completion
     ) {
-        (self.channel, self.reader, self.secured) = (channel, reader, secured)
+        self.channel = channel
+        self.reader = reader
+        self.secured = secured
     }
 
     /// Starts a handshake. If it fails, the reader's `closed` is called, possibly more than once.

@@ -34,7 +34,8 @@ final class CertificateChain {
             EVP_PKEY_free(key)
             throw Self.mismatch(files, found)
         }
-        var (chain, rest) = ([own], found.filter { $0 !== own })
+        var chain = [own]
+        var rest = found.filter { $0 !== own }
         while let last = chain.last, let index = rest.firstIndex(where: last.isIssued) {
             chain.append(rest.remove(at: index))
         }

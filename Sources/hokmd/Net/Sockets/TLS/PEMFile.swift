@@ -88,7 +88,8 @@ final class PEMFile {
         var strict = Array("-----BEGIN \(block.label)-----".utf8)
         strict.reserveCapacity(2 * (strict.count + block.body.count) + 2)
         defer { Self.wipe(&strict) }
-        var (count, isEscaped) = (0, false)
+        var count = 0
+        var isEscaped = false
         for byte in text[block.body] {
             defer { isEscaped = byte == UInt8(ascii: "\\") }
             if byte <= UInt8(ascii: " ") || byte == UInt8(ascii: "\\") { continue }

@@ -118,7 +118,8 @@ final class DockerAPI: Sendable {
         if let authFile { try await Self.authorize(&request, from: authFile) }
         var patient = client
         // The engine cancels a pull when its connection closes.
-        (patient.timeMax, patient.attemptShare) = (timeMax, 1)
+        patient.timeMax = timeMax
+        patient.attemptShare = 1
         let response = try await send(request, with: patient, until: patient.deadline).checked()
         // The status is sent before the download. A later failure is the last line of the progress.
         let last = response.http.body.split { $0 == 0x0a || $0 == 0x0d }.last ?? []

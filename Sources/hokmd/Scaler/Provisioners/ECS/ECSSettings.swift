@@ -84,7 +84,7 @@ package struct ECSSettings: Equatable, Sendable {
         let addresses = try node.words()
         for address in addresses {
             let parts = address.split(separator: ":")
-            guard parts.count > 1, parts.last.flatMap({ UInt16($0) }) ?? 0 > 0 else {
+            guard parts.count > 1, (parts.last.flatMap({ UInt16($0) }) ?? 0) > 0 else {
                 throw YAMLError(at: node.mark, "expected addresses of the form HOST:PORT")
             }
         }

@@ -28,7 +28,10 @@ struct ECSTaskDefinition: Sendable {
             let index = containers.firstIndex(where: { $0["name"]?.string == container }),
             let image = containers[index]["image"]?.string.flatMap(ContainerImage.init)
         else { throw response.invalid("has no task definition with the container \(container)") }
-        (self.arn, self.family, self.image, self.document) = (arn, family, image, document)
+        self.arn = arn
+        self.family = family
+        self.image = image
+        self.document = document
         isActive = document["status"]?.string == "ACTIVE"
         containerIndex = index
         // Only AWS itself may set these tags.

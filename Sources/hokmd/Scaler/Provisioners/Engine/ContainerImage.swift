@@ -16,10 +16,12 @@ package struct ContainerImage: Equatable, Sendable, CustomStringConvertible {
         digest = parts.dropFirst().first
         // A colon before a slash belongs to the registry's port.
         if let colon = name.lastIndex(of: ":"), !name[colon...].contains("/") {
-            (repository, tag) = (name[..<colon], name[colon...].dropFirst())
+            repository = name[..<colon]
+            tag = name[colon...].dropFirst()
         } else {
             // Without a tag, the engine would pull every tag of the repository.
-            (repository, tag) = (name, digest == nil ? "latest" : nil)
+            repository = name
+            tag = digest == nil ? "latest" : nil
         }
         guard !repository.isEmpty, tag != "", digest?.contains(":") ?? true else { return nil }
     }
@@ -41,7 +43,8 @@ package struct ContainerImage: Equatable, Sendable, CustomStringConvertible {
     func tagged(_ other: String) throws(ProvisionerError) -> ContainerImage {
         if let reason = Self.refusal(ofTag: other) { throw .failed(reason) }
         var image = self
-        (image.tag, image.digest) = (other[...], nil)
+        image.tag = other[...]
+        image.digest = nil
         return image
     }
 

@@ -145,7 +145,9 @@ struct KubernetesAPI: Sendable {
                 [("limit", "\(Self.pageSize)")] + (token.isEmpty ? [] : [("continue", token)])
             let response = try await send(EngineRequest("GET", path, query: query + paging))
             if response.status == 410, restarts < Self.listRestartsMax {
-                (items, token, restarts) = ([], "", restarts + 1)
+                items = []
+                token = ""
+                restarts += 1
                 continue
             }
             let page = try response.checked().json()

@@ -171,7 +171,7 @@ final class NomadProvisioner: Provisioner {
                 }, version: version)
             // A job is dead as soon as it is told to stop, while its server may still be draining.
             let isRunning = (stub["JobSummary"]?["Summary"]?.members ?? []).contains {
-                $0.value["Running"]?.int ?? 0 > 0
+                ($0.value["Running"]?.int ?? 0) > 0
             }
             jobs.append(
                 Job(id: id, server: server, index: index, hasEnded: status == "dead" && !isRunning))

@@ -44,9 +44,12 @@ struct Command: Sendable {
 
     private func runBlocking(_ more: [String]) throws(ProvisionerError) -> Outcome {
         let what = ([words[0]] + more).joined(separator: " ")
-        let (output, errors, pid): (Pipe, Pipe, pid_t)
+        let output: Pipe
+        let errors: Pipe
+        let pid: pid_t
         do throws(SystemError) {
-            (output, errors) = (try Pipe(), try Pipe())
+            output = try Pipe()
+            errors = try Pipe()
             pid = try Spawning(
                 program: words[0], arguments: Array(words.dropFirst()) + more,
                 environment: environment, output: output.write, errors: errors.write
@@ -62,7 +65,8 @@ struct Command: Sendable {
     private func watch(
         _ pid: pid_t, _ what: String, _ output: Pipe, _ errors: Pipe
     ) throws(ProvisionerError) -> Outcome {
-        var (outputBytes, errorBytes): ([UInt8], [UInt8]) = ([], [])
+        var outputBytes: [UInt8] = []
+        var errorBytes: [UInt8] = []
         let end = ContinuousClock.now.advanced(by: timeMax)
         // Processes that the program left running may keep the pipes open. So its own end counts,
         // not theirs.

@@ -58,7 +58,8 @@ struct ActionTracker: Sendable {
         _ id: ScalerAction.ID, version: String? = nil, reason: String, repeats: Duration? = nil,
         maySend: Bool = true, _ evidence: ActionEvidence, _ context: inout ScalerContext
     ) {
-        let (now, settings) = (context.now, context.settings)
+        let now = context.now
+        let settings = context.settings
         guard var pending = actions[id] else {
             let action = ScalerAction(id, version: version, reason: Instance.bounded(reason))
             actions[id] = PendingAction(action: action, stage: .auditing(since: now))
@@ -100,7 +101,8 @@ struct ActionTracker: Sendable {
         guard runningCalls[kind, default: 0] < ScalerLimits.callsAtOnce else { return }
         runningCalls[kind, default: 0] += 1
         pending.stage = .performing(since: context.now)
-        (pending.place, pending.outcome) = ("", nil)
+        pending.place = ""
+        pending.outcome = nil
         context.effects.append(.perform(pending.action))
         context.mustShare = true
         switch kind {

@@ -62,7 +62,8 @@ struct PendingAction: Equatable, Sendable {
 
     /// Schedules the next attempt, with exponential backoff.
     mutating func backOff(isAudited: Bool, _ context: ScalerContext) {
-        let (now, settings) = (context.now, context.settings)
+        let now = context.now
+        let settings = context.settings
         var wait = settings.retryFirst
         for _ in 1..<min(action.attempt, 16) where wait < settings.retryMax { wait *= 2 }
         if isAudited { action.attempt += 1 }

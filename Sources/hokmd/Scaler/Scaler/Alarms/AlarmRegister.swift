@@ -34,7 +34,8 @@ struct AlarmRegister: Equatable, Sendable {
         for alarm in ScalerAlarm.allCases {
             if let text = causes[alarm] {
                 var entry = entries[alarm] ?? Entry(since: now, seenAt: now, text: text)
-                (entry.seenAt, entry.text) = (now, text)
+                entry.seenAt = now
+                entry.text = text
                 if !entry.isRaised, now - entry.since >= alarm.raisedAfter {
                     entry.isRaised = true
                     changes.append((alarm, true))
@@ -54,7 +55,8 @@ struct AlarmRegister: Equatable, Sendable {
     mutating func mapTimes(_ map: (Moment) -> Moment) {
         entries = entries.mapValues { entry in
             var entry = entry
-            (entry.since, entry.seenAt) = (map(entry.since), map(entry.seenAt))
+            entry.since = map(entry.since)
+            entry.seenAt = map(entry.seenAt)
             return entry
         }
     }

@@ -45,7 +45,8 @@ struct CollapseWatch: Sendable {
             advance(players: players, decision, by: collapse)
         }
         guard case .outage(let most, let least) = state else { return nil }
-        let (from, to) = (Int(exactly: most.rounded()) ?? 0, Int(exactly: least.rounded()) ?? 0)
+        let from = Int(exactly: most.rounded()) ?? 0
+        let to = Int(exactly: least.rounded()) ?? 0
         return "No server goes, since the players dropped from \(from) to \(to) at once."
     }
 
@@ -55,7 +56,10 @@ struct CollapseWatch: Sendable {
         let now = decision.time
         if case .outage(let most, _) = state {
             let isBack = !EngineState.isCollapse(from: most, to: players, by: collapse)
-            if isBack { (state, closedAt) = (.calm, now) }
+            if isBack {
+                state = .calm
+                closedAt = now
+            }
             return
         }
         let start = closedAt.map { min($0, now) }
@@ -73,7 +77,8 @@ struct CollapseWatch: Sendable {
         guard now - since >= Self.judgingTime else { return }
         let left = leaves.filter { now - $0.at <= Self.leavesKeptFor }.reduce(0) { $0 + $1.count }
         if Double(left) >= (most - players) * Self.explainedShareMin {
-            (state, closedAt) = (.calm, now)
+            state = .calm
+            closedAt = now
         } else {
             state = .outage(most: most, least: players)
         }

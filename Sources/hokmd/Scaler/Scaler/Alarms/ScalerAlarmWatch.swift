@@ -65,7 +65,8 @@ struct ScalerAlarmWatch: Sendable {
             instances.map(\.id.name).joined(separator: ", ")
         }
         var causes: [ScalerAlarm: String] = [:]
-        let (failures, target) = (goal.engine.failures, goal.engine.target ?? 0)
+        let failures = goal.engine.failures
+        let target = goal.engine.target ?? 0
         if failures >= 3, case let ready = goal.count(roster).ready, ready < target {
             let last = roster.lastLaunchFailure
             causes[.launchesFail] =
@@ -86,7 +87,7 @@ struct ScalerAlarmWatch: Sendable {
                 + "scaler leaves them alone."
         }
         let stuck = roster.instances.filter {
-            roster.actions[.terminate, $0.id]?.action.attempt ?? 0 > 3
+            (roster.actions[.terminate, $0.id]?.action.attempt ?? 0) > 3
         }
         if !stuck.isEmpty {
             causes[.terminationsFail] = "Ended three times and still there: \(names(of: stuck))."

@@ -77,7 +77,8 @@ struct CostsAnswer {
         guard let days = Int64(parameters["days"] ?? "35"),
             (1...history.days.stepsKept).contains(days)
         else { return .refused(.invalid, "days must be from 1 to \(history.days.stepsKept)") }
-        let (now, prices) = (snapshot.now, snapshot.machine.policy.cost)
+        let now = snapshot.now
+        let prices = snapshot.machine.policy.cost
         let today = snapshot.records.summary(of: snapshot.machine).cost
         let week = history.week.total(at: now.minute)
         let matches = Double(week.counts[.matchesCompleted])

@@ -30,7 +30,8 @@ struct HistoryAnswer {
         guard let rollup = history.rollup(of: range) else {
             return .refused(.invalid, "range must be 24h, 7d or 35d")
         }
-        let (window, length) = (rollup.window(at: now), rollup.stepMinutes)
+        let window = rollup.window(at: now)
+        let length = rollup.stepMinutes
         let first = window.first { rollup.steps[$0] != nil } ?? window.upperBound
         let steps = (first...window.upperBound).map { rollup.steps[$0] }
         let weekAgo = (first...window.upperBound).map {

@@ -26,7 +26,9 @@ extension ClusterState {
             fences = FenceRequest(view: view.number, servers: store.fenced)
         }
         for member in members {
-            let (id, metadata, isPresent) = (member.id, member.metadata, member.status.isPresent)
+            let id = member.id
+            let metadata = member.metadata
+            let isPresent = member.status.isPresent
             if isPresent { missing.remove(id) }
             if isPresent, id != own.id, metadata.state == .ready, joinAddresses.count < 3 {
                 joinAddresses.append(member.address)

@@ -40,7 +40,8 @@ package struct ClusterState: Equatable, Sendable {
             name: String, version: String, state: State, isInView: Bool, rooms: Int? = nil,
             isCombined: Bool = false, share: Double? = nil
         ) {
-            (self.isCombined, self.share) = (isCombined, share)
+            self.isCombined = isCombined
+            self.share = share
             self.name = name
             self.version = version
             self.state = state
@@ -50,7 +51,7 @@ package struct ClusterState: Equatable, Sendable {
 
         /// The last check before a server is ended: it must have no rooms and must not be in the
         /// view.
-        var isSafeToEnd: Bool { !state.isPresent || !isInView && rooms ?? 0 == 0 }
+        var isSafeToEnd: Bool { !state.isPresent || !isInView && (rooms ?? 0) == 0 }
 
         /// The state of a server, from gossip and from the view.
         package enum State: String, Sendable, CaseIterable {

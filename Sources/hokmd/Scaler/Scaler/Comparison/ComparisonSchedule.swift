@@ -30,13 +30,17 @@ struct ComparisonSchedule: Sendable {
             guard now - startedAt >= Self.intervalMin, isNewDay || isOutdated || latest == nil
             else { return false }
         }
-        (startedAt, editsOfRunning) = (now, edits)
+        startedAt = now
+        editsOfRunning = edits
         return true
     }
 
     /// A comparison that finished no policy in time does not replace the one before it.
     mutating func finish(_ comparison: PolicyComparison) {
-        if !comparison.rows.isEmpty { (latest, editsOfLatest) = (comparison, editsOfRunning ?? 0) }
+        if !comparison.rows.isEmpty {
+            latest = comparison
+            editsOfLatest = editsOfRunning ?? 0
+        }
         editsOfRunning = nil
     }
 }

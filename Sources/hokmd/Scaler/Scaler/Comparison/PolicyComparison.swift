@@ -69,14 +69,16 @@ extension PolicyComparison {
             var backtest = Backtest(
                 policy: choice, startTime: choice.capacity.startTime ?? startTime)
             history.prepare(&backtest)
-            (backtest.step, backtest.warmUp) = (step, from - trace.start)
+            backtest.step = step
+            backtest.warmUp = from - trace.start
             guard let row = run(backtest, on: trace, while: proceeds) else { return }
             rows.append(row)
         }
     }
 
     private func run(_ backtest: Backtest, on trace: Trace, while proceeds: () -> Bool) -> Row? {
-        let (first, monthStart) = (start.minute, to - .seconds(28 * 86_400))
+        let first = start.minute
+        let monthStart = to - .seconds(28 * 86_400)
         var seats = [Double?](
             repeating: nil, count: Int((to.minute - first) / Self.stepMinutes) + 1)
         var shortTicks = 0.0

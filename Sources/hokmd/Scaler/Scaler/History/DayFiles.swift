@@ -16,7 +16,8 @@ struct DayFiles: Sendable {
 
         /// - Parameter series: the number of measured values in a record.
         init(prefix: String, magic: String, series: Int, recordBytes: Int) {
-            (self.prefix, self.recordBytes) = (prefix, recordBytes)
+            self.prefix = prefix
+            self.recordBytes = recordBytes
             header =
                 Array(magic.utf8)
                 + [1, series, recordBytes & 0xFF, recordBytes >> 8].map { UInt8($0) }
@@ -104,10 +105,12 @@ struct DayFiles: Sendable {
             return try append(record, to: path)
         }
         // A file without a whole header has no record either.
-        var (place, bytes) = (0, layout.header + record)
+        var place = 0
+        var bytes = layout.header + record
         if start == layout.header {
             let whole = (try file.size() - start.count) / layout.recordBytes
-            (place, bytes) = (start.count + whole * layout.recordBytes, record)
+            place = start.count + whole * layout.recordBytes
+            bytes = record
         }
         guard place + bytes.count <= layout.bytesMax else { return nil }
         try file.resize(to: place)

@@ -77,7 +77,8 @@ private struct OpenMinute: Equatable, Sendable {
         starting += Double(metrics.starting)
         startTime = metrics.startTime
         for metric in Metric.allCases {
-            let (index, summary) = (Int(metric.rawValue), metrics[metric])
+            let index = Int(metric.rawValue)
+            let summary = metrics[metric]
             // The stored record has no field for servers that are joining. They have no load yet.
             parts[index].expected += Double(summary.expected - summary.joining)
             guard summary.fresh > 0 else { continue }

@@ -50,13 +50,15 @@ package enum HistorySegment {
         let minute = Int64(bitPattern: UInt64(reader.next(8)))
         // Accepts times up to the year 9999.
         guard (0...4_223_371_679).contains(minute) else { return nil }
-        let (ready, starting) = (Int(reader.next(4)), Int(reader.next(4)))
+        let ready = Int(reader.next(4))
+        let starting = Int(reader.next(4))
         let startTime = Int64(reader.next(4))
         var metrics = ClusterMetrics(
             ready: ready, starting: starting,
             startTime: startTime > 0 ? .milliseconds(startTime) : nil)
         for metric in Metric.allCases {
-            let (fresh, expected) = (Int(reader.next(2)), Int(reader.next(2)))
+            let fresh = Int(reader.next(2))
+            let expected = Int(reader.next(2))
             let values = (0..<4).map { _ in
                 Double(Float(bitPattern: UInt32(truncatingIfNeeded: reader.next(4))))
             }

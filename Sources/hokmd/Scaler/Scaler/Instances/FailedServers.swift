@@ -11,7 +11,8 @@ struct FailedServers: Equatable, Sendable {
 
     /// A server that remains a failed member is removed again later.
     mutating func forgetDue(_ roster: Roster, _ context: inout ScalerContext) {
-        let (before, now) = (seenSince, context.now)
+        let before = seenSince
+        let now = context.now
         seenSince = [:]
         for name in roster.unmanaged.filter({ $0.state == .failed }).map(\.name).sorted()
         where InstanceID(name).serial(prefix: context.settings.namePrefix) != nil {

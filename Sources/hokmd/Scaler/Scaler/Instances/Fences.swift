@@ -26,7 +26,8 @@ struct Fences: Sendable {
     /// Requests a change if one is due. A fence outlasts its server by the longest time of a call.
     mutating func update(for instances: [Instance], _ context: inout ScalerContext) {
         guard let present else { return }
-        let (now, settings) = (context.now, context.settings)
+        let now = context.now
+        let settings = context.settings
         let existing = instances.filter { contains($0.id) }.map { NodeID(name: $0.id.name) }
         goneSince = present.servers.filter { !existing.contains($0) }.reduce(into: [:]) {
             $0[$1] = min(goneSince[$1] ?? now, now)

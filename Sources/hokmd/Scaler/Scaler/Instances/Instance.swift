@@ -69,13 +69,14 @@ package struct Instance: Equatable, Sendable {
     }
 
     mutating func enter(_ phase: Phase, at now: Moment, _ reason: String) {
-        (self.phase, since) = (phase, now)
+        self.phase = phase
+        since = now
         self.reason = Self.bounded(reason)
         if phase == .launching || phase == .ready { leavesByItself = false }
     }
 
     /// Whether it runs this version, by the provisioner's name for it if that is known.
-    func runs(_ name: String) -> Bool { release ?? version == name }
+    func runs(_ name: String) -> Bool { (release ?? version) == name }
 
     /// - Returns: whether the entry has changed.
     mutating func copyState(of member: ClusterState.Server) -> Bool {
@@ -87,7 +88,8 @@ package struct Instance: Equatable, Sendable {
     }
 
     mutating func mapTimes(_ map: (Moment) -> Moment) {
-        (since, launchedAt) = (map(since), map(launchedAt))
+        since = map(since)
+        launchedAt = map(launchedAt)
     }
 
     /// Shortens a provisioner's message to `ScalerLimits.reasonBytesMax`.

@@ -145,7 +145,7 @@ struct Roster: Sendable {
     mutating func dropReplacements() { replacements.removeAll() }
 
     mutating func weigh(_ id: InstanceID, _ weight: UInt32, _ context: inout ScalerContext) {
-        guard weights[id] ?? 1 != weight else { return }
+        guard (weights[id] ?? 1) != weight else { return }
         weights[id] = weight
         context.effects.append(.weigh(node: id.name, weight: weight))
     }
@@ -204,7 +204,9 @@ struct Roster: Sendable {
         var instance = Instance(
             id: listed.id, launchedAt: isYoung ? launchedAt : now, version: listed.version,
             reason: "found at the provisioner")
-        (instance.isOrphan, instance.isRequested, instance.wasInView) = (true, true, !isYoung)
+        instance.isOrphan = true
+        instance.isRequested = true
+        instance.wasInView = !isYoung
         instance.release = listed.version
         let state = members[listed.id.name]?.state
         if state == .left {
@@ -243,7 +245,8 @@ struct Roster: Sendable {
         at index: Int, mayLackMembers: Bool, _ policy: ScalingPolicy, _ rollout: Rollout?,
         _ context: inout ScalerContext
     ) -> Event? {
-        let (id, now) = (instances[index].id, context.now)
+        let id = instances[index].id
+        let now = context.now
         if let member = members[id.name], instances[index].copyState(of: member) {
             context.mustShare = true
         }
@@ -306,7 +309,8 @@ struct Roster: Sendable {
         actions.countRunningCalls()
         fences.update(for: instances, &context)
         for (index, instance) in instances.enumerated() {
-            let (name, member) = (instance.id.name, members[instance.id.name])
+            let name = instance.id.name
+            let member = members[instance.id.name]
             switch instance.phase {
             case .launching: advanceLaunch(index, &context)
             case .ready, .lost: break
@@ -339,7 +343,8 @@ struct Roster: Sendable {
                 evidence, &context)
         }
         if !instance.isRequested, exists || actions[id]?.wasPerformed ?? false {
-            (instances[index].isRequested, instances[index].launchedAt) = (true, context.now)
+            instances[index].isRequested = true
+            instances[index].launchedAt = context.now
         }
     }
 
@@ -353,7 +358,9 @@ struct Roster: Sendable {
     // MARK: Takeover
 
     mutating func restore(_ state: ScalerState) {
-        (instances, serial, versions) = (state.instances, state.serial, state.versions)
+        instances = state.instances
+        serial = state.serial
+        versions = state.versions
     }
 
     /// Marks all launched instances as having served. They may have become ready while this scaler

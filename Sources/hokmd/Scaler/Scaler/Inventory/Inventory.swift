@@ -96,7 +96,8 @@ struct Inventory: Sendable {
         among missing: Set<NodeID>, serial: UInt64, _ context: inout ScalerContext
     ) {
         guard let listing else { return }
-        let (now, settings) = (context.now, context.settings)
+        let now = context.now
+        let settings = context.settings
         let ended = endedServers.update(
             listing, missing: missing, serial: serial, prefix: settings.namePrefix)
         if endedServers.needsConfirmation { scheduleRequest(by: now + settings.decideEvery) }

@@ -27,7 +27,8 @@ struct Leadership: Sendable {
     private var nextShareAt: Moment
 
     init(_ context: ScalerContext) {
-        (yieldFor, nextShareAt) = (context.settings.yieldFor, context.now)
+        yieldFor = context.settings.yieldFor
+        nextShareAt = context.now
     }
 
     var isActing: Bool { if case .acting = role { true } else { false } }

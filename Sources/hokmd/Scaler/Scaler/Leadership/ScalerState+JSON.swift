@@ -60,7 +60,8 @@ extension ScalerState {
             let versions = json["versions"]?.array, versions.count <= ScalerLimits.versionsMax
         else { return nil }
         self.init(at: at, engine: engine)
-        (self.revision, self.serial) = (revision, serial)
+        self.revision = revision
+        self.serial = serial
         failedAt = Moment(json: json["failedAt"])
         override = json["override"].flatMap(PolicyOverride.init(json:))
         if let record = json["rollouts"] { rollouts = RolloutRecord(json: record) }
@@ -115,11 +116,15 @@ extension Instance {
             id: InstanceID(name), launchedAt: launchedAt, version: json["version"]?.string,
             reason: "")
         enter(phase, at: since, reason)
-        (self.isRequested, self.hasJoined) = (isRequested, hasJoined)
-        (self.wasInView, self.hasDrained, self.isOrphan) = (wasInView, hasDrained, isOrphan)
+        self.isRequested = isRequested
+        self.hasJoined = hasJoined
+        self.wasInView = wasInView
+        self.hasDrained = hasDrained
+        self.isOrphan = isOrphan
         // A state that version 0.1.0 stored may lack these fields.
         leavesByItself = json["leavesByItself"]?.bool ?? false
-        (release, rollout) = (json["release"]?.string, json["rollout"]?.int)
+        release = json["release"]?.string
+        rollout = json["rollout"]?.int
         isRetired = json["isRetired"]?.bool ?? false
     }
 }
@@ -145,7 +150,8 @@ extension VersionRecord {
         else { return nil }
         self.init(version: version, standing: standing, since: since)
         readySince = Moment(json: json["readySince"])
-        (self.successes, self.failures) = (successes, failures)
+        self.successes = successes
+        self.failures = failures
         errorsHighSince = Moment(json: json["erringSince"])
         reason = json["reason"]?.string ?? ""
     }

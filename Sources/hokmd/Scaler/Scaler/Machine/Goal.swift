@@ -23,7 +23,9 @@ struct Goal {
     private let versions: VersionHistory
 
     init(_ engine: PolicyEngine, _ roster: Roster, isRollingOut: Bool, _ context: ScalerContext) {
-        (policy, self.engine, versions) = (engine.policy, engine.state, roster.versions)
+        policy = engine.policy
+        self.engine = engine.state
+        versions = roster.versions
         self.isRollingOut = isRollingOut
         external = Self.external(
             beside: roster, usualShare: ServerSizer.launchedShare(beside: roster, context))

@@ -47,7 +47,8 @@ struct Planner: Sendable {
     mutating func measure(
         _ cluster: ClusterState, _ goal: Goal, _ roster: Roster, _ context: inout ScalerContext
     ) -> ClusterMetrics {
-        let (now, staleAfter) = (context.now, goal.policy.guards.missing.staleAfter)
+        let now = context.now
+        let staleAfter = goal.policy.guards.missing.staleAfter
         nextDecisionAt = now + context.settings.decideEvery
         let servers = goal.count(roster)
         let serving = cluster.servers.filter { $0.state == .ready }.map(\.name)
@@ -59,7 +60,10 @@ struct Planner: Sendable {
         // A scaler that may not act has launched no server. It reports what it would do if the
         // present servers were its own.
         let acts = goal.policy.mode == .act
-        if acts { (metrics.ready, metrics.external) = (servers.ready, goal.external) }
+        if acts {
+            metrics.ready = servers.ready
+            metrics.external = goal.external
+        }
         filter.smooth(&metrics, isRollingOut: goal.isRollingOut)
         if let minute = history.observe(metrics, at: now) { context.effects.append(.keep(minute)) }
         sizer.update(collector, goal.policy, roster, context)
@@ -109,7 +113,8 @@ struct Planner: Sendable {
     // MARK: Takeover and the clock
 
     mutating func restore(_ state: ScalerState) {
-        (starts, failedAt) = (state.starts, state.failedAt)
+        starts = state.starts
+        failedAt = state.failedAt
         sizer.learner.measurements = state.capacity
     }
     mutating func startActing(at now: Moment) { nextDecisionAt = now }

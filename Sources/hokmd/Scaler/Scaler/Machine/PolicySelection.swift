@@ -16,7 +16,10 @@ struct PolicySelection: Sendable {
     /// Stores the file's new content, and returns the policy that decides now.
     mutating func reload(_ policy: ScalingPolicy, _ context: inout ScalerContext) -> ScalingPolicy {
         // A reload of an unchanged file, as after the renewal of a certificate, is no edit.
-        if policy != file, override != nil { (override, context.mustShare) = (nil, true) }
+        if policy != file, override != nil {
+            override = nil
+            context.mustShare = true
+        }
         file = policy
         return override.flatMap { policy.choosing($0.policy) } ?? policy
     }
@@ -28,7 +31,8 @@ struct PolicySelection: Sendable {
     mutating func select(_ parameters: [String: String], _ context: inout ScalerContext)
         -> NodeAnswer
     {
-        let (name, now) = (parameters["policy"] ?? file.active, context.now)
+        let name = parameters["policy"] ?? file.active
+        let now = context.now
         guard file.choosing(name) != nil else {
             let choices = file.choices.joined(separator: ", ")
             return .refused(.notFound, "no policy '\(name)'; there are: \(choices)")
@@ -60,7 +64,8 @@ struct PolicySelection: Sendable {
         {
             return chosen
         }
-        (override, context.mustShare) = (nil, true)
+        override = nil
+        context.mustShare = true
         return file
     }
 }

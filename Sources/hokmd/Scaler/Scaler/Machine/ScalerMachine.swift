@@ -213,7 +213,8 @@ package struct ScalerMachine: Sendable {
     /// Evaluates the latest load reports. The active scaler decides on the number of servers; the
     /// others only train their forecast.
     private mutating func decide(in cluster: ClusterState) {
-        let (goal, servers) = (goal, servers)
+        let goal = goal
+        let servers = servers
         let metrics = planner.measure(cluster, goal, roster, &context)
         rollouts.measure(planner.collector, goal, roster, context)
         if isActing {
@@ -244,9 +245,12 @@ package struct ScalerMachine: Sendable {
     var state: ScalerState {
         get {
             var state = shared
-            (state.instances, state.serial) = (roster.instances, roster.serial)
-            (state.starts, state.failedAt) = (planner.starts, planner.failedAt)
-            (state.versions, state.rollouts) = (roster.versions, rollouts.record)
+            state.instances = roster.instances
+            state.serial = roster.serial
+            state.starts = planner.starts
+            state.failedAt = planner.failedAt
+            state.versions = roster.versions
+            state.rollouts = rollouts.record
             state.capacity = planner.sizer.learner.measurements
             state.override = selection.override
             return state
@@ -292,7 +296,8 @@ package struct ScalerMachine: Sendable {
         guard leadership.beginSharing(&context) else { return }
         if isActing {
             shared.revision += 1
-            (shared.at, shared.engine) = (now, engine.state)
+            shared.at = now
+            shared.engine = engine.state
         }
         context.effects.insert(.share(state), at: 0)
     }

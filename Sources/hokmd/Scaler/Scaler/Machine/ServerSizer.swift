@@ -25,7 +25,10 @@ struct ServerSizer: Sendable {
         _ collector: MetricCollector, _ policy: ScalingPolicy, _ roster: Roster,
         _ context: ScalerContext
     ) {
-        guard policy.capacity.playersPerInstance == nil else { return limit = nil }
+        guard policy.capacity.playersPerInstance == nil else {
+            limit = nil
+            return
+        }
         let inherited =
             Self.launchedShare(beside: roster, context) / Double(NodeReport.Load.usualWeight)
         let servers = Self.models(in: roster, capacity: policy.mode == .act ? inherited : nil)

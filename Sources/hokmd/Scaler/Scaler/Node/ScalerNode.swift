@@ -95,7 +95,8 @@ package struct ScalerNode {
             advance(to: now, in: cluster()) { $0.handleSharedState(state, from: message.scaler) }
         case .policyFile(let change): apply(change, now: now, in: cluster())
         case .policyAdopted(let new):
-            (policy.policy, policy.loadedAt) = (new, now)
+            policy.policy = new
+            policy.loadedAt = now
             advance(to: now, in: cluster()) { $0.reload(new) }
         case .saved(let failure):
             if let failure, saver.failure == nil { effects.append(.log(.saveFailed(failure))) }
@@ -144,7 +145,8 @@ package struct ScalerNode {
     mutating func restore(forecasts: PolicyEngine, spent: Double, on day: Int64) {
         machine.planner.engine.adoptForecasts(of: forecasts)
         var state = machine.engine.state
-        (state.day, state.spent) = (day, max(spent, state.day == day ? state.spent : 0))
+        state.spent = max(spent, state.day == day ? state.spent : 0)
+        state.day = day
         machine.planner.engine.resume(state)
     }
 

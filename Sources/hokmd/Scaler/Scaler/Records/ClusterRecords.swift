@@ -135,16 +135,17 @@ struct ClusterRecords: Sendable {
 
     /// The figures that the active scaler sends to all nodes.
     func summary(of machine: ScalerMachine) -> ClusterFigures {
-        let (policy, now) = (machine.policy, machine.now)
+        let policy = machine.policy
+        let now = machine.now
         let metrics = machine.history.seconds.last?.metrics ?? ClusterMetrics(ready: 0)
         var today = history.days.steps[now.day] ?? PeriodFigures()
         if let open, Moment(minute: open.minute).day == now.day { today.fold(open.figures) }
         var figures = ClusterFigures(seatsPerServer: Int(machine.seatsPerServer))
-        let (range, others) = (
-            policy.limits.launched(beside: metrics.external.withinLimits), metrics.external.count
-        )
+        let range = policy.limits.launched(beside: metrics.external.withinLimits)
+        let others = metrics.external.count
         figures.wanted = (machine.planner.decisions.latest?.target ?? metrics.ready) + others
-        (figures.min, figures.max) = (range.lowerBound + others, range.upperBound + others)
+        figures.min = range.lowerBound + others
+        figures.max = range.upperBound + others
         figures.starting = machine.servers.starting
         figures.shortSeconds = Int(meter.shortSeconds)
         figures.today = today.counts

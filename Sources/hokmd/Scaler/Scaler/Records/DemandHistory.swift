@@ -63,7 +63,8 @@ package struct DemandHistory: Equatable, Sendable {
     /// The index of the first minute that is not before the given one.
     private func index(of number: Int64) -> Int {
         guard let last = minutes.last, last.number >= number else { return minutes.count }
-        var (low, high) = (0, minutes.count)
+        var low = 0
+        var high = minutes.count
         while low < high {
             let middle = (low + high) / 2
             if minutes[middle].number < number { low = middle + 1 } else { high = middle }
@@ -127,7 +128,8 @@ package struct DemandHistory: Equatable, Sendable {
                 Int64(seconds / 60) < minutes.first?.number ?? .max
             else { continue }
             var figures = PeriodFigures()
-            (figures[.players], figures[.waiting]) = (row[1]?.double, row[2]?.double)
+            figures[.players] = row[1]?.double
+            figures[.waiting] = row[2]?.double
             figures[.cost] = row[3]?.double
             older.add(figures, of: Int64(seconds / 60))
         }

@@ -30,13 +30,13 @@ struct FigureHistory: Sendable {
         fiveWeeks.add(figures, of: minute, now: now)
         days.add(figures, of: minute, now: now)
         demand.add(figures, of: minute)
-        if figures[.shortSeconds] ?? 0 > 0 { lastShortMinute = minute }
+        if (figures[.shortSeconds] ?? 0) > 0 { lastShortMinute = minute }
     }
 
     /// Raises the cost of a day to what the policy counted against the budget. That amount includes
     /// the time in which this scaler did not run.
     mutating func include(spent: Double, on day: Int64) {
-        if spent > days.steps[day]?[.cost] ?? 0 { days.steps[day]?[.cost] = spent }
+        if spent > (days.steps[day]?[.cost] ?? 0) { days.steps[day]?[.cost] = spent }
     }
 
     /// The recorded ones of the given days, for `costs.jsonl` and `/v1/costs`.
@@ -57,9 +57,8 @@ struct FigureHistory: Sendable {
         guard let start = line["day"]?.string.flatMap(Moment.init(date:)), start.day < now.day
         else { return }
         var figures = PeriodFigures()
-        (figures[.cost], figures[.playerHours]) = (
-            line["cost"]?.double, line["player_hours"]?.double
-        )
+        figures[.cost] = line["cost"]?.double
+        figures[.playerHours] = line["player_hours"]?.double
         for (name, kind) in Self.dayCounts { figures.counts[kind] = line[name]?.int ?? 0 }
         days.steps[start.day] = nil
         days.add(figures, of: start.minute, now: now.minute)
@@ -81,7 +80,8 @@ struct Rollup: Sendable {
 
     /// - Parameter now: the present minute.
     mutating func add(_ figures: PeriodFigures, of minute: Int64, now: Int64) {
-        let (step, kept) = (minute / stepMinutes, window(at: now))
+        let step = minute / stepMinutes
+        let kept = window(at: now)
         guard kept.contains(step) else { return }
         steps[step, default: PeriodFigures()].fold(figures)
         // Deleting in batches avoids a scan for each step. Only the oldest steps go, because the

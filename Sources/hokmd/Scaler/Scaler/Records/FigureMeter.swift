@@ -63,7 +63,8 @@ struct FigureMeter: Sendable {
         if hasSeenServers {
             figures[.connections] = Double(connections.values.reduce(0) { $0 + $1.count })
         } else {
-            (figures[.seats], figures[.servers]) = (nil, nil)
+            figures[.seats] = nil
+            figures[.servers] = nil
         }
         figures[.externalCapacity] = second.metrics.external.capacity
         figures[.externalWithinLimits] = Double(second.metrics.external.withinLimits)

@@ -25,12 +25,16 @@ struct PeriodFigures: Equatable, Sendable {
         _ metrics: ClusterMetrics, servers: Int, seats: Double? = nil, seconds: Double,
         policy: ScalingPolicy
     ) {
-        let (players, waiting) = (metrics[.players].value(.sum), metrics[.queueLength].value(.sum))
+        let players = metrics[.players].value(.sum)
+        let waiting = metrics[.queueLength].value(.sum)
         let planned = policy.capacity.size(learned: nil).seats(among: Double(servers))
         let seats = seats ?? Double(servers) * planned
-        (self[.players], self[.playersMax]) = (players, players)
-        (self[.waiting], self[.waitingMax]) = (waiting, waiting)
-        (self[.servers], self[.seats]) = (Double(servers), seats)
+        self[.players] = players
+        self[.playersMax] = players
+        self[.waiting] = waiting
+        self[.waitingMax] = waiting
+        self[.servers] = Double(servers)
+        self[.seats] = seats
         self[.rooms] = metrics[.rooms].value(.sum)
         self[.cpu] = metrics[.cpu].value(.average)
         self[.cpuMax] = metrics[.cpu].value(.largest)

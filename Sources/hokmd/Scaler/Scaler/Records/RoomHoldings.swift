@@ -24,7 +24,8 @@ struct RoomHoldings: Sendable {
             ($0.instance, $0.rooms, $0.inherited) == ($1.instance, $1.rooms, $1.inherited)
         }
         guard !isSame else { return nil }
-        (saved, savedAt) = (holdings, now)
+        saved = holdings
+        savedAt = now
         return holdings.map(\.json)
     }
 }

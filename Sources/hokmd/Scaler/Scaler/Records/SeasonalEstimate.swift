@@ -19,7 +19,8 @@ struct SeasonalEstimate {
             history.slice(from: now - $0, count: ahead).count * 2 >= ahead
         }
         guard let lag else { return nil }
-        (self.history, self.lag) = (history, lag)
+        self.history = history
+        self.lag = lag
         guard let recent = history.slice(from: now - behind, count: behind).meanPlayers,
             let earlier = history.slice(from: now - behind - lag, count: behind).meanPlayers,
             earlier > 0

@@ -61,7 +61,8 @@ struct RolloutDriver: Sendable {
 
     /// Stores the versions that the policy file and the provisioner name.
     mutating func remember(file: String?, standard: String?) {
-        (record.fileVersion, record.defaultVersion) = (file, standard)
+        record.fileVersion = file
+        record.defaultVersion = standard
     }
 
     // MARK: Evidence
@@ -116,7 +117,8 @@ struct RolloutDriver: Sendable {
     }
 
     private mutating func discardFindings() {
-        (comparison, checks) = (VersionComparison(), ServerChecks())
+        comparison = VersionComparison()
+        checks = ServerChecks()
     }
 
     // MARK: Phases
@@ -136,7 +138,8 @@ struct RolloutDriver: Sendable {
         roster.assignRollouts { $0.runs(version) ? order.id : nil }
         // The `badRelease` guard rests during a rollout.
         for instance in roster.instances { roster.weigh(instance.id, 1, &context) }
-        (record.latest, record.version) = (Rollout(order, baseline: baseline), order.from)
+        record.latest = Rollout(order, baseline: baseline)
+        record.version = order.from
         discardFindings()
         context.counters.rolloutsStarted += 1
         publish(goal, roster, &context)
@@ -181,7 +184,8 @@ struct RolloutDriver: Sendable {
     ) {
         guard var rollout = active, rollout.isPaused != isPaused else { return }
         if rollout.failure != nil {
-            (rollout.failure, rollout.losses) = (nil, Rollout.Losses())
+            rollout.failure = nil
+            rollout.losses = Rollout.Losses()
             discardFindings()
         }
         rollout.isPaused = isPaused
@@ -206,7 +210,9 @@ struct RolloutDriver: Sendable {
         _ context: inout ScalerContext
     ) {
         guard var rollout = record.latest else { return }
-        (rollout.phase, rollout.since, rollout.isPaused) = (phase, context.now, false)
+        rollout.phase = phase
+        rollout.since = context.now
+        rollout.isPaused = false
         if phase == .observing { rollout.losses.newLaunches = 0 }
         comparison.beginStep()
         record.latest = rollout
@@ -232,7 +238,8 @@ struct RolloutDriver: Sendable {
     }
 
     private mutating func publish(_ goal: Goal, _ roster: Roster, _ context: inout ScalerContext) {
-        (ordered, context.mustShare) = ([], true)
+        ordered = []
+        context.mustShare = true
         guard let status = status(goal, roster, context) else { return }
         context.effects.append(.rollout(.changed(status)))
     }
@@ -246,7 +253,9 @@ struct RolloutDriver: Sendable {
         var result = cluster
         for (place, var server) in cluster.servers.enumerated()
         where server.isViewAtOdds && roster[server.name]?.phase == .ready {
-            (server.state, server.isInView, server.isRoleInEffect) = (.ready, true, false)
+            server.state = .ready
+            server.isInView = true
+            server.isRoleInEffect = false
             result.servers[place] = server
         }
         return result
@@ -268,7 +277,7 @@ struct RolloutDriver: Sendable {
         for instance in roster.ready {
             let isNew = active?.isNew(instance) ?? false
             let role = instance.isRetired ? .standby : (isNew ? roles?.new : roles?.old) ?? .active
-            guard roster.members[instance.id.name]?.role ?? .active != role,
+            guard (roster.members[instance.id.name]?.role ?? .active) != role,
                 ordered.insert(instance.id).inserted
             else { continue }
             context.effects.append(.rollout(.assign(role, to: instance.id)))

@@ -19,7 +19,8 @@ struct RolloutOrders: Sendable {
         _ rollouts: inout RolloutDriver, _ goal: Goal, _ roster: inout Roster,
         _ context: inout ScalerContext
     ) -> NodeAnswer {
-        let (action, mode) = (parameters["action"], goal.policy.mode)
+        let action = parameters["action"]
+        let mode = goal.policy.mode
         guard mode == .act else {
             return .refused(
                 .conflict, "the scaler's mode is \(mode.rawValue): it changes no server")
@@ -96,7 +97,8 @@ struct RolloutOrders: Sendable {
         _ rollouts: inout RolloutDriver, _ goal: Goal, _ roster: inout Roster,
         _ context: inout ScalerContext
     ) {
-        let (record, file) = (rollouts.record, goal.policy.rollout?.version)
+        let record = rollouts.record
+        let file = goal.policy.rollout?.version
         let standard = defaultVersion ?? record.defaultVersion
         guard file != record.fileVersion || standard != record.defaultVersion else { return }
         let isNewDefault = record.defaultVersion != nil && standard != record.defaultVersion

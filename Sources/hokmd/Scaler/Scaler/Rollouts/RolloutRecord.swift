@@ -21,7 +21,7 @@ struct RolloutRecord: Equatable, Sendable {
         if release == latest.order.version { instance.rollout = latest.order.id }
         let removed = latest.phase == .completed ? latest.order.from : latest.order.version
         instance.isRetired =
-            !latest.phase.isActive && release == removed && release != version ?? defaultVersion
+            !latest.phase.isActive && release == removed && release != (version ?? defaultVersion)
     }
 }
 
@@ -73,7 +73,9 @@ extension Rollout {
             baseline: TrafficSample(
                 requests: amount("requests"), errors: amount("errors"),
                 weightedSeconds: amount("weightedSeconds")))
-        (self.phase, self.since, step) = (phase, since, max(count("step"), 1))
+        self.phase = phase
+        self.since = since
+        step = max(count("step"), 1)
         if share != nil { share = min(amount("share"), 1) }
         isPaused = json["isPaused"]?.bool ?? false
         failure = json["failure"]?.string

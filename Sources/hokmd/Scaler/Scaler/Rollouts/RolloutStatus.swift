@@ -33,7 +33,8 @@ package struct RolloutStatus: Equatable, Sendable {
     }
 
     func report(unmanaged: [String]) -> RolloutReport.Progress {
-        var (new, old) = (new, old)
+        var new = new
+        var old = old
         new.responseSeconds = rounded(new.responseSeconds)
         old.responseSeconds = rounded(old.responseSeconds)
         return RolloutReport.Progress(
@@ -56,7 +57,8 @@ package struct RolloutStatus: Equatable, Sendable {
     }
 
     private static func text(of step: RolloutStep) -> String {
-        let (rollout, version) = (step.rollout, step.rollout.order.version)
+        let rollout = step.rollout
+        let version = step.rollout.order.version
         let cause = rollout.failure.map { ": \($0)" } ?? " by an operator"
         if rollout.isPaused { return "The rollout of \(version) is paused\(cause)." }
         if rollout.phase.movesForward, step.comparison.worseFor > .zero {
@@ -100,7 +102,9 @@ package typealias RolloutSide = RolloutReport.Side
 
 extension RolloutSide {
     fileprivate init(_ set: ServerSet, _ traffic: TrafficSample, crashes: Int) {
-        (servers, starting, rooms) = (set.serving.count, set.starting, set.rooms)
+        servers = set.serving.count
+        starting = set.starting
+        rooms = set.rooms
         requests = Int(exactly: traffic.requests.rounded()) ?? 0
         errors = Int(exactly: traffic.errors.rounded()) ?? 0
         responseSeconds = traffic.responseSeconds

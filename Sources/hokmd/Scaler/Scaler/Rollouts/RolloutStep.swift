@@ -158,6 +158,6 @@ struct ServerSet {
 
     /// Whether the view has this role for each server.
     func has(_ role: ServerRole) -> Bool {
-        servers.allSatisfy { $0.role ?? .active == role && $0.isRoleInEffect }
+        servers.allSatisfy { ($0.role ?? .active) == role && $0.isRoleInEffect }
     }
 }

@@ -22,20 +22,25 @@ struct VersionComparison: Sendable {
 
     /// - Parameter observed: the time that the samples cover; zero if a new server did not report.
     mutating func add(new: [TrafficSample], old: [TrafficSample], observed: Duration) {
-        let (new, old) = (new.reduce(TrafficSample(), +), old.reduce(TrafficSample(), +))
+        let new = new.reduce(TrafficSample(), +)
+        let old = old.reduce(TrafficSample(), +)
         window = window.suffix(Self.samplesMax - 1) + [(new, old)]
         self.observed += observed
         requests += new.requests
     }
 
-    mutating func beginStep() { (observed, requests) = (.zero, 0) }
+    mutating func beginStep() {
+        observed = .zero
+        requests = 0
+    }
 
     /// Called once for each pair of samples.
     mutating func evaluate(
         baseline: TrafficSample, by tolerance: RolloutPolicy.Tolerance, interval: Duration
     ) {
         guard let found = regression(baseline, tolerance) else {
-            return worseFor = max(worseFor - interval / 2, .zero)
+            worseFor = max(worseFor - interval / 2, .zero)
+            return
         }
         worseFor += interval
         finding = found
@@ -46,7 +51,8 @@ struct VersionComparison: Sendable {
     private func regression(
         _ baseline: TrafficSample, _ tolerance: RolloutPolicy.Tolerance
     ) -> String? {
-        let (new, old) = (new, old)
+        let new = new
+        let old = old
         if let text = new.regression(from: old, by: tolerance) {
             return "the new servers \(text) on the old ones"
         }

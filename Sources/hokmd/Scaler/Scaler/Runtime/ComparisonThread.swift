@@ -25,7 +25,8 @@ final class ComparisonThread: Sendable {
         pool.submit { [self] state in
             guard case .active = state else { return }
             lowerPriority()
-            let (began, limit) = (ContinuousClock.now, SystemClock.threadTime + Self.timeMax)
+            let began = ContinuousClock.now
+            let limit = SystemClock.threadTime + Self.timeMax
             var result = PolicyComparison(policy, history: history, startTime: startTime, at: now) {
                 !isStopped.load(ordering: .relaxed) && SystemClock.threadTime < limit
             }

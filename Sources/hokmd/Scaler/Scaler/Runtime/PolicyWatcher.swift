@@ -120,7 +120,8 @@ package final class PolicyWatcher {
         }
         isReading = true
         let bound = NIOLoopBound(self, eventLoop: loop)
-        let (path, read) = (path, read)
+        let path = path
+        let read = read
         thread.runIfActive(eventLoop: loop) { read(path) }.whenComplete { result in
             let watcher = bound.value
             watcher.isReading = false

@@ -14,7 +14,9 @@ package struct RecordStore: Sendable {
     static let eventsBytesMax = 16 << 20
     /// The 400 days that reports show, and room for days that a wrong clock has added.
     private static let costLinesMax = 450
-    private static let (events, costs, versions) = ("events.jsonl", "costs.jsonl", "versions.json")
+    private static let events = "events.jsonl"
+    private static let costs = "costs.jsonl"
+    private static let versions = "versions.json"
     private static let rooms = "rooms.jsonl"
 
     private var figures: DayFiles {
@@ -69,7 +71,7 @@ package struct RecordStore: Sendable {
             if let day = line["day"]?.string.flatMap(Moment.init(date:))?.day,
                 recorded.contains(day),
                 let cost = line["cost"]?.double,
-                cost + 0.01 < records.history.days.steps[day]?[.cost] ?? 0
+                cost + 0.01 < (records.history.days.steps[day]?[.cost] ?? 0)
             {
                 return
             }

@@ -284,7 +284,8 @@ final class ScalerLoop {
         case .drain(let server, _): gossip.drain(server)
         case .forget(let server): gossip.forget(server)
         case .launch(let request, let action):
-            let (near, far) = (options.inheritedOnThisMachine, options.inherited)
+            let near = options.inheritedOnThisMachine
+            let far = options.inherited
             callProvisioner(for: action) { provisioner in
                 var request = request
                 let inherited = provisioner.launchesOnThisMachine ? near : far
@@ -328,7 +329,8 @@ final class ScalerLoop {
         node.sharedEvents = recorder.records.timeline.shared
         var status = node.status
         if status.report.isActing { status.figures = recorder.records.summary(of: node.machine) }
-        (status.policy.origin, status.edition) = (policies.origin, policies.sharing.held?.stamp)
+        status.policy.origin = policies.origin
+        status.edition = policies.sharing.held?.stamp
         status.policy.refusal = status.policy.refusal ?? policies.refusal?.reason
         publish(status)
     }
@@ -370,7 +372,8 @@ final class ScalerLoop {
     }
 
     private func save(_ state: [UInt8]) {
-        let (store, post) = (store, post)
+        let store = store
+        let post = post
         disk.runIfActive(eventLoop: loop) { try store?.save(state) }.whenComplete { result in
             switch result {
             case .success: post(.saved(failure: nil))

@@ -13,7 +13,9 @@ struct PolicyEdition: Equatable, Sendable {
     let text: String
 
     init(_ text: String, node: String, file: String, time: Int64) {
-        (self.text, self.node, self.file) = (text, node, file)
+        self.text = text
+        self.node = node
+        self.file = file
         stamp = PolicyStamp(time: time, digest: Self.digest(of: text))
     }
 

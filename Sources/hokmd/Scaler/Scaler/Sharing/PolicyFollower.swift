@@ -65,12 +65,15 @@ final class PolicyFollower {
         _ start: Start, _ options: ScalerOptions, reports: ReportStore, store: ScalerStore?,
         loop: any EventLoop, disk: NIOThreadPool, log: Logger
     ) {
-        (sharing, inForce, own, ports) = (
-            start.sharing, start.policy, options.policy, options.ports
-        )
-        (self.reports, self.store, self.loop, self.disk, self.log) = (
-            reports, store, loop, disk, log
-        )
+        sharing = start.sharing
+        inForce = start.policy
+        own = options.policy
+        ports = options.ports
+        self.reports = reports
+        self.store = store
+        self.loop = loop
+        self.disk = disk
+        self.log = log
         save()
     }
 

@@ -63,7 +63,7 @@ struct PolicySharing: Sendable {
         }
         if digest == own.digest {
             own.since = Moment(json: stored?["since"])?.milliseconds ?? own.since
-        } else if own.since > edition?.stamp.time ?? 0 {
+        } else if own.since > (edition?.stamp.time ?? 0) {
             edition = own.edition
         } else if edition?.node == own.node {
             // An older file is back. Other scalers return the edition, and a single one follows the file.
@@ -86,8 +86,10 @@ struct PolicySharing: Sendable {
     mutating func fileChanged(to text: String, at now: Moment) {
         guard text != own.text else { return }
         own.since = max(now.milliseconds, max(newestTime, edition?.stamp.time ?? 0) + 1)
-        (own.text, own.isShipped) = (text, false)
-        (edition, tenure) = (own.edition, .holding)
+        own.text = text
+        own.isShipped = false
+        edition = own.edition
+        tenure = .holding
     }
 
     /// Handles the stamps of the other scalers, and ends a loan whose holders are gone.
@@ -98,7 +100,8 @@ struct PolicySharing: Sendable {
             if stamps.contains(where: { $0 == edition?.stamp }) || now < seenAt {
                 tenure = .borrowing(now)
             } else if now - seenAt > Self.borrowedFor {
-                (edition, tenure) = (nil, .lapsed)
+                edition = nil
+                tenure = .lapsed
             }
         }
         guard let newest = stamps.max(), isNewer(newest) else { return nil }
@@ -109,7 +112,8 @@ struct PolicySharing: Sendable {
     mutating func adopt(_ other: PolicyEdition, at now: Moment) {
         guard isNewer(other.stamp) else { return }
         let isDeployed = own.since > other.stamp.time && !own.isShipped && own.text != other.text
-        (edition, tenure) = (other, isDeployed ? .borrowing(now) : .holding)
+        edition = other
+        tenure = isDeployed ? .borrowing(now) : .holding
     }
 
     /// Call this while the scaler acts and is up to date.

@@ -20,7 +20,8 @@ struct ScalingWatch: Sendable {
         }
         var newlyDraining = leaving.map(\.id).filter { !draining.contains($0) }
         let failures = launchesFailed..<machine.context.counters.launchesFailed
-        (draining, launchesFailed) = (Set(leaving.map(\.id)), failures.upperBound)
+        draining = Set(leaving.map(\.id))
+        launchesFailed = failures.upperBound
         guard machine.isActing else { return }
         let reason =
             machine.roster.lastLaunchFailure.isEmpty

@@ -55,23 +55,27 @@ extension TimelineEvent {
             guard let down = event.fields["down"] else { return nil }
             let hasCrashed = event.fields["crashed"] != nil
             let verb = hasCrashed ? "restarted after a crash" : "restarted"
-            (kind, group) = (hasCrashed ? .failure : .operator, verb)
+            kind = hasCrashed ? .failure : .operator
+            group = verb
             text = "\(event.node) \(verb), and was down for \(down)"
         case .failed:
             self = TimelineEvent(failed: event.node, rooms: rooms, at: time)
             id = event.key
         case .majorityLost, .majorityRegained:
             let verb = event.kind == .majorityLost ? "lost the majority" : "regained the majority"
-            (text, group) = ("\(event.node) \(verb)", verb)
+            text = "\(event.node) \(verb)"
+            group = verb
         case .action:
-            (kind, text) = (.operator, Self.sentence(ofAction: event))
+            kind = .operator
+            text = Self.sentence(ofAction: event)
             by = event.fields["by"] ?? event.fields["claimed"]
             isClaimed = event.fields["claimed"] != nil
         }
     }
 
     private static func sentence(ofAction event: NodeEvent) -> String {
-        let (action, subject) = (event.fields["action"] ?? "an action", event.fields["subject"])
+        let action = event.fields["action"] ?? "an action"
+        let subject = event.fields["subject"]
         switch (action, subject) {
         case ("drain", _): return "Drained \(subject ?? event.node)"
         case ("forget", let node?): return "Forgot \(node)"

@@ -52,7 +52,8 @@ enum TimelineFolding {
     }
 
     private static func sentence(of entry: Entry) -> String {
-        let (event, count) = (entry.first, entry.nodes.count)
+        let event = entry.first
+        let count = entry.nodes.count
         guard let group = event.group, count > 1 else {
             return event.change?.sentence ?? event.text
         }

@@ -8,7 +8,8 @@ enum ReleaseGuard {
     static func evaluate(
         _ planner: inout Planner, _ roster: inout Roster, _ context: inout ScalerContext
     ) {
-        let (policy, now) = (planner.engine.policy, context.now)
+        let policy = planner.engine.policy
+        let now = context.now
         guard let limits = policy.guards.release else { return }
         for (index, var record) in roster.versions.records.enumerated()
         where record.standing == .watched {

@@ -44,11 +44,16 @@ package struct VersionRecord: Equatable, Sendable {
             return giveUp("\(Int((min(rate, 1) * 100).rounded())) % of its requests fail", at: now)
         }
         if rate != nil { errorsHighSince = nil }
-        if now - readySince >= limits.watch { (standing, since) = (.trusted, now) }
+        if now - readySince >= limits.watch {
+            standing = .trusted
+            since = now
+        }
     }
 
     private mutating func giveUp(_ reason: String, at now: Moment) {
-        (standing, since, self.reason) = (.bad, now, reason)
+        standing = .bad
+        since = now
+        self.reason = reason
     }
 
     mutating func mapTimes(_ map: (Moment) -> Moment) {

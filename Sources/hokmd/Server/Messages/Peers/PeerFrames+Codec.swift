@@ -103,7 +103,8 @@ extension PeerFrame: BatchedFrame {
                 revision: try reader.varint())
         case .refused:
             let room = try RoomCode(from: &reader)
-            let (epoch, revision) = (try reader.varint(), try reader.varint())
+            let epoch = try reader.varint()
+            let revision = try reader.varint()
             guard let why = CopyRefusal(rawValue: try reader.byte()) else { throw .badValue }
             self = .refused(room, epoch: epoch, revision: revision, why)
         case .drop: self = .drop(try RoomCode(from: &reader), epoch: try reader.varint())
@@ -177,7 +178,8 @@ extension RoomCopy {
     @_lifetime(reader: copy reader)
     fileprivate init(from reader: inout WireReader) throws(WireError) {
         let room = try RoomCode(from: &reader)
-        let (epoch, revision) = (try reader.varint(), try reader.varint())
+        let epoch = try reader.varint()
+        let revision = try reader.varint()
         let age = try reader.varint()
         guard age <= revision else { throw .badValue }
         self.init(
@@ -201,7 +203,8 @@ extension RoomOffer {
     @_lifetime(reader: copy reader)
     fileprivate init(from reader: inout WireReader) throws(WireError) {
         let room = try RoomCode(from: &reader)
-        let (epoch, revision) = (try reader.varint(), try reader.varint())
+        let epoch = try reader.varint()
+        let revision = try reader.varint()
         var pair: [ServerInstance] = []
         for _ in 0..<(try reader.count(max: PeerFrame.holdersMax)) {
             pair.append(try ServerInstance(from: &reader))

@@ -93,7 +93,8 @@ extension GatewayFrame: BatchedFrame {
                 session, id: try reader.id(if: head.hasFirst), name: try reader.name(),
                 wasFull: head.hasSecond, user: kind == .seek ? nil : try SignedUser(from: &reader))
         case .seekWithPreferences:
-            let (id, name) = (try reader.id(if: head.hasFirst), try reader.name())
+            let id = try reader.id(if: head.hasFirst)
+            let name = try reader.name()
             let flags = try reader.flags(count: 2)
             guard flags[0] || flags[1] else { throw .badValue }
             self = .seek(
@@ -165,13 +166,15 @@ extension Attach {
         switch kind {
         case .create: self = .create(name: try reader.name(), try reader.options())
         case .createExtended:
-            let (name, options) = (try reader.name(), try TableOptions(whole: &reader))
+            let name = try reader.name()
+            let options = try TableOptions(whole: &reader)
             guard options.needsWholeForm else { throw .badValue }
             self = .create(name: name, options)
         case .join: self = .join(name: try reader.name(), try reader.seat())
         case .quick, .quickNew: self = .quick(name: try reader.name(), isNew: kind == .quickNew)
         case .matched:
-            let (name, (seat, players)) = (try reader.name(), try reader.seatAmongPlayers())
+            let name = try reader.name()
+            let (seat, players) = try reader.seatAmongPlayers()
             self = .matched(name: name, seat, players: players)
         case .resume:
             self = .resume(try reader.claim(room: room), version: try reader.varint())

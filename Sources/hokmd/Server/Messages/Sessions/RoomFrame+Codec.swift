@@ -134,7 +134,8 @@ extension RoomFrame: BatchedFrame {
                 position: try reader.count(max: Int(Int32.max)))
         case .matched: self = .matched(session, try reader.room(), isNew: head.hasFirst)
         case .assigned:
-            let (room, (seat, players)) = (try reader.room(), try reader.seatAmongPlayers())
+            let room = try reader.room()
+            let (seat, players) = try reader.seatAmongPlayers()
             self = .assigned(session, room, seat, players: players)
         case .echoed: self = .echoed(session, isBinary: head.hasFirst, try reader.message())
         case .paused, .output: throw .badValue

@@ -110,7 +110,8 @@ extension WireReader {
 
     @_lifetime(self: copy self)
     mutating func seatAmongPlayers() throws(WireError) -> (Seat, players: [Seat]) {
-        let (seat, isTaken) = (try seat(), try flags(count: Seat.all.count))
+        let seat = try seat()
+        let isTaken = try flags(count: Seat.all.count)
         guard let seat, isTaken[seat.index] else { throw .badValue }
         return (seat, Seat.all.filter { isTaken[$0.index] })
     }

@@ -31,13 +31,18 @@ public struct MatchOrder: Equatable, Sendable {
     public static let refBytesMax = 1_024
     public static let joinWithinRange: ClosedRange<Milliseconds> = 1_000...86_400_000
 
-    public init(seats: [Place], digest: UInt64) { (self.seats, self.digest) = (seats, digest) }
+    public init(seats: [Place], digest: UInt64) {
+        self.seats = seats
+        self.digest = digest
+    }
 
     /// The options of the match's table, which has stand-ins and no host.
     package var tableOptions: TableOptions {
         var table = TableOptions()
-        (table.target, table.turnSeconds) = (options.target, options.turnSeconds)
-        (table.houseRules, table.hasStandIn) = (options.houseRules, true)
+        table.target = options.target
+        table.turnSeconds = options.turnSeconds
+        table.houseRules = options.houseRules
+        table.hasStandIn = true
         return table
     }
 
@@ -61,7 +66,9 @@ public struct MatchRequest: Equatable, Sendable {
     public init(id: String, _ action: Action, lineage: UInt64) {
         // The ID of a match that was not ordered begins with its room.
         let named = id.hasPrefix("~") ? RoomCode(String(id.dropFirst().prefix { $0 != "-" })) : nil
-        (self.id, self.action, room) = (id, action, named ?? Self.code(of: id, after: lineage))
+        self.id = id
+        self.action = action
+        room = named ?? Self.code(of: id, after: lineage)
     }
 
     /// The code to try if another room has the present one.
@@ -116,16 +123,19 @@ extension MatchOrder {
 
     @_lifetime(reader: copy reader)
     package init(from reader: inout WireReader) throws(WireError) {
-        (options, seats) = (try TableOptions(whole: &reader), [])
+        options = try TableOptions(whole: &reader)
+        seats = []
         for _ in options.seats {
-            let (isBot, text) = (try reader.flags(count: 1)[0], try reader.user())
+            let isBot = try reader.flags(count: 1)[0]
+            let text = try reader.user()
             guard let place = isBot ? BotStrength(rawValue: text).map(Place.bot) : .user(text)
             else { throw .badValue }
             seats.append(place)
         }
         joinWithin = Milliseconds(try reader.count(max: Int(Self.joinWithinRange.upperBound)))
         let flags = try reader.flags(count: 2)
-        (onAbsence, allowsWatchers) = (flags[0] ? .forfeit : .bot, flags[1])
+        onAbsence = flags[0] ? .forfeit : .bot
+        allowsWatchers = flags[1]
         ref = try reader.bytes(max: Self.refBytesMax)
         digest = try reader.fixed()
     }

@@ -121,14 +121,19 @@ package struct MatchRecord {
             throw Fault(description: "a newer release wrote its record")
         }
         var reader = WireReader(body.span.bytes)
-        let (options, items, seeds): (TableOptions, [MatchJournal.Item], [UInt8])
+        let options: TableOptions
+        let items: [MatchJournal.Item]
+        let seeds: [UInt8]
         do throws(WireError) {
             try reader.skip(1)
             let journal = try MatchJournal(from: &reader)
-            (options, items) = (journal.options, try journal.items())
+            options = journal.options
+            items = try journal.items()
             seeds = try reader.take(reader.remaining)
         } catch { throw Fault(description: "its record is malformed") }
-        (self.result, self.room, self.options) = (result, room, options)
+        self.result = result
+        self.room = room
+        self.options = options
         try play(items, seeds: seeds[...])
         try compareWithResult()
     }
@@ -140,11 +145,11 @@ package struct MatchRecord {
 
     private mutating func play(_ items: [MatchJournal.Item], seeds: ArraySlice<UInt8>) throws(Fault)
     {
-        var (makers, seeds) = (Seat.all.map { _ in MatchJournal.Maker.player }, seeds)
+        var makers = Seat.all.map { _ in MatchJournal.Maker.player }
+        var seeds = seeds
         for item in items {
-            let (hand, moves) = (
-                hands.last?.number ?? 0, hands.last.map { $0.steps.count - 1 } ?? 0
-            )
+            let hand = hands.last?.number ?? 0
+            let moves = hands.last.map { $0.steps.count - 1 } ?? 0
             switch item {
             case .deal(let number, let hakem): try deal(number, to: hakem, seeds: &seeds)
             case .move(let move):
@@ -170,7 +175,8 @@ package struct MatchRecord {
         var bytes = result["hands"]?.array?.first { $0["hand"]?.int == number }?["seed"]?.string
             .flatMap { Hex.decode($0) }
         if bytes == nil {
-            (bytes, seeds) = (Array(seeds.prefix(Seed.byteCount)), seeds.dropFirst(Seed.byteCount))
+            bytes = Array(seeds.prefix(Seed.byteCount))
+            seeds = seeds.dropFirst(Seed.byteCount)
         }
         // A hand without a result was dealt anew, to the same hakem.
         let due = hands.last.map { last in

@@ -21,7 +21,8 @@ struct ClusterStatus {
     private(set) var lostAt: [ServerInstance: Milliseconds] = [:]
 
     init(own: ServerInstance, replicas: Int, wasSingleNode: Bool) {
-        (self.own, map) = (own, ServerMap(replicas: replicas))
+        self.own = own
+        map = ServerMap(replicas: replicas)
         history = ViewHistory(wasSingleNode: wasSingleNode)
     }
 

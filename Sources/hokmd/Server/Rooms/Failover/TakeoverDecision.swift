@@ -26,7 +26,8 @@ enum TakeoverDecision {
         on takeover: Takeover, for code: RoomCode, of takeovers: Takeovers, ownCopy: RoomOffer?,
         ownTombstone: @autoclosure () -> Tombstone, in cluster: ClusterStatus
     ) {
-        let (own, map) = (cluster.own, cluster.map)
+        let own = cluster.own
+        let map = cluster.map
         let hasAllOffers = takeovers.hasAllOffers(in: map, at: own)
         // Sorted, because equal inputs must give equal effects.
         let candidates =
@@ -103,7 +104,7 @@ enum TakeoverDecision {
             guard let holders = map.holders(of: offer.room, in: number) else { return true }
             return !holders.isEmpty
                 && !holders.contains {
-                    map.contains($0) && tombstones[$0]?.forgottenThrough ?? 0 < number
+                    map.contains($0) && (tombstones[$0]?.forgottenThrough ?? 0) < number
                 }
         }
     }

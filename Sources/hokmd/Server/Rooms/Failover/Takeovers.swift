@@ -25,7 +25,8 @@ struct Takeovers {
     static let perTurnMax = 32
 
     init(_ settings: RoomSettings, store: StoreClient) {
-        (self.settings, self.store) = (settings, store)
+        self.settings = settings
+        self.store = store
     }
 
     /// Sorted, because equal inputs must give equal effects.
@@ -167,7 +168,8 @@ struct Takeovers {
         _ cluster: ClusterStatus, in turn: inout RoomsTurn
     ) -> [Takeover.WaitingFrame] {
         guard let takeover = pending[code] else { return [] }
-        let (own, map) = (cluster.own, cluster.map)
+        let own = cluster.own
+        let map = cluster.map
         func start(_ room: Room, formerHolders: [ServerInstance]) -> [Takeover.WaitingFrame] {
             invariant(room.state.code == code, "a record is that of its room")
             let replication = RoomReplication(

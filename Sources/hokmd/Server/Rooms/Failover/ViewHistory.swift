@@ -50,7 +50,8 @@ struct ViewHistory {
             return
         }
         guard missingSince == nil || missing.upperBound > awaitedView else { return }
-        (missingSince, awaitedView) = (missingSince ?? now, missing.upperBound)
+        missingSince = missingSince ?? now
+        awaitedView = missing.upperBound
         awaitedUntil = now + RoomSettings.historyAwaitedMax
     }
 
@@ -71,7 +72,9 @@ struct ViewHistory {
     /// Whether the room may have been lost: all its holders left before others had it, and one of
     /// them left so recently that it is still waited for. While views are missing, this is assumed.
     func mayHaveLost(_ room: RoomCode, in cluster: ClusterStatus, now: Milliseconds) -> Bool {
-        let (map, own, replication) = (cluster.map, cluster.own, cluster.replicated)
+        let map = cluster.map
+        let own = cluster.own
+        let replication = cluster.replicated
         // No server may have the missing views any more, so the wait for them is limited.
         let ignoresMissing =
             missingSince.map { $0 + RoomSettings.newestCopyWaitMax <= now } ?? true

@@ -109,7 +109,8 @@ public struct Lobby {
                 placement.markFull(owner)
             }
             var player = reservation.player
-            (player.gateway, player.preferences) = (gateway, preferences)
+            player.gateway = gateway
+            player.preferences = preferences
             player.id = id
             if id != nil { player.position = nil }
             let place = waiting.firstIndex { $0.ticket > player.ticket } ?? waiting.endIndex
@@ -157,7 +158,12 @@ public struct Lobby {
 
     /// Closes the lobby because another server has it now. The waiting players ask there.
     public mutating func close() -> [LobbyEffect] {
-        defer { (waiting, vacancies, reservations, tables) = ([], [:], [:], OpenTables()) }
+        defer {
+            waiting = []
+            vacancies = [:]
+            reservations = [:]
+            tables = OpenTables()
+        }
         return waiting.map { LobbyEffect($0.gateway, .moved($0.session)) }
     }
 
@@ -195,7 +201,10 @@ public struct Lobby {
             var vacancy =
                 vacancies[room]
                 ?? Vacancy(owner: owner(of: room), isShort: player.preferences.isShort)
-            if tables[room]?.table.isRunning == true { (vacancy.free, vacancy.isOpen) = (0, true) }
+            if tables[room]?.table.isRunning == true {
+                vacancy.free = 0
+                vacancy.isOpen = true
+            }
             vacancy.reserved += 1
             vacancies[room] = vacancy
             reservations[player.session] = Reservation(room: room, player: player)
@@ -215,7 +224,8 @@ public struct Lobby {
         for player: WaitingPlayer, using generator: inout some RandomNumberGenerator
     ) -> RoomCode? {
         guard placement.hasSeats else { return nil }
-        let (region, preferences) = (player.region, player.preferences)
+        let region = player.region
+        let preferences = player.preferences
         let required = !region.isEmpty && placement.hasSeats(in: region) ? region : nil
         guard
             let best = waitingRoom(for: preferences, in: required)
@@ -244,7 +254,7 @@ public struct Lobby {
         guard preferences.acceptsRunning else { return nil }
         return tables.best(1) { entry in
             let table = entry.table
-            return table.isRunning && table.seats > vacancies[table.code]?.reserved ?? 0
+            return table.isRunning && table.seats > (vacancies[table.code]?.reserved ?? 0)
                 && preferences.accepts(target: table.target)
                 && (region == nil || placement.region(of: entry.owner) == region)
                 && isReachable(entry)

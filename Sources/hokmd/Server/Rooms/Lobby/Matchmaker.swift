@@ -91,9 +91,11 @@ struct Matchmaker {
             gateway: gateway, session: session, region: region, user: user, since: now,
             ticket: lastTicket, digest: Revocations.digest(of: user.id))
         if let former, former.user.pool == user.pool {
-            (seeker.since, seeker.ticket) = (former.since, former.ticket)
+            seeker.since = former.since
+            seeker.ticket = former.ticket
         }
-        (waiting[session], sessions[Array(user.id.utf8)]) = (seeker, session)
+        waiting[session] = seeker
+        sessions[Array(user.id.utf8)] = session
         nextDeadline = nextDeadline ?? now + Self.interval
         // Users are not seated in order, so the position is not updated.
         return effects + [LobbyEffect(gateway, .queued(session, id: id, position: waiting.count))]
@@ -121,7 +123,12 @@ struct Matchmaker {
 
     /// Empties the queue because another server has the lobby now. The users ask there.
     mutating func close() -> [LobbyEffect] {
-        defer { (waiting, sessions, assignments, nextDeadline) = ([:], [:], [:], nil) }
+        defer {
+            waiting = [:]
+            sessions = [:]
+            assignments = [:]
+            nextDeadline = nil
+        }
         matches = PoolMatches()
         return queue.map { LobbyEffect($0.gateway, .moved($0.session)) }
     }

@@ -57,7 +57,9 @@ enum Pairing {
         let name: String
 
         init(_ user: SignedUser, name: String) {
-            (pool, settings, self.name) = (user.pool ?? "", user.poolSettings, name)
+            pool = user.pool ?? ""
+            settings = user.poolSettings
+            self.name = name
         }
     }
 
@@ -120,7 +122,8 @@ enum Pairing {
             let waited = now - side.since
             let isOverdue = waited >= botsAfter
             let range = isOverdue ? .max : UInt(firstRange + rangePerSecond * Int(waited) / 1_000)
-            var (chosen, free) = ([index], settings.options.houseRules.players - side.size)
+            var chosen = [index]
+            var free = settings.options.houseRules.players - side.size
             for other in ladder.neighbours(of: index, within: min(range, widest)).prefix(
                 candidatesMax)
             {

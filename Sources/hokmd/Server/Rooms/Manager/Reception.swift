@@ -17,7 +17,9 @@ struct Reception {
     private static let vanishedMax = 16_384
 
     init(_ settings: RoomSettings, store: StoreClient, newSecret: @escaping @Sendable () -> Seed) {
-        (self.settings, self.store, self.newSecret) = (settings, store, newSecret)
+        self.settings = settings
+        self.store = store
+        self.newSecret = newSecret
     }
 
     /// Handles a session that attaches to a room which this server owns.
@@ -117,7 +119,8 @@ struct Reception {
             }
             var quick = TableOptions()
             if preferences.isShort { quick.target = QuickPreferences.shortTarget }
-            (quick.isPublic, quick.hasStandIn) = (true, arrival.level > 1)
+            quick.isPublic = true
+            quick.hasStandIn = arrival.level > 1
             quick.botsAfterSeconds = RoomSettings.quickBotsAfterSeconds
             open(code, quick, &rooms, cluster, in: &turn)
         case .matched(_, _, let players):

@@ -12,7 +12,8 @@ struct RoomGauges: Equatable {
         unreplicated = running.replication.hasSuccessor ? 0 : 1
         spectators = running.room.state.audience.spectatorCount
         if running.isPauseAnnounced {
-            (paused, pausedPlayers) = (1, running.room.state.players.count)
+            paused = 1
+            pausedPlayers = running.room.state.players.count
         }
     }
 

@@ -33,7 +33,8 @@ public struct RoomManager {
         settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance, store: StoreClient,
         wasSingleNode: Bool = false, seed: UInt64, newSecret: @escaping @Sendable () -> Game.Seed
     ) {
-        (self.settings, self.store) = (settings, store)
+        self.settings = settings
+        self.store = store
         turn = RoomsTurn(tokens: TokenIssuer(sealer: tokens))
         cluster = ClusterStatus(
             own: instance, replicas: settings.replicas, wasSingleNode: wasSingleNode)
@@ -169,7 +170,9 @@ public struct RoomManager {
         if isParked { guard case .tombstoneRequested = frame else { return } }
         switch frame {
         case .copy(let copy):
-            let (room, epoch, revision) = (copy.room, copy.epoch, copy.revision)
+            let room = copy.room
+            let epoch = copy.epoch
+            let revision = copy.revision
             guard let reason = copies.accept(copy, from: peer, cluster, in: &turn) else {
                 return turn.send(.copied(room, epoch: epoch, revision: revision), to: peer)
             }
@@ -243,7 +246,8 @@ public struct RoomManager {
     // MARK: Views and takeovers
 
     mutating func update(seesMajority: Bool, silent: Set<NodeID> = []) {
-        (cluster.seesMajority, cluster.silent) = (seesMajority, silent)
+        cluster.seesMajority = seesMajority
+        cluster.silent = silent
     }
 
     /// Servers that drain need not keep copies that are possibly stale.
@@ -260,7 +264,8 @@ public struct RoomManager {
         guard view.number > map.number, !isParked || holdsNothing
         else { return }
         turn.advance(to: now)
-        let (previous, before) = (map.number, map.servers)
+        let previous = map.number
+        let before = map.servers
         cluster.install(view, now: turn.now)
         store.installed(cluster, now: turn.now)
         let interrupted = takeovers.interrupt()

@@ -31,7 +31,8 @@ struct RunningRooms {
 
     /// - Parameter seed: for the bots' random choices; no secret depends on it.
     init(store: StoreClient, seed: UInt64) {
-        (self.store, generator) = (store, SplitMix64(seed: seed))
+        self.store = store
+        generator = SplitMix64(seed: seed)
     }
 
     subscript(code: RoomCode) -> ReplicatedRoom? { all[code] }

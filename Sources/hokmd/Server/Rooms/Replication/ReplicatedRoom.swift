@@ -30,7 +30,9 @@ final class ReplicatedRoom {
     var matches = MatchTally()
 
     init(_ room: Room, _ replication: RoomReplication) {
-        (code, self.room, self.replication) = (room.state.code, room, replication)
+        code = room.state.code
+        self.room = room
+        self.replication = replication
     }
 
     /// Since when the game has been paused because a copy, a record or a result is unacknowledged.

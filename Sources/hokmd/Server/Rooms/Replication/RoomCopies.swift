@@ -26,7 +26,8 @@ struct RoomCopies {
         _ copy: RoomCopy, from owner: ServerInstance, _ cluster: ClusterStatus,
         in turn: inout RoomsTurn
     ) -> CopyRefusal? {
-        let (old, map) = (held[copy.room], cluster.map)
+        let old = held[copy.room]
+        let map = cluster.map
         let isKnown = old?.epoch == copy.epoch && old?.validated == map.number
         let holders = (isKnown ? old?.holders : nil) ?? map.holders(of: copy.room)
         // An owner that missed a view since the epoch began would not know of a takeover in it.
@@ -59,7 +60,7 @@ struct RoomCopies {
     /// Handles the news that a room has committed in this epoch, or has ended.
     mutating func drop(_ room: RoomCode, through epoch: UInt64, now: Milliseconds) {
         // Servers that were cut off may still offer older copies, also of a room that has ended.
-        if epoch > superseded.epoch(of: room) ?? 0 {
+        if epoch > (superseded.epoch(of: room) ?? 0) {
             superseded.add(room, epoch: epoch - 1, at: now)
         }
         guard let copy = held[room], copy.epoch <= epoch else { return }

@@ -67,7 +67,8 @@ struct RoomReplication {
     ) {
         let holders = cluster.map.holders(of: code)
         invariant(holders.first == cluster.own, "only its owner runs a room")
-        (epoch, self.holders) = (cluster.map.number, holders)
+        epoch = cluster.map.number
+        self.holders = holders
         self.awaited = awaited
         self.formerHolders = formerHolders.subtracting(holders)
         self.committed = committed

@@ -21,7 +21,8 @@ struct Bots {
     private let thinking: ClosedRange<Milliseconds>
 
     init(_ settings: RoomSettings, fillAt: Milliseconds?) {
-        (strength, thinking) = (settings.botStrength, settings.botThinkMilliseconds)
+        strength = settings.botStrength
+        thinking = settings.botThinkMilliseconds
         self.fillAt = fillAt
     }
 
@@ -124,7 +125,8 @@ struct Bots {
     ) {
         let view = room.table.view(for: .seat(turn.seat))
         guard let move = Bot(strength).choose(view, using: &generator) else {
-            return room.brokenRule = "the seat on turn has a move"
+            room.brokenRule = "the seat on turn has a move"
+            return
         }
         make(move, by: turn.seat, as: maker, in: &room)
     }

@@ -31,7 +31,9 @@ struct Occupancy {
     /// - Returns: whether a disconnected player has stopped being present.
     mutating func update(_ position: borrowing Position, now: Milliseconds) -> Bool {
         let isDue = deadline ?? .max <= now
-        (seats, present, deadline) = (0, 0, nil)
+        seats = 0
+        present = 0
+        deadline = nil
         for index in offlineSince.indices {
             let isPlayer = position.seats[index]?.isBot == false
             if isPlayer { seats += 1 }

@@ -26,7 +26,10 @@ struct Room {
     private var invariants = RoomInvariants()
 
     init(state: RoomState, bots: Bots, expiry: RoomExpiry, occupancy: Occupancy) {
-        (self.state, self.bots, self.expiry, self.occupancy) = (state, bots, expiry, occupancy)
+        self.state = state
+        self.bots = bots
+        self.expiry = expiry
+        self.occupancy = occupancy
         hasEnded = state.duty == .remove
     }
 
@@ -168,7 +171,8 @@ struct Room {
         guard let rule = invariants.brokenRule(in: state) else { return true }
         invariant(false, rule)
         effects.append(.brokeInvariant(state.code, rule: "\(rule)"))
-        (state, hasEnded) = (invariants.remains(of: state), false)
+        state = invariants.remains(of: state)
+        hasEnded = false
         finish(reportsResults: false, using: &generator, effects: &effects)
         return false
     }

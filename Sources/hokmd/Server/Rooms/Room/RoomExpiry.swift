@@ -14,12 +14,13 @@ struct RoomExpiry {
             overSince = overSince ?? room.now
         }
         if !room.audience.isEmpty {
-            (desertedSince, wasBarelyPlayed) = (nil, false)
+            desertedSince = nil
+            wasBarelyPlayed = false
         } else if desertedSince == nil {
             desertedSince = room.now
             // Decided now, because bots may play on for the absent players.
             wasBarelyPlayed =
-                room.position.handNumber <= 1 && room.position.company?.match ?? 1 == 1
+                room.position.handNumber <= 1 && (room.position.company?.match ?? 1) == 1
         }
     }
 

@@ -11,7 +11,8 @@ struct RoomInvariants {
 
     mutating func begin(_ room: borrowing RoomState) {
         version = room.table.version
-        (eventCount, owedResult) = (room.site?.unstored.count ?? 0, room.site?.sheet != nil)
+        eventCount = room.site?.unstored.count ?? 0
+        owedResult = room.site?.sheet != nil
     }
 
     /// Returns the first rule that the room breaks.
@@ -31,7 +32,7 @@ struct RoomInvariants {
             return "only the session of a seat gets its cards"
         }
         guard let places = room.site?.sheet?.places.count else {
-            let isRecorded = !owedResult || room.site?.unstored.count ?? 0 > eventCount
+            let isRecorded = !owedResult || (room.site?.unstored.count ?? 0) > eventCount
             return isRecorded ? nil : "a match ends with a result"
         }
         guard places == room.position.seatCount else { return "a result has each seat" }

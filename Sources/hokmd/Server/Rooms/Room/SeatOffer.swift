@@ -27,7 +27,8 @@ struct SeatOffer: Equatable {
         }
         guard hasSeats else { return }
         hand = room.position.isWaiting ? 0 : room.position.handNumber
-        (target, latestPlayer) = (room.options.target, room.players.latestNumber)
+        target = room.options.target
+        latestPlayer = room.players.latestNumber
     }
 
     var hasSeats: Bool { freeSeats + lateSeats > 0 }

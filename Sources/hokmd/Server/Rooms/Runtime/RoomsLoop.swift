@@ -90,7 +90,8 @@ final class RoomsLoop {
     }
 
     private func logParking() {
-        let (rooms, storage) = (server.manager.copyCount, server.storageStatus)
+        let rooms = server.manager.copyCount
+        let storage = server.storageStatus
         let names = storage.replicas.map(gossip.snapshot.name(of:)).joined(separator: ",")
         guard rooms > 0, server.manager.isParked else { return }
         if !names.isEmpty, server.hasParked {
@@ -111,7 +112,8 @@ final class RoomsLoop {
                     reason: hub.lastFailure(of: node).map { "\($0)" })
             }
             + awaited.balancers.map { MissingLink(server: $0, isDialled: true, reason: nil) }
-        let (manager, gauges) = (server.manager, server.manager.rooms.gauges)
+        let manager = server.manager
+        let gauges = server.manager.rooms.gauges
         return RoomsTotals(
             counters: manager.counters, rooms: manager.roomCount,
             unreplicatedRooms: gauges.unreplicated, pausedRooms: gauges.paused,
@@ -185,7 +187,8 @@ final class RoomsLoop {
         for case .announcement(let bytes, _) in update.events {
             if let text = String(validating: bytes, as: UTF8.self) { announce(text) }
         }
-        let (snapshot, own) = (update.snapshot, update.snapshot.own)
+        let snapshot = update.snapshot
+        let own = update.snapshot.own
         run { $0.updateOwnRecord(instance: own.instance, state: own.state, now: $1) }
         if update.keyring != keyring {
             keyring = update.keyring

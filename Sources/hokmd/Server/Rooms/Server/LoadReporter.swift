@@ -121,7 +121,8 @@ struct LoadReporter {
         let weight = role?.reportedWeight(usual: settings.weight) ?? settings.weight
         var load = NodeReport.Load(
             players: players, capacity: capacity, weight: weight &* weightFactor)
-        (load.role, load.isOverloaded) = (role, isOverloaded)
+        load.role = role
+        load.isOverloaded = isOverloaded
         return load
     }
 
@@ -130,7 +131,8 @@ struct LoadReporter {
         load.rooms = manager.roomCount
         load.unreplicatedRooms = manager.rooms.gauges.unreplicated
         load.pausedRooms = manager.rooms.gauges.paused
-        (load.queue, load.tables) = (lobby.queueLength, lobby.listing)
+        load.queue = lobby.queueLength
+        load.tables = lobby.listing
         load.statuses = forwarded
         if let ownReport { load.statuses[manager.instance.id] = ownReport.status }
         return load

@@ -117,7 +117,8 @@ public struct RoomServer {
         roster: ServerRoster = ServerRoster(), now: Milliseconds
     ) {
         store.update(roster, in: manager.map.view)
-        (self.balancers, gateways.regions) = (balancers, regions)
+        self.balancers = balancers
+        gateways.regions = regions
         if seesMajority != manager.cluster.seesMajority { store.majorityChanged() }
         manager.update(seesMajority: seesMajority, silent: roster.silent)
         if draining != manager.cluster.draining {

@@ -60,7 +60,8 @@ public enum MatchJSON {
 
     /// A match that has no result.
     static func open(_ room: borrowing RoomState) -> [UInt8] {
-        let (pool, seats) = (pool(of: room.matchNumber, in: room), seats(places(of: room)))
+        let pool = pool(of: room.matchNumber, in: room)
+        let seats = seats(places(of: room))
         let ref = room.site?.placed?.order.ref ?? []
         return object(id: id(of: room), room: room.code, state: state(of: room), ref: ref) {
             $0.member("pool", encoding: pool)
@@ -100,7 +101,8 @@ public enum MatchJSON {
 
     /// The store's entry for an event of a room.
     static func entry(for event: SiteEvent, in room: borrowing RoomState) -> SiteEntry {
-        let (placed, code) = (room.site?.placed, room.code)
+        let placed = room.site?.placed
+        let code = room.code
         let ref = placed?.order.ref ?? []
         func origin(_ match: Int) -> String { Self.origin(match, in: room) }
         func id(_ match: Int) -> String { Self.id(of: room, match: match) }

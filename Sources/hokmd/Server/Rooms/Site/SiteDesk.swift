@@ -140,7 +140,8 @@ struct SiteDesk {
 
     /// Continues with what the store has for the match.
     private mutating func decide(_ query: Query, stored: SiteEntry?, _ manager: inout RoomManager) {
-        let (request, code) = (query.request, query.request.room)
+        let request = query.request
+        let code = query.request.room
         if case .order(let order) = request.action, let stored, stored.digest != order.digest {
             return answer(query, .conflict(Self.otherOrder))
         }
@@ -201,7 +202,8 @@ struct SiteDesk {
     private mutating func endIfLost(
         _ stored: SiteEntry, for query: Query, _ manager: inout RoomManager
     ) {
-        let (code, bytes) = (query.request.room, stored.data)
+        let code = query.request.room
+        let bytes = stored.data
         var reader = WireReader(bytes.span.bytes)
         // A room is only lost with a server, and so in a later view.
         guard missing.hasWaited(for: stored.key, now: manager.turn.now), query.absentIn != nil,
@@ -234,7 +236,8 @@ private struct MissingOrders {
     mutating func hasWaited(for id: String, now: Milliseconds) -> Bool {
         let wait = RoomSettings.newestCopyWaitMax
         if sweptAt + wait <= now {
-            (seen, sweptAt) = (seen.filter { $0.value.latest + wait > now }, now)
+            seen = seen.filter { $0.value.latest + wait > now }
+            sweptAt = now
         }
         let first = seen[id]?.first ?? now
         seen[id] = (first, now)

@@ -73,7 +73,8 @@ struct PrimaryConnection<Purpose> {
         if next == nil { waitingSince = waitingSince ?? now }
         if deadline <= now { isStalled = true }
         guard next != session else { return false }
-        (session, unanswered) = (next, [])
+        session = next
+        unanswered = []
         for index in peers.indices {
             peers[index].frames.removeAll { if case .command = $0 { true } else { false } }
         }
@@ -83,7 +84,8 @@ struct PrimaryConnection<Purpose> {
     /// Does nothing without a session.
     mutating func send(_ command: StoreCommand, for purpose: Purpose, now: Milliseconds) {
         guard let session else { return }
-        (lastNumber, waitingSince) = (lastNumber + 1, waitingSince ?? now)
+        lastNumber += 1
+        waitingSince = waitingSince ?? now
         unanswered.append((lastNumber, purpose, now))
         send(.command(lastNumber, command), on: session.link)
     }
@@ -102,7 +104,7 @@ struct PrimaryConnection<Purpose> {
         switch frame {
         case .primary(let state):
             peers[index].primaryIn = view
-            if view >= session?.view ?? 0 { primary = state }
+            if view >= (session?.view ?? 0) { primary = state }
         case .relayed(let node, let message):
             guard let target = peers.last(where: { $0.node == node }) else { break }
             send(.relayed(peer: peers[index].node, message), on: target.link)

@@ -18,7 +18,10 @@ struct RoomLease {
 
     /// Does nothing if the lease applies already.
     mutating func begin(now: Milliseconds) {
-        if deadline == nil { (end, deadline) = (now + Self.duration, now + Self.renewalInterval) }
+        if deadline == nil {
+            end = now + Self.duration
+            deadline = now + Self.renewalInterval
+        }
     }
 
     mutating func loseMajority() { isSteady = false }
@@ -28,6 +31,7 @@ struct RoomLease {
     mutating func renew(seesMajority: Bool, now: Milliseconds) {
         guard let due = deadline, due <= now else { return }
         if isSteady, seesMajority, now - due < Self.renewalInterval { end = now + Self.duration }
-        (isSteady, deadline) = (seesMajority, now + Self.renewalInterval)
+        isSteady = seesMajority
+        deadline = now + Self.renewalInterval
     }
 }

@@ -78,7 +78,8 @@ struct RoomSaver {
                     isExact: wantsExact(running))
             else { continue }
             let event = content.event.flatMap { MatchJSON.entry(for: $0, in: running.room.state) }
-            let (code, instance) = (running.code, running.room.state.instance)
+            let code = running.code
+            let instance = running.room.state.instance
             var command = StoreCommand.remove(code.id, instance: instance, event)
             if !running.room.hasEnded, durability != .off {
                 guard let record = running.committedRecord(at: turn.now) else { continue }

@@ -48,7 +48,8 @@ final class StoreClient {
     private static let flushTimeMax: Milliseconds = 2_000
 
     init(_ settings: RoomSettings) {
-        (self.settings, saver) = (settings, RoomSaver(settings.durability))
+        self.settings = settings
+        saver = RoomSaver(settings.durability)
     }
 
     var isIdle: Bool { lookUps.isEmpty }
@@ -67,7 +68,8 @@ final class StoreClient {
             status.replicas = replicas
         }
         status.heldRooms = stored.unproven.isEmpty ? 0 : stored.orphans.count
-        (status.unprovenServers, status.isLeaseOver) = (stored.unproven, saver.policy.isLeaseOver)
+        status.unprovenServers = stored.unproven
+        status.isLeaseOver = saver.policy.isLeaseOver
         return status
     }
 
@@ -79,11 +81,15 @@ final class StoreClient {
     }
 
     func installed(_ cluster: ClusterStatus, now: Milliseconds) {
-        (stored, needsReview) = (StoredRooms(), true)
+        stored = StoredRooms()
+        needsReview = true
         guard let view = cluster.map.view else { return }
         absent.install(view, now: now)
         hasReplicas = view.store?.replicas.isEmpty == false
-        guard hasReplicas else { return lease = RoomLease() }
+        guard hasReplicas else {
+            lease = RoomLease()
+            return
+        }
         // No view can be chosen without the only voter, so that node needs no lease.
         if view.voters.members.map(\.node) == [cluster.own.id] {
             lease = RoomLease()
@@ -151,7 +157,8 @@ final class StoreClient {
     }
 
     private func saved(_ save: RoomSaver.Save, _ reply: StoreReply, _ manager: inout RoomManager) {
-        let (running, now) = (save.running, manager.turn.now)
+        let running = save.running
+        let now = manager.turn.now
         guard reply == .done || running.room.hasEnded else {
             // The store has another room with this code, or another outcome of this match.
             connection.send(
@@ -204,7 +211,8 @@ final class StoreClient {
 
     private func beginSession(_ manager: inout RoomManager) {
         let now = manager.turn.now
-        (stored, hasFlushed) = (StoredRooms(), false)
+        stored = StoredRooms()
+        hasFlushed = false
         saver.startOver()
         guard !manager.isParked else {
             return connection.send(.stopped(manager.instance), for: .stop, now: now)
@@ -245,9 +253,8 @@ final class StoreClient {
 
     func park(_ manager: inout RoomManager) {
         guard stop == .running else { return }
-        (stop, needsReview) = (
-            hasReplicas ? .flushing(until: manager.turn.now + Self.flushTimeMax) : .over, true
-        )
+        stop = hasReplicas ? .flushing(until: manager.turn.now + Self.flushTimeMax) : .over
+        needsReview = true
     }
 
     /// A server that the view lists as draining may stop when it holds no room. One that it does not list may

@@ -128,7 +128,7 @@ struct StoreGate {
         }
         if unstored == nil, hasEvent || demand.isExact != mayBeExact { isDue = true }
         // The successors' copy must show that this revision is owed.
-        if isDue, revision ?? 0 == room.audience.revision {
+        if isDue, (revision ?? 0) == room.audience.revision {
             room.audience.markChanged()
             room.audience.closeRevision()
         }

@@ -45,7 +45,9 @@ extension PrimaryState: WireValue {
 
     @_lifetime(reader: copy reader)
     package init(from reader: inout WireReader) throws(WireError) {
-        (isStopping, isFlushed, isFull) = try (reader.next(), reader.next(), reader.next())
+        isStopping = try reader.next()
+        isFlushed = try reader.next()
+        isFull = try reader.next()
     }
 }
 

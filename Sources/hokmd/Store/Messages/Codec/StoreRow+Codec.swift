@@ -55,8 +55,10 @@ extension StoreHeader: WireValue {
 
     @_lifetime(reader: copy reader)
     package init(from reader: inout WireReader) throws(WireError) {
-        (time, scheduleLead) = try (reader.next(), reader.next())
-        (owesUntil, stopped) = try (reader.next(), reader.next())
+        time = try reader.next()
+        scheduleLead = try reader.next()
+        owesUntil = try reader.next()
+        stopped = try reader.next()
     }
 }
 

@@ -53,7 +53,8 @@ public struct DiskState: Equatable, Sendable {
     public var isDamaged: Bool
 
     public init(position: StorePosition? = nil, isDamaged: Bool = false) {
-        (self.position, self.isDamaged) = (position, isDamaged)
+        self.position = position
+        self.isDamaged = isDamaged
     }
 }
 
@@ -80,7 +81,10 @@ public struct StorePosition: Hashable, Sendable {
     public var stamp: UInt64
 
     public init(lineage: UInt64, view: UInt64, number: UInt64, stamp: UInt64) {
-        (self.lineage, self.view, self.number, self.stamp) = (lineage, view, number, stamp)
+        self.lineage = lineage
+        self.view = view
+        self.number = number
+        self.stamp = stamp
     }
 
     package func isNewer(than other: StorePosition?) -> Bool {
@@ -100,7 +104,9 @@ public struct StoreBatch: Equatable, Sendable {
     package static let bytesMax = 224 << 10
 
     public init(base: StorePosition?, position: StorePosition, rows: [StoreRow]) {
-        (self.base, self.position, self.rows) = (base, position, rows)
+        self.base = base
+        self.position = position
+        self.rows = rows
     }
 
     /// At least the size of the encoded batch.

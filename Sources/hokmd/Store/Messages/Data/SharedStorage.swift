@@ -31,7 +31,8 @@ public struct DatabaseOwner: Equatable, Sendable {
     public var view: UInt64
 
     public init(lineage: UInt64 = 0, view: UInt64 = 0) {
-        (self.lineage, self.view) = (lineage, view)
+        self.lineage = lineage
+        self.view = view
     }
 }
 
@@ -41,6 +42,7 @@ public struct DatabaseState: Equatable, Sendable {
     public var position: StorePosition?
 
     public init(owner: DatabaseOwner, position: StorePosition?) {
-        (self.owner, self.position) = (owner, position)
+        self.owner = owner
+        self.position = position
     }
 }

@@ -43,9 +43,16 @@ public struct SiteEntry: Equatable, Sendable {
         key: String, event: WebhookEvent?, webhookID: String, room: RoomID?, digest: UInt64,
         fingerprint: UInt64, time: UInt64, ref: [UInt8], data: [UInt8]
     ) {
-        (self.key, self.event, self.webhookID, self.room) = (key, event, webhookID, room)
-        (self.digest, self.fingerprint, self.ref, self.data) = (digest, fingerprint, ref, data)
-        (self.time, timestamp) = (time, time)
+        self.key = key
+        self.event = event
+        self.webhookID = webhookID
+        self.room = room
+        self.digest = digest
+        self.fingerprint = fingerprint
+        self.ref = ref
+        self.data = data
+        self.time = time
+        timestamp = time
     }
 
     /// An event that is no result.
@@ -138,9 +145,12 @@ extension SiteEntry {
         event = type == 0 ? nil : WebhookEvent.allCases[type - 1]
         webhookID = try reader.text(maxBytes: Self.keyBytesMax)
         let flags = try reader.bits(count: 2)
-        (room, isDelivered) = (flags[0] ? try RoomID(from: &reader) : nil, flags[1])
-        (digest, fingerprint) = (try reader.fixed(), try reader.fixed())
-        (time, timestamp) = (try reader.seconds(), try reader.seconds())
+        room = flags[0] ? try RoomID(from: &reader) : nil
+        isDelivered = flags[1]
+        digest = try reader.fixed()
+        fingerprint = try reader.fixed()
+        time = try reader.seconds()
+        timestamp = try reader.seconds()
         ref = try reader.bytes(max: Self.dataBytesMax)
         data = try reader.bytes(max: Self.dataBytesMax)
     }

@@ -72,8 +72,11 @@ public struct SavedRoom: Equatable, Sendable {
 
     public init(instance: UInt64, revision: UInt64, isExact: Bool, savedAt: UInt64, record: [UInt8])
     {
-        (self.instance, self.revision, self.isExact) = (instance, revision, isExact)
-        (self.savedAt, self.record) = (savedAt, record)
+        self.instance = instance
+        self.revision = revision
+        self.isExact = isExact
+        self.savedAt = savedAt
+        self.record = record
     }
 }
 
@@ -87,7 +90,9 @@ public struct Revocation: Codable, Equatable, Sendable {
     public var storedAt: Milliseconds
 
     public init(user: UInt64, time: UInt64, storedAt: Milliseconds = 0) {
-        (self.user, self.time, self.storedAt) = (user, time, storedAt)
+        self.user = user
+        self.time = time
+        self.storedAt = storedAt
     }
 }
 
@@ -116,7 +121,10 @@ public struct StoredEntry: Equatable, Sendable {
     public init(
         _ entry: SiteEntry, storedAt: Milliseconds, due: Milliseconds?, waited: Milliseconds = 0
     ) {
-        (self.entry, self.storedAt, self.due, self.waited) = (entry, storedAt, due, waited)
+        self.entry = entry
+        self.storedAt = storedAt
+        self.due = due
+        self.waited = waited
     }
 
     /// Whether the site has not accepted the event, and it is no longer retried.
@@ -135,8 +143,11 @@ extension SiteEntry {
     /// since, so its ID stays used, and the site gets no second result.
     public var withUnknownResult: SiteEntry {
         var entry = self
-        (entry.event, entry.isDelivered) = (.matchEnded, true)
-        (entry.data, entry.ref, entry.fingerprint) = ([], [], 0)
+        entry.event = .matchEnded
+        entry.isDelivered = true
+        entry.data = []
+        entry.ref = []
+        entry.fingerprint = 0
         return entry
     }
 

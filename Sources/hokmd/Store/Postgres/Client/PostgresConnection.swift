@@ -29,13 +29,16 @@ final class PostgresConnection {
         let library = try LibPQ.shared.get()
         let fixed = [("dbname", url.secret), ("client_encoding", "UTF8")]
         let options = Self.defaults + Self.certificateDefault + fixed
-        let (names, values) = (options.map { strdup($0.0) }, options.map { strdup($0.1) })
+        let names = options.map { strdup($0.0) }
+        let values = options.map { strdup($0.1) }
         defer { for text in names + values { free(text) } }
         guard
             let handle = library.connectdbParams(
                 names.map { LibPQ.Text($0) } + [nil], values.map { LibPQ.Text($0) } + [nil], 1)
         else { throw StoreFailure("libpq is out of memory") }
-        (self.library, self.handle, self.timeLimit) = (library, handle, timeLimit)
+        self.library = library
+        self.handle = handle
+        self.timeLimit = timeLimit
         guard library.status(handle) == LibPQ.connectionOK, library.setnonblocking(handle, 1) == 0
         else { throw failure }
         // If its wait for a synchronous standby is cancelled, a commit succeeds with only a warning.

@@ -30,7 +30,9 @@ package struct PostgresURL: Sendable, CustomStringConvertible {
         let words = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)
             .filter { !$0.hasPrefix("#") }.flatMap { $0.split(whereSeparator: \.isWhitespace) }
         guard words.count == 1, let place = Self.place(in: words[0]) else { throw Self.invalid }
-        (self.file, secret, description) = (file, String(words[0]), String(place))
+        self.file = file
+        secret = String(words[0])
+        description = String(place)
         let library = try LibPQ.shared.get()
         guard let options = library.conninfoParse(secret, nil) else { throw Self.invalid }
         library.conninfoFree(options)

@@ -28,7 +28,9 @@ struct DatabaseTarget: CommitTarget {
     private static let retryAfter: Milliseconds = 500
 
     init(_ list: StoreView, in view: View, now: Milliseconds) {
-        (self.view, self.list, listeningSince) = (view, list, now)
+        self.view = view
+        self.list = list
+        listeningSince = now
     }
 
     /// The view that makes a primary `current` also raises the floor. So once a command is answered, neither an
@@ -70,7 +72,8 @@ struct DatabaseTarget: CommitTarget {
     }
 
     mutating func beginRound(with newer: StoreBatch?, in turn: inout StoreTurn) {
-        (batch, step) = (newer ?? batch, .due(turn.now))
+        batch = newer ?? batch
+        step = .due(turn.now)
     }
 
     mutating func advance(in turn: inout StoreTurn) {
@@ -81,10 +84,15 @@ struct DatabaseTarget: CommitTarget {
     mutating func finished(_ result: DiskResult, in turn: inout StoreTurn) {
         guard case .running(result.ticket) = step else { return }
         guard case .reached(let position) = result.value else {
-            return step = .due(turn.now + Self.retryAfter)
+            step = .due(turn.now + Self.retryAfter)
+            return
         }
-        guard let batch else { return step = .claimed(position) }
-        (step, hasCommitted) = (.idle, true)
+        guard let batch else {
+            step = .claimed(position)
+            return
+        }
+        step = .idle
+        hasCommitted = true
         guard turn.database.mark != batch.position else { return }
         turn.database.mark.advance(to: batch.position)
         turn.report(to: list.replicas.map(\.node))

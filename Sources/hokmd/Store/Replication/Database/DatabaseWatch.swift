@@ -49,9 +49,13 @@ struct DatabaseWatch {
     mutating func wake() { deadline = nil }
 
     mutating func advance(in view: View?, _ turn: inout StoreTurn) {
-        guard let view, let list = view.store else { return deadline = nil }
+        guard let view, let list = view.store else {
+            deadline = nil
+            return
+        }
         guard deadline ?? .min <= turn.now else { return }
-        (round, deadline) = (deadline == nil ? 0 : round + 1, turn.now + Self.interval)
+        round = deadline == nil ? 0 : round + 1
+        deadline = turn.now + Self.interval
         let isPrimary = list.replicas.first?.node == turn.own.id
         probe = probe ?? turn.run(.probe(isPrimary: isPrimary), in: view)
         turn.report(

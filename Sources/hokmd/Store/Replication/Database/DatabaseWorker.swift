@@ -29,7 +29,8 @@ public struct DatabaseWorker {
 
     /// - Parameter events: those that this node's webhook takes; none without a webhook.
     public init(_ storage: any SharedStorage, events: Set<WebhookEvent>) {
-        (self.storage, machine) = (storage, StoreMachine(storage, events: events))
+        self.storage = storage
+        machine = StoreMachine(storage, events: events)
     }
 
     /// Why this node can't use the database at present.
@@ -45,7 +46,8 @@ public struct DatabaseWorker {
         expectation?.require(mark)
         let value: DiskResult.Value
         do { value = try run(job.work, now: now) } catch {
-            (value, trustsClaim) = (.failed(error), false)
+            value = .failed(error)
+            trustsClaim = false
         }
         let result = DiskResult(ticket: job.ticket, value: value)
         if case .database(.probe(let isPrimary), _) = job.work {

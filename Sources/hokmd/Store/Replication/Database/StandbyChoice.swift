@@ -17,7 +17,9 @@ struct StandbyChoice {
     private static let unreachedMax = 2 * DatabaseWatch.freshFor
 
     init(_ list: StoreView, in view: View, listeningSince: Milliseconds, _ turn: StoreTurn) {
-        (self.list, self.view, roster) = (list, view, turn.roster)
+        self.list = list
+        self.view = view
+        roster = turn.roster
         isEarly = turn.now < listeningSince + DatabaseWatch.silenceMax
         for (node, (report, time)) in turn.database.reports
         where roster.isPresent(node) && roster.nodes[node]?.instance == report.instance {

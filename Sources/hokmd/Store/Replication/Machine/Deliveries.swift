@@ -63,7 +63,8 @@ package struct Deliveries {
     {
         deadline = pausedUntil > now ? pausedUntil : nil
         guard deadline == nil else { return [] }
-        var (taken, entries) = (inFlight, [SiteEntry]())
+        var taken = inFlight
+        var entries = [SiteEntry]()
         while taken.count < Self.inFlightMax, let key = fresh.popLast() {
             if let entry = try storage.entry(key), !entry.isDelivered, taken.insert(key).inserted {
                 entries.insert(entry, at: 0)
@@ -94,7 +95,10 @@ package struct Deliveries {
     }
 
     /// Ends a pause, and treats the site as working again.
-    package mutating func resume() { (pausedUntil, failures) = (.min, 0) }
+    package mutating func resume() {
+        pausedUntil = .min
+        failures = 0
+    }
 
     /// Records the end of a request.
     package mutating func finish(_ key: String, _ outcome: DeliveryOutcome, now: Milliseconds) {
@@ -104,7 +108,10 @@ package struct Deliveries {
         case .failed(_, let retryAfter):
             failures += 1
             // A burst that meets an outage joins the backlog.
-            if failures == Self.failuresMax { (fresh, probeAt) = ([], now + Self.probeInterval) }
+            if failures == Self.failuresMax {
+                fresh = []
+                probeAt = now + Self.probeInterval
+            }
             pausedUntil = max(
                 pausedUntil, now + min(retryAfter ?? 0, RetrySchedule.delays.upperBound))
         }

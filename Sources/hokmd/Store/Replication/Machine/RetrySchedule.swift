@@ -16,7 +16,8 @@ package enum RetrySchedule {
         of entry: SiteEntry, after outcome: DeliveryOutcome, waited: Milliseconds,
         now: Milliseconds
     ) -> (due: Milliseconds?, waited: Milliseconds) {
-        let (key, age) = (entry.key, min(waited, ageMax))
+        let key = entry.key
+        let age = min(waited, ageMax)
         var delay = min(max(age / 4, Self.delays.lowerBound), Self.delays.upperBound)
         // The jitter keeps entries that have failed together from returning together.
         delay -= Milliseconds(ShortHash.number(of: Array("\(key) \(now)".utf8)) % UInt64(delay / 4))

@@ -66,7 +66,8 @@ struct StoreMachine {
     private static let ordersPerStep = 200
 
     init(_ contents: any StoreContents, events: Set<WebhookEvent>) {
-        (self.contents, self.events) = (contents, events)
+        self.contents = contents
+        self.events = events
     }
 
     /// Ends a pause that the site has asked for.
@@ -131,7 +132,8 @@ struct StoreMachine {
     private mutating func prune(_ transaction: inout Transaction, now: Milliseconds)
         throws(StoreFailure)
     {
-        let (count, usage) = (try transaction.prune(), try contents.usage())
+        let count = try transaction.prune()
+        let usage = try contents.usage()
         upkeepAt = count > 0 ? now : now + Self.upkeepInterval
         site.pruned += count
         site.isFull =

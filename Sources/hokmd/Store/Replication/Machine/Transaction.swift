@@ -28,7 +28,10 @@ struct Transaction {
         on contents: any StoreContents, header: StoreHeader, in view: View,
         events: Set<WebhookEvent>
     ) {
-        (self.contents, self.header, self.view, self.events) = (contents, header, view, events)
+        self.contents = contents
+        self.header = header
+        self.view = view
+        self.events = events
     }
 
     var hasChanges: Bool { !changes.isEmpty }
@@ -55,7 +58,8 @@ struct Transaction {
         case .post(let event): return try add(event) ? .done : .refused
         case .resend(let key, let isFirst):
             guard var stored = try event(key) else { return .refused }
-            (stored.due, stored.waited) = (isFirst ? 0 : header.scheduleTime, 0)
+            stored.due = isFirst ? 0 : header.scheduleTime
+            stored.waited = 0
             put(.entry(key, stored))
         case .giveUp(let key):
             guard try event(key)?.entry.isDelivered == false else { return .refused }
@@ -64,7 +68,8 @@ struct Transaction {
         case .revoke(var new):
             var former = try contents.revocation(of: new.user)
             if case .revocation(let changed)? = changes[.revocation(new.user)] { former = changed }
-            (new.time, new.storedAt) = (max(new.time, former?.time ?? 0), header.time)
+            new.time = max(new.time, former?.time ?? 0)
+            new.storedAt = header.time
             put(.revocation(new))
         case .amend(let key, let former, let data):
             guard var stored = try event(key), stored.stage == .settled, stored.entry.isDelivered,
@@ -81,7 +86,9 @@ struct Transaction {
     mutating func record(_ outcome: DeliveryOutcome, of key: String) throws(StoreFailure) {
         guard var stored = try event(key) else { return }
         if outcome == .accepted || stored.entry.isDelivered {
-            (stored.entry.isDelivered, stored.due, stored.waited) = (true, nil, 0)
+            stored.entry.isDelivered = true
+            stored.due = nil
+            stored.waited = 0
         } else {
             (stored.due, stored.waited) = RetrySchedule.retry(
                 of: stored.entry, after: outcome, waited: stored.waited, now: header.scheduleTime)
@@ -95,7 +102,8 @@ struct Transaction {
     /// - Returns: how many it has deleted.
     mutating func prune() throws(StoreFailure) -> Int {
         let expiry = header.time - StoredEntry.keptTime
-        var (excess, count) = (try contents.usage().excessBytes, 0)
+        var excess = try contents.usage().excessBytes
+        var count = 0
         let isOwed = header.time < header.owesUntil
         for stage: StoredEntry.Stage in [.pruned, .settled] + (isOwed ? [] : [.scheduled]) {
             let end = excess > 0 && stage != .pruned ? header.time - Self.keptTimeMin : expiry
@@ -105,7 +113,9 @@ struct Transaction {
             {
                 let keepsID = stored.entry.digest != 0 && stored.storedAt >= expiry
                 excess -= stored.entry.data.count
-                (stored.entry.data, stored.entry.ref, stored.entry.isDelivered) = ([], [], true)
+                stored.entry.data = []
+                stored.entry.ref = []
+                stored.entry.isDelivered = true
                 stored.due = nil
                 put(.entry(stored.entry.key, keepsID ? stored : nil))
                 if stage != .pruned { count += 1 }

@@ -31,7 +31,8 @@ struct StoreLinks {
 
     mutating func beginView() {
         for index in servers.indices {
-            (servers[index].announced, servers[index].hasFlushed) = (nil, false)
+            servers[index].announced = nil
+            servers[index].hasFlushed = false
         }
     }
 

@@ -30,7 +30,8 @@ public struct StoreNode {
     ///
     /// - Parameter mark: that of the node's former worker.
     public mutating func useDatabase(mark: StorePosition?) {
-        (database, turn.database.mark) = (DatabaseWatch(), mark)
+        database = DatabaseWatch()
+        turn.database.mark = mark
     }
 
     public mutating func popEffect() -> StoreEffect? { turn.effects.popFirst() }
@@ -42,12 +43,15 @@ public struct StoreNode {
 
     public var status: StoreStatus {
         var status = StoreStatus()
-        (status.isListed, status.isPrimary) = (isListed, primary != nil)
-        (status.failed, status.site) = (turn.health.failed, site)
+        status.isListed = isListed
+        status.isPrimary = primary != nil
+        status.failed = turn.health.failed
+        status.site = site
         guard let primary else { return status }
         status.servingView = primary.isServing ? turn.view : nil
         status.stalledFor = primary.isServing && primary.isIdle ? 0 : turn.now - primary.since
-        (status.awaited, status.learners) = (primary.awaited(in: turn), primary.target.learners)
+        status.awaited = primary.awaited(in: turn)
+        status.learners = primary.target.learners
         return status
     }
 
@@ -67,7 +71,8 @@ public struct StoreNode {
         stop.advance(in: view, primary, in: &turn)
         if let primary, primary.isServing, !primary.view.awaitsImport {
             var state = PrimaryState()
-            (state.isStopping, state.isFull) = (stop.isLast, site.isFull)
+            state.isStopping = stop.isLast
+            state.isFull = site.isFull
             state.isFlushed = turn.links.isFlushed(primary.view)
             turn.links.announce(state)
         }
@@ -84,7 +89,9 @@ public struct StoreNode {
             !roster.isPresent($0)
                 && (roster.nodes[$0] != nil || newer?.namedNodes.contains($0) == true)
         }
-        (turn.now, turn.roster, turn.seesMajority) = (now, roster, seesMajority)
+        turn.now = now
+        turn.roster = roster
+        turn.seesMajority = seesMajority
         turn.roster.dismissed = dismissed
         guard let newer else { return }
         let list = newer.store ?? StoreView()
@@ -92,7 +99,9 @@ public struct StoreNode {
         turn.own = ServerInstance(
             id: own.id, instance: max(own.instance, roster.nodes[own.id]?.instance ?? 0))
         if newer.number != turn.view || newer.lineage != turn.lineage || own != turn.own {
-            (view, turn.view, turn.lineage) = (newer, newer.number, newer.lineage)
+            view = newer
+            turn.view = newer.number
+            turn.lineage = newer.lineage
             for number in exchange(&turn.submitted, with: []).sorted() {
                 turn.effects.append(.answered(number, nil))
             }

@@ -28,11 +28,17 @@ enum StoreStop: Equatable {
             list.replica(turn.own.id) != nil
                 || !list.replicas.contains(where: turn.roster.isCurrent),
             !turn.roster.servers(in: view).isEmpty
-        else { return self = .over }
+        else {
+            self = .over
+            return
+        }
         let hasHeir = turn.roster.disks(in: view).contains {
             $0 != turn.own.id && turn.roster.isPresent($0) && !turn.roster.isLeaving($0)
         }
-        guard !hasHeir || !turn.seesMajority else { return self = .awaitingDisk }
+        guard !hasHeir || !turn.seesMajority else {
+            self = .awaitingDisk
+            return
+        }
         let until = deadline ?? turn.now + Self.serversAwaitedMax
         self = until <= turn.now ? .over : .awaitingServers(until: until)
         let hasAllRooms = turn.links.servers.allSatisfy {

@@ -26,7 +26,9 @@ struct StoreTurn {
 
     /// Tickets begin at a random number, so that no late answer to an earlier process fits.
     init(own: ServerInstance, stamp: UInt64) {
-        (self.own, self.stamp, ticket) = (own, stamp, stamp >> 16)
+        self.own = own
+        self.stamp = stamp
+        ticket = stamp >> 16
     }
 
     mutating func nextTicket() -> UInt64 {
@@ -82,11 +84,16 @@ struct DiskHealth {
 
     mutating func recordFailure(of peer: ServerInstance, now: Milliseconds) { failedAt[peer] = now }
 
-    mutating func began(now: Milliseconds) { (jobs, busySince) = (jobs + 1, busySince ?? now) }
+    mutating func began(now: Milliseconds) {
+        jobs = jobs + 1
+        busySince = busySince ?? now
+    }
 
     mutating func finished(hasFailed: Bool, now: Milliseconds) {
         invariant(jobs > 0, "each job has one result")
-        (jobs, busySince, isOwnDiskDown) = (jobs - 1, jobs > 1 ? now : nil, hasFailed)
+        jobs -= 1
+        busySince = jobs > 0 ? now : nil
+        isOwnDiskDown = hasFailed
     }
 
     mutating func advance(to now: Milliseconds, at own: ServerInstance) {

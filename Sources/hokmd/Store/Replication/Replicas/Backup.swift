@@ -27,7 +27,8 @@ struct Backup {
         newest.view = call.view
         guard let present = running?.caller else {
             let keepsLog = turn.roster.nodes.contains { $0 != turn.own.id && $1.hasDisk }
-            return running = (turn.run(.serve(call, keepsLog: keepsLog)), caller)
+            running = (turn.run(.serve(call, keepsLog: keepsLog)), caller)
+            return
         }
         if present.call.ticket == call.ticket, present.node == caller.node {
             running?.caller.link = caller.link

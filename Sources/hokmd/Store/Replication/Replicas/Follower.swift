@@ -94,7 +94,11 @@ struct Follower {
         guard case .calling(let call, _, _) = step, call.ticket == ticket else { return }
         progress = newer
         hasFailed = newer == nil || hasFailed && call.update == nil
-        guard newer == nil else { return (step, confirmed) = (.idle, ticket) }
+        guard newer == nil else {
+            step = .idle
+            confirmed = ticket
+            return
+        }
         turn.health.recordFailure(of: peer, now: turn.now)
         step = .pausing(until: turn.now + Self.repeatInterval)
     }
@@ -102,7 +106,8 @@ struct Follower {
     mutating func finished(_ result: DiskResult, in turn: inout StoreTurn) {
         guard case .reading(result.ticket) = step else { return }
         guard case .read(let update) = result.value else {
-            return step = .pausing(until: turn.now + Self.repeatInterval)
+            step = .pausing(until: turn.now + Self.repeatInterval)
+            return
         }
         if case .append(let batches)? = update?.step {
             isClose = batches.reduce(0) { $0 + $1.byteCount } < StoreBatch.bytesMax

@@ -26,7 +26,8 @@ package final class MemoryStorage: ReplicaStorage {
             for code in codes where !keeping(.room(code.number)) { put(.room(code, nil)) }
             for key in entries.keys.sorted() where !keeping(.entry(key)) { put(.entry(key, nil)) }
             state.position?.stamp = stamp
-            (state.isDamaged, log) = (true, ([], 0))
+            state.isDamaged = true
+            log = ([], 0)
         }
 
         fileprivate var codes: [RoomID] { rooms.keys.sorted { $0.number < $1.number } }
@@ -55,7 +56,8 @@ package final class MemoryStorage: ReplicaStorage {
 
         /// Inserts the item, or removes it if it is present.
         mutating func toggle(_ time: Milliseconds, _ key: String) {
-            var (low, high) = (0, items.count)
+            var low = 0
+            var high = items.count
             while low < high {
                 let middle = (low + high) / 2
                 if items[middle] < (time, key) { low = middle + 1 } else { high = middle }
@@ -177,7 +179,8 @@ package final class MemoryStorage: ReplicaStorage {
     private static func page<Item>(
         of items: ArraySlice<Item>, _ bytesMax: Int, _ size: (Item) -> Int
     ) -> [Item] {
-        var (page, bytes) = ([Item](), 0)
+        var page = [Item]()
+        var bytes = 0
         for item in items {
             page.append(item)
             bytes += size(item)

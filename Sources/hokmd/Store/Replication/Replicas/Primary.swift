@@ -49,7 +49,9 @@ struct Primary {
     private static let retryAfter: Milliseconds = 500
 
     init(on target: any CommitTarget, in view: View, now: Milliseconds) {
-        (self.target, self.view, since) = (target, view, now)
+        self.target = target
+        self.view = view
+        since = now
     }
 
     /// Whether it takes commands.
@@ -93,12 +95,17 @@ struct Primary {
 
     mutating func finished(_ result: DiskResult, in turn: inout StoreTurn) {
         target.finished(result, in: &turn)
-        if result.value == .moved { (phase, isEstablished) = (.resigning, false) }
+        if result.value == .moved {
+            phase = .resigning
+            isEstablished = false
+        }
         guard case .preparing(result.ticket, let requests, let outcomes) = phase else { return }
         guard case .prepared(let prepared) = result.value else {
             requeue(requests, in: turn)
-            (dueAt, notBefore) = (.min, turn.now + Self.retryAfter)
-            return phase = target.batch == nil ? .settling : .idle
+            dueAt = .min
+            notBefore = turn.now + Self.retryAfter
+            phase = target.batch == nil ? .settling : .idle
+            return
         }
         precondition(prepared.replies.count <= requests.count, "each reply has a command")
         if let batch = prepared.batch { requireSequence(of: batch) }
@@ -109,9 +116,8 @@ struct Primary {
             // The settlement has asked all disks, but only the chosen ones get batches.
             if !isEstablished { target.review(isLate: false, in: &turn) }
         }
-        (phase, since) = (
-            .committing(Array(zip(requests, prepared.replies)), outcomes: outcomes), turn.now
-        )
+        phase = .committing(Array(zip(requests, prepared.replies)), outcomes: outcomes)
+        since = turn.now
     }
 
     /// Stops the node before any disk gets a batch that would fork the store's history.
@@ -145,7 +151,8 @@ struct Primary {
             for (request, reply) in replies { turn.reply(reply, to: request) }
             turn.outcomes.removeFirst(outcomes)
             if !isEstablished { requestReview() }
-            (phase, isEstablished) = (.idle, true)
+            phase = .idle
+            isEstablished = true
         }
         target.advance(in: &turn)
         if reviewAt <= turn.now || target.isChanging || turn.health.hasFailures {

@@ -12,7 +12,8 @@ struct ReplicaChoice {
 
     /// - Parameter isUsable: false for a disk that is out of reach, or has failed lately.
     init(_ list: StoreView, in view: View, _ roster: StoreRoster, isUsable: (NodeID) -> Bool) {
-        (self.list, self.roster) = (list, roster)
+        self.list = list
+        self.roster = roster
         let listed = list.replicas.map(\.node)
         let disks = listed + roster.disks(in: view).filter { !listed.contains($0) }
         let staying = disks.filter { !roster.isLeaving($0) }

@@ -18,7 +18,8 @@ struct ReplicaSet: CommitTarget {
     private var round: UInt64 = 0
 
     init(_ list: StoreView, in view: View, _ roster: StoreRoster) {
-        (self.view, self.list) = (view, list)
+        self.view = view
+        self.list = list
         followers = list.replicas.map {
             Follower(ServerInstance(id: $0.node, instance: $0.instance))
         }
@@ -92,7 +93,8 @@ struct ReplicaSet: CommitTarget {
 
     /// Has all replicas write a batch or, without one, confirm the view.
     mutating func beginRound(with newer: StoreBatch?, in turn: inout StoreTurn) {
-        (batch, round) = (newer ?? batch, turn.nextTicket())
+        batch = newer ?? batch
+        round = turn.nextTicket()
     }
 
     /// Empties the primary's disk, which has the store of another cluster.

@@ -55,7 +55,8 @@ public struct StoreDisk {
 
     /// - Parameter events: those that this node's webhook takes; none without a webhook.
     public init(_ storage: any ReplicaStorage, events: Set<WebhookEvent>) {
-        (self.storage, machine) = (storage, StoreMachine(storage, events: events))
+        self.storage = storage
+        machine = StoreMachine(storage, events: events)
     }
 
     /// Ends a pause that the site has asked for.

@@ -35,7 +35,8 @@ package final class WebhookSender: Sendable {
             (try WebhookSecrets(path: secretFile, authorization: authorizationFile), nil))
         client = HTTPClient(address.endpoint, keptConnectionsMax: Self.requestsMax, on: loop)
         target = address.target
-        (self.secretFile, self.authorizationFile) = (secretFile, authorizationFile)
+        self.secretFile = secretFile
+        self.authorizationFile = authorizationFile
         self.timeMax = TimeAmount(timeMax)
         self.log = log
     }

@@ -24,7 +24,7 @@ package struct DatabaseFiles {
         let file = try status("")
         if let file, file.st_mode & S_IFMT != S_IFREG { throw .foreign }
         // SQLite would delete the log of an empty file.
-        if file?.st_size ?? 0 == 0, try status("-wal")?.st_size ?? 0 > 0 { throw .damaged }
+        if (file?.st_size ?? 0) == 0, try (status("-wal")?.st_size ?? 0) > 0 { throw .damaged }
         return file != nil
     }
 

@@ -44,10 +44,12 @@ package struct Salvage {
     }
 
     private func firstReadable(after failed: Int64) throws(StoreProblem) -> Int64? {
-        var (bad, good) = (failed, failed + 1)
+        var bad = failed
+        var good = failed + 1
         while try !isReadable(good) {
             guard good < Self.rowMax else { return nil }
-            (bad, good) = (good, good + (good - failed))
+            bad = good
+            good = good + (good - failed)
         }
         while good - bad > 1 {
             let middle = bad + (good - bad) / 2

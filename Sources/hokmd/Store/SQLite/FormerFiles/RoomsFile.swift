@@ -90,6 +90,6 @@ package struct RoomsFile {
             series = try InstanceFile.series(in: folder)
         } catch { throw StoreProblem(error) }
         guard identity == summary[1] || MoveMarker(in: folder).exists else { throw .copy }
-        guard series ?? 0 == summary[2] else { throw .outdated }
+        guard (series ?? 0) == summary[2] else { throw .outdated }
     }
 }

@@ -42,7 +42,8 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
 
     /// Seals an open file with the primary key. If that fails, `maintain` and writes try again.
     package func use(_ keyring: Keyring) {
-        (folder.keyring, resealAt) = (keyring, .now)
+        folder.keyring = keyring
+        resealAt = .now
         maintain()
     }
 
@@ -238,7 +239,8 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
     }
 
     package func backlog() throws(StoreFailure) -> Backlog? {
-        let (count, now) = try (usage().undelivered, header().time)
+        let count = try usage().undelivered
+        let now = try header().time
         return try entries(
             "INDEXED BY undelivered WHERE event IS NOT NULL AND delivered = 0 ORDER BY time LIMIT 1",
             []

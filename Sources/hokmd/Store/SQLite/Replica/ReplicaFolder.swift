@@ -41,7 +41,8 @@ final class ReplicaFolder {
 
     init(_ folder: String, keyring: Keyring, writeAheadBytesMax: Int) {
         files = DatabaseFiles(path: "\(folder)/\(ReplicaFile.name)")
-        (self.keyring, self.writeAheadBytesMax) = (keyring, writeAheadBytesMax)
+        self.keyring = keyring
+        self.writeAheadBytesMax = writeAheadBytesMax
     }
 
     deinit { release() }
@@ -85,13 +86,15 @@ final class ReplicaFolder {
     func installDraft(at position: StorePosition, over former: StorePosition?, entryBytesMax: Int)
         throws(StoreProblem)
     {
-        var (position, former) = (position, former)
+        var position = position
+        var former = former
         if try isForeign(to: position.lineage) {
             // A founder keeps its entries, so that no used ID is free for a moment.
             if position.number == 0, position.stamp == 0, let tables = connection?.tables {
                 let next = draft.take()
                 try next?.copyEntries(of: tables.database, header: tables.summary.header)
-                (draft, position.stamp) = (next, .random(in: 1 ... .max))
+                draft = next
+                position.stamp = .random(in: 1 ... .max)
             }
             try retireForeignFile()
             former = nil
@@ -188,7 +191,10 @@ final class ReplicaFolder {
     }
 
     private func release() {
-        (draft, connection, repair, isVerified) = (nil, nil, nil, false)
+        draft = nil
+        connection = nil
+        repair = nil
+        isVerified = false
         // A child process has the descriptor too, until it runs its program.
         if let lock { flock(lock.descriptor, LOCK_UN) }
         lock.take()?.close()
@@ -242,7 +248,8 @@ final class ReplicaFolder {
             try opened.tables.use(key)
         }
         if !isVerified { try opened.verify() }
-        (connection, isVerified) = (opened, true)
+        connection = opened
+        isVerified = true
         return opened
     }
 
@@ -254,7 +261,8 @@ final class ReplicaFolder {
         } catch { guard error.isPermanent else { throw error } }
         let kept = try StoreDraft(of: files, key: keyring.primary)
             .salvage(old, known: connection?.tables.summary, keys: keys)
-        (connection, repair) = (nil, nil)
+        connection = nil
+        repair = nil
         loss = "\(reason); it was rebuilt with \(kept.rooms) rooms and \(kept.entries) entries"
     }
 

@@ -68,7 +68,8 @@ struct RoomTable {
         func open(_ row: Database.Row) -> [UInt8]? {
             seals.compactMap { try? $0.open(row.bytes(1), row: row.integer(0)) }.first
         }
-        var (bases, lost) = ([Int64: [UInt8]](), 0)
+        var bases = [Int64: [UInt8]]()
+        var lost = 0
         try Salvage.read("bases", of: old) { row in
             if let base = open(row) { bases[row.integer(0) - StoreSchema.basesStart] = base }
         }

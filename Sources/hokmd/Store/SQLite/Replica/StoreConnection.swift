@@ -24,9 +24,9 @@ final class StoreConnection {
 
     /// Nil if there has been no file yet.
     init?(_ files: DatabaseFiles, writeAheadBytesMax: Int) throws(StoreProblem) {
-        (self.files, mark, self.writeAheadBytesMax) = (
-            files, CommitMark(of: files), writeAheadBytesMax
-        )
+        self.files = files
+        mark = CommitMark(of: files)
+        self.writeAheadBytesMax = writeAheadBytesMax
         guard try files.exists() else {
             guard mark.stored == 0 else { throw .commitsMissing }
             return nil
@@ -65,7 +65,8 @@ final class StoreConnection {
 
     /// Only checkpoints change the time of the main file.
     private var presentIdentity: [Int] {
-        var (file, log) = (stat(), stat())
+        var file = stat()
+        var log = stat()
         stat(files.path, &file)
         stat(files.path + "-wal", &log)
         return [
@@ -87,18 +88,21 @@ final class StoreConnection {
 
     /// Returns when the disk has the changes.
     func transaction(_ body: (StoreTables) throws(StoreProblem) -> Void) throws(StoreProblem) {
-        let (before, key) = (tables.summary, tables.sealing?.key)
+        let before = tables.summary
+        let key = tables.sealing?.key
         do throws(StoreProblem) {
             try tables.run("BEGIN")
             try body(tables)
-            let (old, new) = (before.state.position, tables.summary.state.position)
+            let old = before.state.position
+            let new = tables.summary.state.position
             try tables.commit(
                 withSpare: old?.lineage != new?.lineage || old?.view != new?.view
                     || before.keyID != tables.summary.keyID)
         } catch {
             try? tables.run("ROLLBACK")
             // A new seal, since a copy of the former one would repeat its nonces.
-            (tables.summary, tables.sealing) = (before, nil)
+            tables.summary = before
+            tables.sealing = nil
             if let key { try tables.use(key) }
             // The next transaction can then reuse the space of the write-ahead log.
             if error == .full { try? checkpoint() }

@@ -21,7 +21,8 @@ final class StoreDraft {
         let path = files.path + Self.ending
         unlink(path)
         do { try PrivateFile.create(path, []) } catch { throw StoreProblem(error) }
-        (self.files, tables) = (files, StoreTables(try Database(path: path)))
+        self.files = files
+        tables = StoreTables(try Database(path: path))
         try tables.use(key)
         try tables.database.execute(
             """
@@ -34,7 +35,8 @@ final class StoreDraft {
 
     func put(_ row: StoreRow) throws(StoreProblem) {
         try tables.put(row)
-        (unsyncedBytes, writtenAt) = (unsyncedBytes + row.byteCount, .now)
+        unsyncedBytes = unsyncedBytes + row.byteCount
+        writtenAt = .now
         guard unsyncedBytes >= Self.unsyncedBytesMax else { return }
         try tables.database.execute("COMMIT; BEGIN")
         unsyncedBytes = 0
@@ -44,7 +46,8 @@ final class StoreDraft {
     /// The caller must then release the draft and the connection to the former file.
     func finish(_ state: DiskState) throws(StoreProblem) {
         // The numbers continue, so that the mark also reveals a backup of the former file.
-        (tables.summary.state, tables.summary.commit) = (state, CommitMark(of: files).stored)
+        tables.summary.state = state
+        tables.summary.commit = CommitMark(of: files).stored
         try tables.commit(withSpare: true)
         try tables.database.execute("PRAGMA journal_mode = WAL")
         guard rename(files.path + Self.ending, files.path + ".ready") == 0 else {

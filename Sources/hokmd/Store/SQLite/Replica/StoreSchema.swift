@@ -82,10 +82,13 @@ extension Summary: WireValue {
 
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
-        (commit, keyID) = try (reader.fixed(), reader.fixed())
-        (state, header) = try (DiskState(from: &reader), StoreHeader(from: &reader))
+        commit = try reader.fixed()
+        keyID = try reader.fixed()
+        state = try DiskState(from: &reader)
+        header = try StoreHeader(from: &reader)
         usage = try StoreUsage(from: &reader)
-        (entryRows, logBytes) = try (Int(reader.fixed(Int64.self)), Int(reader.fixed(Int64.self)))
+        entryRows = try Int(reader.fixed(Int64.self))
+        logBytes = try Int(reader.fixed(Int64.self))
     }
 }
 

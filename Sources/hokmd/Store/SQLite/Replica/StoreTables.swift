@@ -24,7 +24,8 @@ final class StoreTables {
     var hasRoomsKey: Bool { sealing != nil || summary.usage.rooms == 0 }
 
     func use(_ key: Key) throws(StoreProblem) {
-        (sealing, summary.keyID) = ((key, try RecordSeal(key)), key.id)
+        sealing = (key, try RecordSeal(key))
+        summary.keyID = key.id
     }
 
     // MARK: Reading
@@ -77,7 +78,9 @@ final class StoreTables {
 
     func batches(after position: StorePosition, bytesMax: Int) throws(StoreProblem) -> [StoreBatch]?
     {
-        var (batches, last, bytes) = ([StoreBatch](), position, 0)
+        var batches = [StoreBatch]()
+        var last = position
+        var bytes = 0
         repeat {
             let id = StoreSchema.logStart + Int64(last.number) + 1
             let found = try read("SELECT * FROM log WHERE id = ?", [.integer(id)], unseal).first
@@ -85,19 +88,23 @@ final class StoreTables {
                 break
             }
             batches.append(batch)
-            (last, bytes) = (batch.position, bytes + batch.byteCount)
+            last = batch.position
+            bytes = bytes + batch.byteCount
         } while bytes < bytesMax
         return batches.isEmpty ? nil : batches
     }
 
     /// A damaged page can hide rows from a scan without an error. So the last step counts them.
     func rows(after start: StoreRow.Key?, bytesMax: Int) throws(StoreProblem) -> [StoreRow] {
-        var (page, last, bytes) = ([StoreRow](), start, 0)
+        var page = [StoreRow]()
+        var last = start
+        var bytes = 0
         while case let found = try someRows(after: last), !found.isEmpty {
             for row in found {
                 guard row.key != last else { throw .damaged }
                 page.append(row)
-                (last, bytes) = (row.key, bytes + row.byteCount)
+                last = row.key
+                bytes = bytes + row.byteCount
                 if bytes >= bytesMax { return page }
             }
         }
@@ -155,7 +162,8 @@ final class StoreTables {
                 "REPLACE INTO revocations VALUES (?, ?, ?)",
                 [.number(new.user), .integer(new.storedAt), .blob(new.checkedBytes)])
         case .entry(let key, let new):
-            let (former, index) = (try entry(key), UserIndex(tables: self))
+            let former = try entry(key)
+            let index = UserIndex(tables: self)
             if let former { try index.update(former.entry, isAdded: false) }
             for case (let stored?, let sign) in [(former, -1), (new, 1)] {
                 summary.usage.count(stored, times: sign)

@@ -2,7 +2,8 @@
 enum CodeLines {
     /// The lines without their indentation, and without the comments that begin a line.
     static func lines(of source: [UInt8]) -> [String] {
-        var (lines, isInComment) = ([String](), false)
+        var lines = [String]()
+        var isInComment = false
         for bytes in source.split(separator: UInt8(ascii: "\n")) {
             var code = bytes.drop { $0 == UInt8(ascii: " ") }
             if isInComment || code.starts(with: "/*".utf8) {

@@ -73,7 +73,10 @@ public struct BrandFiles: Equatable, Sendable {
         do throws(BrandError) {
             contents[name] = try read(name)
             _ = try brand()
-        } catch { (contents[name], refusal) = (nil, error.description) }
+        } catch {
+            contents[name] = nil
+            refusal = error.description
+        }
     }
 
     /// At most one of the sorted names. That in lower case is the last.

@@ -68,7 +68,8 @@ struct ConnectAttempt: Equatable {
     mutating func moved(by node: NodeID, now: Instant) {
         step = .rejected(node, until: now.advanced(by: pause))
         pause = min(pause * 2, Self.pauseMax)
-        (wasLost, wasMoved) = (false, true)
+        wasLost = false
+        wasMoved = true
     }
 
     /// Handles the answer that the room does not exist, as far as the server can tell.
@@ -79,6 +80,8 @@ struct ConnectAttempt: Equatable {
 
     /// Starts over with a changed request, which is sent even to a server that was already asked.
     mutating func askAgain() {
-        (step, mayHaveBeenAppliedBy, wasMoved) = (.noRoute, nil, false)
+        step = .noRoute
+        mayHaveBeenAppliedBy = nil
+        wasMoved = false
     }
 }

@@ -35,7 +35,8 @@ struct PauseNotice: Equatable {
     /// it again.
     mutating func attached() -> [UInt8]? {
         let wasPaused = byRoom || byRoute
-        (byRoom, byRoute) = (false, false)
+        byRoom = false
+        byRoute = false
         return change(from: wasPaused, "")
     }
 

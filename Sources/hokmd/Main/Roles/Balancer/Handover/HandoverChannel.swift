@@ -25,7 +25,8 @@ final class HandoverChannel: Sendable {
 
     /// The process and the user at the other end.
     var credentials: (process: pid_t, user: uid_t)? {
-        var (process, user): (pid_t, uid_t) = (0, 0)
+        var process: pid_t = 0
+        var user: uid_t = 0
         return hokmd_socket_peer(descriptor, &process, &user) == 0 ? (process, user) : nil
     }
 
@@ -69,7 +70,8 @@ final class HandoverChannel: Sendable {
         do {
             let header = try read(HandoverMessage.headerBytes, &descriptors, by: deadline)
             var reader = WireReader(header.span.bytes)
-            let (code, count) = (try reader.byte(), Int(try reader.fixed(UInt32.self)))
+            let code = try reader.byte()
+            let count = Int(try reader.fixed(UInt32.self))
             guard let kind = HandoverMessage.Kind(rawValue: code), count <= Self.payloadBytesMax
             else {
                 throw Failure(.failed, "\(peer) sent an unknown message")
@@ -88,7 +90,8 @@ final class HandoverChannel: Sendable {
         -> [UInt8]
     {
         var bytes = [UInt8](repeating: 0, count: count)
-        var (arrived, number) = ([CInt](repeating: -1, count: Self.descriptorsMax), 0)
+        var arrived = [CInt](repeating: -1, count: Self.descriptorsMax)
+        var number = 0
         try transfer(count, when: POLLIN, by: deadline) { done in
             defer { descriptors += arrived[..<number] }
             return bytes.withUnsafeMutableBytes {

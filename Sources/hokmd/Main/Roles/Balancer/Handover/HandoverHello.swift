@@ -52,7 +52,8 @@ extension HandoverHello {
 
     init(_ message: HandoverMessage) throws(Failure) {
         self = try message.decode { reader in
-            let (oldest, newest) = (try reader.count(max: .max), try reader.count(max: .max))
+            let oldest = try reader.count(max: .max)
+            let newest = try reader.count(max: .max)
             guard oldest <= newest else { throw WireError.badValue }
             let version = try reader.text(maxBytes: reader.remaining)
             var options: [String: String] = [:]

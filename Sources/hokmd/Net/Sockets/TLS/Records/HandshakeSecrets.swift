@@ -42,7 +42,8 @@ struct HandshakeSecrets {
         guard let client, let server, tickets.readableBytes > 0, SSL_has_pending(ssl) == 0,
             !Self.wantsShortRecords(ssl)
         else { return nil }
-        var (rest, plaintext) = (tickets, ByteBuffer())
+        var rest = tickets
+        var plaintext = ByteBuffer()
         while rest.readableBytes > 0 {
             guard (try? cipher.open(&rest, keys: server, into: &plaintext)) == .handshake else {
                 return nil

@@ -43,7 +43,8 @@ package final class TrafficKeys {
 
     /// Counts a record and returns its nonce, which is valid until the next call.
     func nextNonce() -> UnsafePointer<UInt8> {
-        let (vector, nonce) = (memory + Offset.vector, memory + Offset.nonce)
+        let vector = memory + Offset.vector
+        let nonce = memory + Offset.nonce
         nonce.update(from: vector, count: 4)
         let tail = UnsafeRawPointer(vector + 4).loadUnaligned(as: UInt64.self) ^ sequence.bigEndian
         UnsafeMutableRawPointer(nonce + 4).storeBytes(of: tail, as: UInt64.self)

@@ -56,7 +56,8 @@ enum Level2Record {
         -> RoomState
     {
         let now = base.now
-        let (latestNumber, creatorKey) = (try reader.guestNumber(), try reader.fixed(UInt64.self))
+        let latestNumber = try reader.guestNumber()
+        let creatorKey = try reader.fixed(UInt64.self)
         var room = RoomState(base.table, rematchAt: try reader.time().map { now + $0 }, now: now)
         var places = base.players.places
         for seat in Seat.all where base.players[seat] != nil {
@@ -66,8 +67,10 @@ enum Level2Record {
         }
         var lapsed: [Players.Lapsed] = []
         for _ in 0..<(try reader.count(max: Seat.all.count)) {
-            let (seat, name) = (try Seat(from: &reader), try reader.name())
-            let (picture, number) = (try reader.picture(), try reader.guestNumber())
+            let seat = try Seat(from: &reader)
+            let name = try reader.name()
+            let picture = try reader.picture()
+            let number = try reader.guestNumber()
             lapsed.append(
                 Players.Lapsed(
                     seat: seat, name: name, number: number, picture: picture,
@@ -91,7 +94,8 @@ enum Level2Record {
         }
 
         var left = InlineArray<4, UInt64?>(repeating: nil)
-        var (latecomers, hadLine) = ([Latecomers.Seated](), false)
+        var latecomers = [Latecomers.Seated]()
+        var hadLine = false
         if reader.remaining > 0 {
             let flags = try reader.flags(count: 1 + Seat.all.count)
             hadLine = flags[0]
@@ -132,7 +136,8 @@ extension Player {
     fileprivate init(from reader: inout WireReader, now: Milliseconds) throws(WireError) {
         key = try reader.fixed()
         let flags = try reader.flags(count: 3)
-        (level, isReported) = (flags[0] ? 1 : 2, flags[1])
+        level = flags[0] ? 1 : 2
+        isReported = flags[1]
         needsStateThrough = flags[2] ? try reader.varint() : 0
         offlineSince = try reader.time().map { now - $0 }
         absentSince = try reader.time().map { now - $0 }

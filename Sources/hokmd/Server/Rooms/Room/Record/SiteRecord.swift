@@ -15,7 +15,8 @@ enum SiteRecord: RecordPart {
         _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
     ) {
         guard let site = room.site else { return }
-        let (placed, pool) = (site.placed, site.pool)
+        let placed = site.placed
+        let pool = site.pool
         // `StakeRecord` has that of a pool.
         let countdown = placed == nil ? nil : site.countdown
         writer.flags([placed != nil, pool != nil, site.sheet != nil, countdown != nil])
@@ -83,8 +84,10 @@ extension PlacedOrder {
     init(from reader: inout WireReader) throws(WireError) {
         id = try reader.text(maxBytes: MatchOrder.idBytesMax)
         order = try MatchOrder(from: &reader)
-        (instance, lineage) = (try reader.fixed(), try reader.fixed())
-        (time, view) = (try reader.seconds(), try reader.varint())
+        instance = try reader.fixed()
+        lineage = try reader.fixed()
+        time = try reader.seconds()
+        view = try reader.varint()
     }
 }
 
@@ -167,7 +170,8 @@ extension MatchSheet {
         }
         guard places.count >= 2 else { throw .badValue }
         for _ in 0..<(try reader.count(max: Int(UInt8.max))) {
-            let (number, packed) = (try reader.count(max: Int(Int32.max)), try reader.byte())
+            let number = try reader.count(max: Int(Int32.max))
+            let packed = try reader.byte()
             guard let winner = Team(rawValue: packed >> 2 & 3),
                 let kot = Kot(rawValue: packed >> 4 & 3)
             else { throw .badValue }

@@ -54,7 +54,8 @@ enum StakeRecord: RecordPart {
             case .ended(let sheet, let ending):
                 site.unstored[index].event = .ended(try completing(sheet, from: &reader), ending)
             case .reported(let person, let revision, let time, _):
-                let (reporter, match) = (try reader.person(), try reader.count(max: Int(Int32.max)))
+                let reporter = try reader.person()
+                let match = try reader.count(max: Int(Int32.max))
                 let details = ReportDetails(reporter: reporter, match: match == 0 ? nil : match)
                 site.unstored[index].event = .reported(
                     person, revision: revision, time: time, details)

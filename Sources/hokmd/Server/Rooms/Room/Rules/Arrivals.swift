@@ -122,7 +122,7 @@ enum Arrivals {
         // A client whose level, seat or match has changed starts from the present state.
         let number = room.position.number(on: seat)
         guard wasReached, !room.restoration.isForked(version, on: seat),
-            version > room.players[seat]?.needsStateThrough ?? 0,
+            version > (room.players[seat]?.needsStateThrough ?? 0),
             let missed = room.table.commits(after: version),
             !missed.contains(where: { $0.isRematch || $0.changesSeat(of: number) })
         else { return welcome(arrival, to: seat, in: &room) }
@@ -182,7 +182,8 @@ enum Arrivals {
         _ arrival: Arrival, _ rejoin: Rejoin, in room: inout RoomState
     ) throws(ErrorCode) {
         guard rejoin.roomInstance == room.instance else { throw .badToken }
-        let (session, gateway) = (arrival.session, arrival.gateway)
+        let session = arrival.session
+        let gateway = arrival.gateway
         // The seat may have changed since the gateway learned it.
         var seat = room.players.seat(of: session)
         if room.restoration.isForked(rejoin.version, on: seat),

@@ -20,7 +20,8 @@ enum Concessions {
     /// The best of the other teams, if every present player who would lose has agreed. So one of
     /// three players can't decide the match between the other two.
     private static func winner(against loser: Team, in room: RoomState) -> Team? {
-        let (variant, position) = (room.table.identity.variant, room.position)
+        let variant = room.table.identity.variant
+        let position = room.position
         let agreed = variant.seats.filter {
             room.notes?.entry(on: $0, in: position)?.concedes == true
         }

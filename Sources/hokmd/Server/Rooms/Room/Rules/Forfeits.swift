@@ -26,7 +26,7 @@ enum Forfeits {
 
     /// Whether no bot may move for this seat any more.
     static func waits(for seat: Seat, in room: borrowing RoomState) -> Bool {
-        room.site?.attendance[seat].missedMoves ?? 0 >= missedMovesMax
+        (room.site?.attendance[seat].missedMoves ?? 0) >= missedMovesMax
             && room.terms?.forfeits == true
     }
 
@@ -102,7 +102,8 @@ enum Forfeits {
 
     /// The best of the teams that have none of these seats; nil if there is no single one.
     static func winner(without seats: [Seat], in room: borrowing RoomState) -> Team? {
-        let (teams, score) = (teams(without: seats, in: room), room.position.score)
+        let teams = teams(without: seats, in: room)
+        let score = room.position.score
         let best = teams.filter { team in !teams.contains { score[$0] > score[team] } }
         return best.count == 1 ? best[0] : nil
     }
@@ -137,9 +138,8 @@ enum Forfeits {
 
     /// Clients without `extras` may not know the frame `forfeit`.
     private static func warn(of seat: Seat, until end: Milliseconds, in room: inout RoomState) {
-        let (name, seconds) = (
-            room.position.seats[seat.index]?.name ?? "", (end - room.now) / 1_000
-        )
+        let name = room.position.seats[seat.index]?.name ?? ""
+        let seconds = (end - room.now) / 1_000
         room.audience.markChanged()
         room.audience.send(
             ServerMessage.notice("\(name) is away, and forfeits the match in \(seconds) s"),

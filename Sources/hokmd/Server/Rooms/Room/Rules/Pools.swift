@@ -12,9 +12,8 @@ enum Pools {
 
     static func options(for user: SignedUser?) -> TableOptions {
         var options = user?.poolSettings.options ?? TableOptions()
-        (options.hasStandIn, options.botsAfterSeconds) = (
-            true, RoomSettings.matchedBotsAfterSeconds
-        )
+        options.hasStandIn = true
+        options.botsAfterSeconds = RoomSettings.matchedBotsAfterSeconds
         return options
     }
 

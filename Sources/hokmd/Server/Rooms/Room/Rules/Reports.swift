@@ -49,7 +49,8 @@ enum Reports {
     static func post(_ report: Report, in room: inout RoomState) {
         let person = MatchSheet.Person(user: room.site?.user(report.key), name: report.name)
         room.site = room.site ?? SiteState()
-        let (pair, earlier) = (report.reporter.key &* 31 &+ report.key, room.site?.reports ?? [])
+        let pair = report.reporter.key &* 31 &+ report.key
+        let earlier = room.site?.reports ?? []
         let limit = report.reporter.isPlayer ? countMax : ofSpectatorsMax
         guard !earlier.contains(pair), earlier.count < limit else { return }
         let details = ReportDetails(

@@ -12,7 +12,8 @@ enum TableMessage {
         let isConceded = room.table.isConceded
         guard room.notes != nil || usual != .normal || isConceded else { return }
         if session == nil { room.notes?.isOutdated = false }
-        let (notes, seats) = (room.notes ?? TableNotes(), room.options.seats)
+        let notes = room.notes ?? TableNotes()
+        let seats = room.options.seats
         let entries = seats.map { notes.entry(on: $0, in: room.position) }
         let message = ServerMessage.table(
             bots: notes.strength ?? usual, tally: entries.map { $0.map { ($0.won, $0.lost) } },

@@ -50,7 +50,8 @@ struct Attendance: Equatable {
 
     init(from reader: inout WireReader, now: Milliseconds) throws(WireError) {
         let flags = try reader.flags(count: 2 + users.count)
-        (isOverdue, hadCountdown) = (flags[0], flags[1])
+        isOverdue = flags[0]
+        hadCountdown = flags[1]
         turnEnd = try reader.time().map { now + $0 }
         for index in users.indices {
             users[index] = User(

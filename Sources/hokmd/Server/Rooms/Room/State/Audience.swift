@@ -88,7 +88,10 @@ struct Audience {
     /// Makes the present state a new revision, so that later frames wait for the successors.
     mutating func markChanged() { hasChanged = true }
 
-    mutating func closeRevision() { (revision, hasChanged) = (newestRevision, false) }
+    mutating func closeRevision() {
+        revision = newestRevision
+        hasChanged = false
+    }
 
     mutating func release(through revision: UInt64, into effects: inout [RoomEffect]) {
         outbox.release(through: revision, into: &effects)

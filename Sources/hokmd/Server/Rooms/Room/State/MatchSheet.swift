@@ -39,9 +39,11 @@ struct MatchSheet: Equatable {
     mutating func seat(_ person: Person, on seat: Seat) {
         let user = places[seat.index].person?.user
         guard let user, person.user?.utf8.elementsEqual(user.utf8) == true else {
-            return places[seat.index].replacedBy = person
+            places[seat.index].replacedBy = person
+            return
         }
-        (places[seat.index].person, places[seat.index].replacedBy) = (person, nil)
+        places[seat.index].person = person
+        places[seat.index].replacedBy = nil
     }
 
     /// - Parameter hakem: the hakem before these events.

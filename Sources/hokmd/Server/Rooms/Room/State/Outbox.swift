@@ -24,7 +24,7 @@ struct Outbox {
 
     mutating func put(_ frame: RoomFrame, to gateway: GatewayID, at revision: UInt64) {
         invariant(
-            held.last?.revision ?? 0 <= revision, "frames are in the order of their revisions")
+            (held.last?.revision ?? 0) <= revision, "frames are in the order of their revisions")
         held.append(Held(revision: revision, gateway: gateway, frame: frame))
     }
 

@@ -81,8 +81,10 @@ struct Players {
         places: InlineArray<4, Place>, lapsed: [Lapsed], latestNumber: PlayerNumber,
         creatorKey: UInt64
     ) {
-        (self.places, self.lapsed) = (places, lapsed)
-        (self.latestNumber, self.creatorKey) = (latestNumber, creatorKey)
+        self.places = places
+        self.lapsed = lapsed
+        self.latestNumber = latestNumber
+        self.creatorKey = creatorKey
     }
 
     subscript(seat: Seat) -> Player? {
@@ -156,7 +158,10 @@ struct Players {
     ///
     /// - Parameter ofSeats: see `TableOptions.bindsTokensToSeats`.
     mutating func skipTokens(_ count: UInt32, ofSeats: Bool) {
-        guard ofSeats else { return latestNumber = min(latestNumber + count, Guest.numberMax) }
+        guard ofSeats else {
+            latestNumber = min(latestNumber + count, Guest.numberMax)
+            return
+        }
         for index in places.indices where places[index].player == nil {
             places[index].tokens = ValidTokens(serial: places[index].tokens.serial + count)
         }

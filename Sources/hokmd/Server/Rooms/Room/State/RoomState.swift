@@ -38,8 +38,11 @@ struct RoomState {
     private(set) var tokens: TokenIssuer?
 
     init(_ table: Table, rematchAt: Milliseconds? = nil, now: Milliseconds) {
-        (code, instance) = (table.identity.room, table.instance)
-        (self.table, self.rematchAt, self.now) = (table, rematchAt, now)
+        code = table.identity.room
+        instance = table.instance
+        self.table = table
+        self.rematchAt = rematchAt
+        self.now = now
     }
 
     var position: Position { _read { yield table.position } }
@@ -62,7 +65,8 @@ struct RoomState {
     // MARK: Time
 
     mutating func begin(at now: Milliseconds, tokens: TokenIssuer) {
-        (self.now, self.tokens) = (now, tokens)
+        self.now = now
+        self.tokens = tokens
     }
 
     mutating func updateClocks() {
@@ -92,7 +96,8 @@ struct RoomState {
         // restores a room at most once, so no two histories get the same versions.
         let step = Restoration.versionStep
         let versions = (view - min(table.version / step, view - 1)) * step
-        (restoration.wasRestored, restoration.heldUntil) = (true, now + Restoration.holdMax)
+        restoration.wasRestored = true
+        restoration.heldUntil = now + Restoration.holdMax
         restoration.wasRestoredHere = true
         players.skipTokens(
             Restoration.tokensSkipped(inView: view), ofSeats: options.bindsTokensToSeats)
@@ -105,7 +110,8 @@ struct RoomState {
     /// Continues from an outdated state. Connected sessions start again, since no events lead there.
     mutating func dealAnew(skipping versions: UInt64) -> Bool {
         guard table.restart(skipping: versions, at: now) else { return false }
-        (restoration.wasOutdated, restoration.isDealtAnew) = (true, position.isRunning)
+        restoration.wasOutdated = true
+        restoration.isDealtAnew = position.isRunning
         bans.beginHand()
         if let hand = position.hand {
             site?.sheet?.journal?.recordDeal(of: hand.number, to: hand.hakem)
@@ -133,8 +139,10 @@ struct RoomState {
     mutating func attempt(_ action: Action, by seat: Seat, as maker: MatchJournal.Maker = .player)
         throws(RuleViolation)
     {
-        let (hand, hakem) = (position.handNumber, position.hakem)
-        let (wasPaused, deadline) = (!action.isMove && position.isPaused, table.deadline)
+        let hand = position.handNumber
+        let hakem = position.hakem
+        let wasPaused = !action.isMove && position.isPaused
+        let deadline = table.deadline
         var events = try table.apply(action, by: seat, at: now)
         if site != nil {
             let time = wallClock
@@ -160,9 +168,11 @@ struct RoomState {
             bans.beginHand()
             isDealFresh = true
             notes?.endOffers()
-            (needsCheckpoint, restoration.isDealtAnew) = (true, false)
+            needsCheckpoint = true
+            restoration.isDealtAnew = false
         } else if action.isLasting(endsMatch: !position.isRunning) {
-            (needsCheckpoint, arePeopleOutdated) = (true, true)
+            needsCheckpoint = true
+            arePeopleOutdated = true
             if !position.isRunning { restoration.isDealtAnew = false }
             notes?.isOutdated = true
             for case .match(let winner, _) in events { countMatch(wonBy: winner) }
@@ -182,13 +192,17 @@ struct RoomState {
 
     /// Ends the running match, which must not be paused.
     mutating func concede(to winner: Team) {
-        guard position.isRunning else { return brokenRule = "only a running match is conceded" }
+        guard position.isRunning else {
+            brokenRule = "only a running match is conceded"
+            return
+        }
         for seat in options.seats where notes?.entry(on: seat, in: position)?.concedes == true {
             let time = wallClock
             site?.sheet?.journal?.note(.conceded, seat, time: time)
         }
         table.concede(to: winner)
-        (needsCheckpoint, restoration.isDealtAnew) = (true, false)
+        needsCheckpoint = true
+        restoration.isDealtAnew = false
         countMatch(wonBy: winner)
         let message = ServerMessage.conceded(to: winner, at: table)
         audience.send(message, version: table.version, to: audience.connections)

@@ -30,7 +30,9 @@ struct SiteState {
         let digest: UInt64
 
         init(_ id: String, issuedAt: UInt64? = nil, in room: borrowing RoomState) {
-            (key, self.id, self.issuedAt) = (room.key(ofUser: id), id, issuedAt)
+            key = room.key(ofUser: id)
+            self.id = id
+            self.issuedAt = issuedAt
             digest = Revocations.digest(of: id)
         }
 

@@ -64,7 +64,9 @@ struct Spectators {
     private static let rememberedMax = 16
 
     init(all: [Spectator] = [], latecomers: [Latecomers.Seated] = [], hadLine: Bool = false) {
-        (self.all, self.latecomers, self.hadLine) = (all, latecomers, hadLine)
+        self.all = all
+        self.latecomers = latecomers
+        self.hadLine = hadLine
     }
 
     subscript(session: SessionID) -> Spectator? { all.first { $0.session == session } }

@@ -37,7 +37,8 @@ struct TableNotes {
 
     mutating func endOffers() {
         for index in entries.indices where entries[index].concedes {
-            (entries[index].concedes, isOutdated) = (false, true)
+            entries[index].concedes = false
+            isOutdated = true
         }
     }
 }

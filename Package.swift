@@ -227,6 +227,7 @@ var tests: [Target] = [
     .module(
         "EndToEndSupport", "Tests/Swift/EndToEndSupport",
         ["FaultInjection", "Load", "TestSupport", "NIOHTTP1", "NIOWebSocket"]),
+    .module("TimeLiterals", "Tests/Swift/TimeLiterals", ["StoreMessages"]),
     .tests("PlatformTests", ["Platform"]),
     .tests("CoreTests", ["Core"]),
     .tests("JSONTests", ["Core", "JSON"]),
@@ -237,10 +238,11 @@ var tests: [Target] = [
     .tests("PolicyTests", ["Backtest"]),
     .tests("GossipTests", ["Gossip"]),
     .tests("LinkTests", ["RoomMessages", "NIOEmbedded"]),
-    .tests("StoreReplicationTests", ["StoreReplication"]),
-    .tests("StoreBackendTests", ["StorePostgres", "StoreReplication", "StoreSQLite"]),
+    .tests("StoreReplicationTests", ["StoreReplication", "TimeLiterals"]),
+    .tests(
+        "StoreBackendTests", ["StorePostgres", "StoreReplication", "StoreSQLite", "TimeLiterals"]),
     .tests("StoreRuntimeTests", ["Mocks", "StoreRuntime"]),
-    .tests("RoomsTests", ["Rooms", "StoreReplication", "StoreSQLite"]),
+    .tests("RoomsTests", ["Rooms", "StoreReplication", "StoreSQLite", "TimeLiterals"]),
     .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
     .tests("ScalerTests", ["Scaler", "NIOHTTP1"]),
     .tests("AdminTests", ["Admin", "hokmd", "NIOEmbedded"]),

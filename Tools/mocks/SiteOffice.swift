@@ -98,7 +98,7 @@ package final class SiteOffice: Sendable {
             let response = try? await client.response(
                 to: .init(method, path, body: body), until: deadline)
             if let response, response.isSuccess { return try JSONValue.parse(response.body) }
-            guard response?.status ?? 503 == 503, .now() < deadline else {
+            guard response == nil || response?.status == 503, .now() < deadline else {
                 throw ConditionNotMet(what: "\(method) \(path): \(response?.text ?? "no answer")")
             }
             try await pause(.milliseconds(100))

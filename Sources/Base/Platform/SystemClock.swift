@@ -8,6 +8,9 @@ package enum SystemClock {
     package static var milliseconds: Int64 { nanoseconds / 1_000_000 }
     package static var seconds: Int64 { Int64(time(nil)) }
 
+    /// The time of CLOCK_MONOTONIC, which NIO uses too. The time scale of tests does not apply to it.
+    package static var monotonic: Instant { Instant(nanoseconds: nanoseconds(of: CLOCK_MONOTONIC)) }
+
     /// The CPU time that the calling thread has used, including the kernel's part.
     package static var threadTime: Duration {
         .nanoseconds(nanoseconds(of: CLOCK_THREAD_CPUTIME_ID))

@@ -88,10 +88,11 @@ import Testing
     }
 
     @Test func `a login is recorded once for each operator and interval`() {
-        var throttle = LoginThrottle()
-        let start = ContinuousClock.now
+        var throttle = AuditedActions.loginThrottle
+        let start = Instant.origin
         let admitted = [("ops", 0), ("ops", 599), ("wall", 599), ("ops", 600)].map { name, time in
-            throttle.admit(Requester(address: "::1", name: name), at: start + .seconds(time))
+            throttle.admit(Requester(address: "::1", name: name), now: start + .seconds(time))
+                != nil
         }
         #expect(admitted == [true, false, true, true])
     }

@@ -1,3 +1,4 @@
+import Core
 import Game
 import JSON
 import Link
@@ -62,7 +63,7 @@ import Testing
     @Test func `a bot takes its time`() throws {
         let stage = Stage(seed: testSeed, thinking: 500...1_400)
         stage.seatWithBots(options(turnSeconds: 0))
-        var waits: [Milliseconds] = []
+        var waits: [Duration] = []
         while waits.count < 60, stage.table.position.isRunning {
             if stage.table.turn?.seat == south {
                 stage.playOne()

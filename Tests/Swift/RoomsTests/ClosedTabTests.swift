@@ -75,7 +75,7 @@ extension Stage {
         var (effects, generator) = ([RoomEffect](), SplitMix64(seed: 0))
         copy.finish(reportsResults: false, using: &generator, effects: &effects)
         #expect(copy.occupancy.present == 0)
-        #expect(copy.expiry.deadline(of: copy.state) == Milliseconds(600_000 - 15_000))
+        #expect(copy.expiry.deadline(of: copy.state) == .origin + .milliseconds(600_000 - 15_000))
     }
 
     @Test func `a full server ends its longest-deserted room for each new player`() {

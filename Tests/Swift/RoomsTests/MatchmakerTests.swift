@@ -13,7 +13,7 @@ import Testing
 @Suite struct MatchmakerTests {
     private struct Table {
         let room: RoomCode
-        let at: Milliseconds
+        let at: Instant
         var seats: [Int: Seat] = [:]
 
         var users: Set<Int> { Set(seats.keys) }
@@ -27,7 +27,7 @@ import Testing
     private let server = NodeID(rawValue: 9)
     private var matchmaker = Matchmaker()
     private var generator = SplitMix64(seed: TestSeed.value)
-    private var now: Milliseconds = 0
+    private var now: Instant = 0
 
     init() { matchmaker.install(view([.init(id: server, instance: 1)])) }
 
@@ -55,7 +55,7 @@ import Testing
     }
 
     /// Runs the rounds until this time, and returns their tables in order.
-    private mutating func run(until end: Milliseconds) -> [Table] {
+    private mutating func run(until end: Instant) -> [Table] {
         var tables: [Table] = []
         while let deadline = matchmaker.nextDeadline, deadline <= end {
             let frames = matchmaker.advance(to: deadline, using: &generator).map(\.frame)
@@ -284,7 +284,7 @@ import Testing
     @Test mutating func `a match whose server is lost does not block its users for ever`() {
         matchmaker.matches.record([7], in: RoomCode("ABC234")!, on: server)
         matchmaker.lost(server)
-        for (time, isKnown) in [(Milliseconds(0), true), (9_000, true), (10_000, false)] {
+        for (time, isKnown) in [(Instant.origin, true), (9_000, true), (10_000, false)] {
             matchmaker.matches.expire(now: time)
             #expect((matchmaker.matches.room(of: 7) != nil) == isKnown)
         }

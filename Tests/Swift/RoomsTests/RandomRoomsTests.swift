@@ -138,7 +138,7 @@ struct SimulatedClients {
         case 86..<89: if spectators < 5 { _ = stage.watch() }
         case 89..<90: if let player = randomPlayer() { stage.input(player, .leave) }
         case 90..<92: if let player = randomPlayer() { stage.input(player, .bots) }
-        default: wait(.random(in: 1...4_000, using: &generator))
+        default: wait(.milliseconds(Int64.random(in: 1...4_000, using: &generator)))
         }
         check()
     }
@@ -166,7 +166,7 @@ struct SimulatedClients {
         }
     }
 
-    private mutating func wait(_ milliseconds: Milliseconds) {
+    private mutating func wait(_ milliseconds: Duration) {
         let end = stage.now + milliseconds
         // One version at a time, so that its events can be compared with the table.
         while let next = stage.manager.nextDeadline, next <= end, stage.manager.roomCount > 0 {

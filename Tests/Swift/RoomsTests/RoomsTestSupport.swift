@@ -9,6 +9,7 @@ import PlayerProtocol
 import Requests
 import Synchronization
 import Testing
+import TimeLiterals
 
 @testable import RoomMessages
 @testable import Rooms
@@ -53,7 +54,7 @@ final class Stage {
     private(set) var manager: RoomManager
     let tokens = SeatTokens(key: [UInt8](repeating: 7, count: 32))
     let code = RoomCode("ABC234")!
-    var now: Milliseconds = 5_000
+    var now: Instant = 5_000
     var wallClock: UInt64 = 1_700_000_000
     private(set) var people: [StagePlayer] = []
     var botRequests: [BotMoveRequest] = []
@@ -67,12 +68,12 @@ final class Stage {
 
     init(
         seed: UInt64 = 1, capacity: Int = 5_000, bots: BotStrength = .normal,
-        thinking: ClosedRange<Milliseconds> = 0...0
+        thinking: ClosedRange<Duration> = Duration.zero...Duration.zero
     ) {
         var settings = RoomSettings()
         settings.capacity = capacity
         settings.botStrength = bots
-        settings.botThinkMilliseconds = thinking
+        settings.botThinkTime = thinking
         let own = ServerInstance(id: NodeID(rawValue: 1), instance: 1)
         manager = RoomManager(settings, tokens, at: own, secrets: seed, seed: seed)
         let servers = [View.Server(id: own.id, instance: own.instance)]
@@ -151,7 +152,7 @@ final class Stage {
     }
 
     /// Advances the time and stops at each deadline.
-    func wait(_ milliseconds: Milliseconds) {
+    func wait(_ milliseconds: Duration) {
         let end = now + milliseconds
         while let next = manager.nextDeadline, next <= end {
             now = max(now, next)
@@ -347,7 +348,7 @@ extension RoomManager {
         turn.tokens.wallClock = 1_700_000_000
     }
 
-    mutating func advance(to now: Milliseconds) {
+    mutating func advance(to now: Instant) {
         continueFailover(now: now)
         runTimers(now: now)
     }

@@ -89,7 +89,9 @@ extension StoreRow {
         entry.isDelivered = stage == .settled || stage == .pruned
         return .entry(
             key,
-            StoredEntry(entry, storedAt: time, due: stage == .scheduled ? time % 4 : nil, waited: 6)
+            StoredEntry(
+                entry, storedAt: .init(milliseconds: time),
+                due: stage == .scheduled ? .init(milliseconds: time % 4) : nil, waited: 6)
         )
     }
 }

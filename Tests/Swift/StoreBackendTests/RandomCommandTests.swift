@@ -69,7 +69,7 @@ import Testing
         let view = View(
             number: 3, lineage: 1 << 63, servers: [.init(id: NodeID(rawValue: 1), instance: 1)],
             voters: Voters([VoterID(node: NodeID(rawValue: 1), disk: 1)]), store: StoreView())
-        var (now, last) = (Milliseconds(0), PreparedBatch())
+        var (now, last) = (Instant.origin, PreparedBatch())
         for _ in 1...Rounds.share(of: 2_000) {
             now += [10, 2_000, 20_000, 2 * 86_400_000][draw(4)]
             let base = try file.state().position

@@ -57,7 +57,7 @@ import Testing
     @Test(arguments: [29, 31]) func `a result that has expired does not return`(days: Int64) throws
     {
         var header = StoreHeader()
-        header.time = days * 86_400_000
+        header.time = .start + .seconds(days * 86_400)
         #expect(try isExported([result, lastOrder], over: [.header(header)]) == (days < 30))
     }
 

@@ -120,7 +120,7 @@ import Testing
                 StoreRow.entry("\($0)-\(round)", .settled, at: round, bytes: 2_000)
             }
             if try file.usage().excessBytes > 0 {
-                rows += try file.oldest(.settled, before: .max, limit: 30).map {
+                rows += try file.oldest(.settled, before: .never, limit: 30).map {
                     .entry($0.entry.key, .pruned)
                 }
             }

@@ -2,6 +2,7 @@ import Keys
 import StoreMessages
 import StorePostgres
 import TestSupport
+import TimeLiterals
 
 /// An implementation of the store, as far as all have it in common.
 struct Subject {

@@ -8,9 +8,9 @@ import Testing
 @Suite struct RetryTests {
     /// A primary's `StoreMachine`, and a site that answers at once.
     private final class Stage {
-        var now: Milliseconds = 0
+        var now: Instant = 0
         /// When each request was made.
-        var requests: [Milliseconds] = []
+        var requests: [Instant] = []
         var outcome = DeliveryOutcome.failed(reason: "500", retryAfter: nil)
         private(set) var site = SiteStatus()
         private let disk = MemoryStorage()
@@ -53,7 +53,7 @@ import Testing
         }
 
         /// Steps grow with the time, so that days pass quickly.
-        func wait(_ time: Milliseconds) {
+        func wait(_ time: Duration) {
             let end = now + time
             while now < end {
                 now = min(end, now + (now < 200_000 ? 50 : 300_000))
@@ -63,10 +63,11 @@ import Testing
     }
 
     @Test func theFirstRetryComesWithinSecondsAndTheLastAfterThreeDays() throws {
-        let (stage, day) = (Stage(entries: 1), Milliseconds(86_400_000))
-        stage.wait(5 * day)
+        let (stage, day) = (Stage(entries: 1), Duration.milliseconds(86_400_000))
+        stage.wait(day * 5)
         #expect(stage.requests[0] == 0 && stage.requests[1] <= 5_000)
-        #expect((3 * day...3 * day + 6 * 3_600_000).contains(try #require(stage.requests.last)))
+        let last = try #require(stage.requests.last) - Instant.origin
+        #expect(last >= day * 3 && last <= day * 3 + .seconds(6 * 3_600))
         #expect(stage.site.lastFailure == "500")
     }
 
@@ -102,7 +103,9 @@ import Testing
     func onlyTheResultOfAPoolIsRetriedForEver(hasPool: Bool) throws {
         let stage = Stage(entries: 1, result: hasPool ? #"{"pool":"a"}"# : #"{"pool":null}"#)
         stage.wait(9 * 86_400_000)
-        #expect(try #require(stage.requests.last) / 86_400_000 == (hasPool ? 8 : 3))
+        #expect(
+            (try #require(stage.requests.last) - Instant.origin).wholeMilliseconds / 86_400_000
+                == (hasPool ? 8 : 3))
     }
 
 }

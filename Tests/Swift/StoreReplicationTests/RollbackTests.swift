@@ -100,7 +100,7 @@ import Testing
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)
         let (only, absent) = (stage.nodes[0], stage.nodes[2])
-        absent.asleepUntil = .max
+        absent.asleepUntil = .never
         switch source {
         case .gossip: stage.failed = [absent.id]
         case .view: (stage.unknown, stage.unlisted) = ([absent.id], [absent.id])
@@ -177,7 +177,7 @@ import Testing
         only.disk.contents = backup
         stage.restart(only)
         stage.run(for: 5_000)
-        for node in [stage.nodes[1], other] { node.asleepUntil = .max }
+        for node in [stage.nodes[1], other] { node.asleepUntil = .never }
         stage.unknown = [stage.nodes[1].id, other.id]
         stage.restart(only)
         stage.run(for: 20_000)
@@ -205,7 +205,7 @@ import Testing
         stage.run(for: 3_000)
         let dead = stage.replicas[2].node
         (stage.failed, stage.servers) = ([dead], [.init(id: dead, instance: 1)])
-        stage.node(dead).asleepUntil = .max
+        stage.node(dead).asleepUntil = .never
         stage.choose(stage.replicas)
         let number = stage.view.number
         stage.run(for: 500)
@@ -239,12 +239,12 @@ import Testing
 
     @Test func `a rollback shows if a removed disk has more, also within one view`() {
         let stage = StoreStage(seed: 1)
-        stage.nodes[3].asleepUntil = .max
+        stage.nodes[3].asleepUntil = .never
         stage.run(for: 3_000)
         let backup = stage.nodes[0].disk.contents
         stage.post("m1")
         stage.run(for: 1_000)
-        stage.nodes[2].asleepUntil = .max
+        stage.nodes[2].asleepUntil = .never
         stage.post("m2")
         stage.run(for: 3_000)
         #expect(stage.replicas.count == 2)

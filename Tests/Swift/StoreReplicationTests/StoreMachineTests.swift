@@ -1,3 +1,4 @@
+import Core
 import Gossip
 import Testing
 
@@ -10,7 +11,7 @@ import Testing
         var machine = StoreMachine(disk, events: [.alarm])
         func due(
             _ phase: StorePhase = .inUse, _ commands: [StoreCommand] = [],
-            now: Int64 = 0
+            now: Instant = 0
         ) throws -> [SiteEntry] {
             var store = StoreView()
             store.phase = phase

@@ -2,6 +2,7 @@ import Core
 import Gossip
 import Link
 import Testing
+import TimeLiterals
 
 @testable import StoreMessages
 @testable import StoreReplication
@@ -18,7 +19,7 @@ final class StoreStage {
         var jobs: [DiskJob] = []
         var view: UInt64 = 0
         /// The node takes no step before this time.
-        var asleepUntil: Milliseconds = 0
+        var asleepUntil: Instant = 0
 
         init(_ id: UInt64) { self.id = NodeID(rawValue: id) }
     }
@@ -28,7 +29,7 @@ final class StoreStage {
     /// Whether frames are lost and repeated.
     var isLossy = false
     var siteAnswer = DeliveryOutcome.accepted
-    private(set) var now: Milliseconds = 0
+    private(set) var now: Instant = 0
     private(set) var view: View!
     /// The result of each match that a client or the site has seen.
     private(set) var seen: [String: UInt64] = [:]
@@ -149,14 +150,14 @@ final class StoreStage {
         #expect(former ?? entry.fingerprint == entry.fingerprint, "\(entry.key) has two results")
     }
 
-    func run(for time: Milliseconds) {
+    func run(for time: Duration) {
         let end = now + time
         while now < end {
             let ready = pool.indices.filter { pool[$0].node.asleepUntil <= now }
             now += ready.isEmpty ? 50 : 1
             if let index = ready.randomElement(using: &random) { pool.remove(at: index).run() }
             for node in nodes where node.asleepUntil <= now {
-                if node.machine.nextDeadline ?? .max <= now { node.machine.advance(to: now) }
+                if now.hasReached(node.machine.nextDeadline) { node.machine.advance(to: now) }
                 while let effect = node.machine.popEffect() { perform(effect, of: node) }
             }
         }
@@ -183,7 +184,7 @@ final class StoreStage {
         case .request(let request):
             pool.append(
                 (
-                    nodes.filter { $0.asleepUntil < .max }.randomElement(using: &random)!,
+                    nodes.filter { $0.asleepUntil < .never }.randomElement(using: &random)!,
                     { [unowned self] in
                         if request.view == view.number, !holdsRequests {
                             unlisted = request.learners

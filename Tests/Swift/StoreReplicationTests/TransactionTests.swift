@@ -8,7 +8,7 @@ import Testing
 @Suite struct TransactionTests {
     private let disk = MemoryStorage()
     private let code = RoomID("ABC234")!
-    private let day: Milliseconds = 86_400_000
+    private let day: Duration = 86_400_000
 
     private func room(_ instance: UInt64, revision: UInt64 = 1) -> SavedRoom {
         SavedRoom(instance: instance, revision: revision, isExact: false, savedAt: 1, record: [1])
@@ -16,7 +16,7 @@ import Testing
 
     @discardableResult
     private func commit<Value>(
-        at time: Milliseconds = 0, isOwed: Bool = true, phase: StorePhase = .inUse,
+        at time: StoreTime = 0, isOwed: Bool = true, phase: StorePhase = .inUse,
         _ body: (inout Transaction) throws -> Value
     ) throws -> Value {
         var header = StoreHeader()
@@ -111,16 +111,15 @@ import Testing
         _ = try apply(
             .post(.result("owed")), .post(.result("ordered")), .post(.result("guest", digest: 0)),
             .giveUp("ordered"), .giveUp("guest"))
-        func prune(at time: Milliseconds, isOwed: Bool = true) throws -> [String: StoredEntry.Stage]
-        {
+        func prune(at time: StoreTime, isOwed: Bool = true) throws -> [String: StoredEntry.Stage] {
             try commit(at: time, isOwed: isOwed) { try $0.prune() }
             return disk.contents.entries.mapValues(\.stage)
         }
-        #expect(try prune(at: 28 * day).count == 3)
+        #expect(try prune(at: .start + day * 28).count == 3)
         disk.entryBytesMax = 0
-        #expect(try prune(at: 29 * day) == ["owed": .scheduled, "ordered": .pruned])
+        #expect(try prune(at: .start + day * 29) == ["owed": .scheduled, "ordered": .pruned])
         #expect(try apply(.resend("ordered", isFirst: true)) == [.refused])
-        #expect(try prune(at: 31 * day) == ["owed": .scheduled])
-        #expect(try prune(at: 31 * day, isOwed: false).isEmpty)
+        #expect(try prune(at: .start + day * 31) == ["owed": .scheduled])
+        #expect(try prune(at: .start + day * 31, isOwed: false).isEmpty)
     }
 }

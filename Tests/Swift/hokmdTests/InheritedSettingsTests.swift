@@ -27,7 +27,7 @@ import Testing
         let server = try server(of: scaler, variables: variables)
         #expect(
             server.loops == 3 && !server.tlsOwnRecords
-                && server.rooms.botThinkMilliseconds != Settings().rooms.botThinkMilliseconds)
+                && server.rooms.botThinkTime != Settings().rooms.botThinkTime)
         #expect(server.zone == nil && server.keyFile == nil && server.rooms.weight == 100)
     }
 

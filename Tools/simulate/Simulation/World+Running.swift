@@ -62,7 +62,7 @@ extension World {
         guard node.isUp else { return }
         let deadline = node.clock.moment(of: node.nextDeadline())
         let next = node.nextWake
-        guard deadline < next?.deadline ?? .never else { return }
+        guard deadline < (next?.deadline ?? .never) else { return }
         let at = Instant(
             nanoseconds: max(now, deadline).nanoseconds + random.nanoseconds(in: lateness))
         if let next, next.at <= at {

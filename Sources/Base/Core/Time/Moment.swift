@@ -30,12 +30,3 @@ package struct Moment: Hashable, Comparable, Sendable {
         Moment(milliseconds: moment.milliseconds - span.wholeMilliseconds)
     }
 }
-
-extension Duration {
-    package var wholeMilliseconds: Int64 {
-        let (seconds, attoseconds) = components
-        return seconds * 1000 + attoseconds / 1_000_000_000_000_000
-    }
-
-    package var inSeconds: Double { Double(wholeMilliseconds) / 1000 }
-}

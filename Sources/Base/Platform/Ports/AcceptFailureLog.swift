@@ -1,3 +1,4 @@
+internal import Core
 internal import Glibc
 package import Logging
 package import NIOCore
@@ -9,9 +10,7 @@ package final class AcceptFailureLog: ChannelInboundHandler {
 
     private let logger: Logger
     private let port: String
-    private var quietUntil = NIODeadline.distantPast
-
-    private static let interval = TimeAmount.seconds(10)
+    private var throttle = LogThrottle<String>()
 
     package init(_ logger: Logger, port: SocketAddress?) {
         self.logger = logger
@@ -20,8 +19,8 @@ package final class AcceptFailureLog: ChannelInboundHandler {
 
     /// - Parameter code: the `errno` of the failed call.
     package func failed(_ code: CInt, now: NIODeadline) {
-        guard now >= quietUntil else { return }
-        quietUntil = now + Self.interval
+        let time = Instant(nanoseconds: Int64(clamping: now.uptimeNanoseconds))
+        guard throttle.admit(port, now: time) != nil else { return }
         let cause =
             switch code {
             case EMFILE: "the process is out of file descriptors; raise LimitNOFILE (ulimit -n)"

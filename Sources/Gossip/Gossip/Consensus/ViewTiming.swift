@@ -57,5 +57,7 @@ public struct ViewTiming: Sendable {
         retryDelay(doublings: max(0, count - 8))
     }
 
-    func retryDelay(doublings: Int) -> Duration { min(resend, retry * (1 << min(doublings, 16))) }
+    func retryDelay(doublings: Int) -> Duration {
+        Backoff(from: retry, upTo: resend).wait(after: doublings)
+    }
 }

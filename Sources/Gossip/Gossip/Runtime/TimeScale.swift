@@ -26,6 +26,9 @@ public struct TimeScale: Hashable, Comparable, Sendable {
         return Instant(nanoseconds: Self.clamped(Double(nanoseconds) / factor))
     }
 
+    /// The node's present time, as rooms and the store count it.
+    public var millisecondNow: Instant { instant(.now()).roundedToMilliseconds }
+
     /// Converts a time of the node to a real time.
     public func deadline(_ instant: Instant) -> NIODeadline {
         guard self != .real else {

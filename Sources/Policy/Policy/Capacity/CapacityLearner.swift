@@ -89,7 +89,7 @@ package struct CapacityLearner: Sendable {
             let isDisproved = new.players * Self.usageMax > new.usage * (kept?.limit ?? 0)
             let mayRise = !isQuieter || isDisproved || isExpired
             let isAtUsualPace = (pace ?? 0) > Self.paceShareMin * (keptPace[resource] ?? .infinity)
-            if new.limit <= kept?.limit ?? .infinity {
+            if new.limit <= (kept?.limit ?? .infinity) {
                 if !isQuieter || isExpired {
                     kept = new
                     keptPace[resource] = pace
@@ -130,7 +130,7 @@ package struct CapacityLearner: Sendable {
         if hasSlope {
             limit = players + (usageMax - usage) * (players - low.players) / (usage - low.usage)
         } else {
-            guard resource == .cpu && usage >= busyCPU || limit > known ?? .infinity else {
+            guard resource == .cpu && usage >= busyCPU || limit > (known ?? .infinity) else {
                 return nil
             }
         }

@@ -81,9 +81,7 @@ package struct PolicyEngine: Sendable {
     package mutating func launchFailed(present: Int, external: Int = 0, at now: Moment) {
         let guarding = policy.guards.failed
         state.failures += 1
-        var wait = guarding.backoffFirst
-        for _ in 1..<min(state.failures, 32) where wait < guarding.backoffMax { wait *= 2 }
-        state.retryAt = now + min(wait, guarding.backoffMax)
+        state.retryAt = now + guarding.backoff.wait(after: state.failures - 1)
         if let target = state.target {
             let least = policy.limits.launched(beside: external).lowerBound
             state.target = min(target, max(present, least))

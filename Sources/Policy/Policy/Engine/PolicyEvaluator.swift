@@ -98,7 +98,7 @@ struct PolicyEvaluator {
     /// If the clock was set back, each wait ends no later than it would if it began now.
     private mutating func clampTimesToNow() {
         state.watchedSince = state.watchedSince.map { min($0, now) }
-        state.retryAt = state.retryAt.map { min($0, now + policy.guards.failed.backoffMax) }
+        state.retryAt = state.retryAt.map { min($0, now + policy.guards.failed.backoff.longest) }
     }
 
     /// Adds the cost since the last decision, at the current price.

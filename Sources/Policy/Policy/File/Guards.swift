@@ -1,3 +1,4 @@
+package import Core
 internal import YAML
 
 /// The protections against scaling on bad data or in a bad situation.
@@ -39,8 +40,7 @@ package struct Guards: Equatable, Sendable {
 
     package struct Failed: Equatable, Sendable {
         package var readyWithin: Duration
-        package var backoffFirst: Duration
-        package var backoffMax: Duration
+        package var backoff: Backoff
     }
 
     /// Rolls back a new version that is worse than the previous one.
@@ -116,15 +116,14 @@ extension Guards {
         }
         var failed = Failed(
             readyWithin: try node?["readyWithin"]?.span(min: .seconds(1)) ?? readyWithin,
-            backoffFirst: .seconds(60), backoffMax: .seconds(900))
+            backoff: Backoff(from: .seconds(60), upTo: .seconds(900)))
         if let backoff = node?["backoff"] {
             let ends = try backoff.string().split(separator: ".", omittingEmptySubsequences: false)
             guard ends.count == 3, ends[1].isEmpty,
                 let first = Duration(text: ends[0]), let last = Duration(text: ends[2]),
                 first > .zero, first <= last, last <= PolicyLimits.durationMax
             else { throw backoff.expected("two times with .. between, such as 1m..15m,") }
-            failed.backoffFirst = first
-            failed.backoffMax = last
+            failed.backoff = Backoff(from: first, upTo: last)
         }
         return failed
     }

@@ -47,7 +47,7 @@ struct OutageTracker: Equatable, Sendable {
         if let hold {
             let isOver = now < hold.since || now - hold.since >= (holdTime ?? .zero)
             if !isCollapsed, isOver || value >= hold.demand { self.hold = nil }
-        } else if isCollapsed || (value < threshold && holdTime ?? .zero > .zero) {
+        } else if isCollapsed || (value < threshold && (holdTime ?? .zero) > .zero) {
             hold = Expectation(demand: levels.max() ?? value, since: now)
             absence = absence ?? hold
             forgetLevels()

@@ -201,7 +201,9 @@ extension MatchReferee {
         chart.seats.indices.filter { seat in
             guard let name = chart[seat]?.name else { return false }
             return unconfirmedJoins[name, default: 0] > 0
-                && !viewers.contains { $0.view.seat == seat && $0.view.place.name ?? name == name }
+                && !viewers.contains {
+                    $0.view.seat == seat && [nil, name].contains($0.view.place.name)
+                }
         }
     }
 

@@ -24,6 +24,7 @@ final class RevocationFollower: Sendable {
     private let queries: NodeQueries
     private let state = Mutex(State())
 
+    private static let beforeAll = StoreTime(milliseconds: -1)
     private static let interval = Duration.seconds(5)
     /// Before the first answer: the short pause holds while users wait for it, and the long one afterwards.
     private static let retryAfter = (
@@ -51,7 +52,7 @@ final class RevocationFollower: Sendable {
         let gossip = queries.gossip
         var end = ContinuousClock.now + Self.loadingMax
         var hasAnswer = false
-        var last = Revocation(user: 0, time: 0, storedAt: -1)
+        var last = Revocation(user: 0, time: 0, storedAt: Self.beforeAll)
         var source: UInt64?
         while !Task.isCancelled {
             let snapshot = gossip.snapshot
@@ -65,7 +66,7 @@ final class RevocationFollower: Sendable {
             if !isComplete, let primary = snapshot.presentReplicas.first {
                 // The clock of a recovered store may be behind.
                 if exchange(&source, with: primary.instance) != primary.instance {
-                    last.storedAt = -1
+                    last.storedAt = Self.beforeAll
                 }
                 isComplete = await read(from: primary, after: &last)
             }
@@ -124,10 +125,11 @@ extension Revocation {
         guard numbers.count == 3 else { return nil }
         self.init(
             user: UInt64(clamping: numbers[0]), time: UInt64(clamping: numbers[1]),
-            storedAt: numbers[2])
+            storedAt: StoreTime(milliseconds: numbers[2]))
     }
 
     func query(_ topic: NodeQuery.Topic) -> NodeQuery {
-        NodeQuery(topic, ["user": "\(user)", "time": "\(time)", "stored": "\(storedAt)"])
+        NodeQuery(
+            topic, ["user": "\(user)", "time": "\(time)", "stored": "\(storedAt.milliseconds)"])
     }
 }

@@ -211,11 +211,6 @@ struct DurationRange: SettingValue, Equatable {
         self.init(lower, upper)
     }
 
-    /// Rounded down.
-    var milliseconds: ClosedRange<Milliseconds> {
-        Milliseconds(lower / .milliseconds(1))...Milliseconds(upper / .milliseconds(1))
-    }
-
     var text: String { lower == upper ? lower.text : "\(lower.text)..\(upper.text)" }
 }
 
@@ -274,9 +269,15 @@ extension UInt32 {
     }
 }
 
-extension ClosedRange<Milliseconds> {
-    var durations: DurationRange {
-        get { DurationRange(.milliseconds(lowerBound), .milliseconds(upperBound)) }
-        set { self = newValue.milliseconds }
+extension ClosedRange<Duration> {
+    /// Rooms count in whole milliseconds.
+    var asSetting: DurationRange {
+        get { DurationRange(lowerBound, upperBound) }
+        set {
+            self =
+                .milliseconds(
+                    newValue.lower.wholeMilliseconds)...Duration.milliseconds(
+                    newValue.upper.wholeMilliseconds)
+        }
     }
 }

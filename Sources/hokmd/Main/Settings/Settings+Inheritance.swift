@@ -27,7 +27,7 @@ extension Settings {
         // them.
         let constant: [PartialKeyPath<Settings>] = [
             \.cluster, \.capacity, \.rooms.replicas, \.rooms.botStrength,
-            \.rooms.botThinkMilliseconds.durations, \.logLevel, \.logFormat,
+            \.rooms.botThinkTime.asSetting, \.logLevel, \.logFormat,
         ]
         return Self.table.filter { setting in
             if constant.contains(where: setting.sets) { return true }

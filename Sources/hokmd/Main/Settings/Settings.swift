@@ -277,7 +277,7 @@ struct Settings: Sendable {
             "bots", \.rooms.botStrength, inherited: .always,
             "The strength of the bots that fill free seats."),
         Setting(
-            "bot-think", \.rooms.botThinkMilliseconds.durations, inherited: .always,
+            "bot-think", \.rooms.botThinkTime.asSetting, inherited: .always,
             "How long a bot waits before a move: a random time in this range. Use `0` in tests."),
         Setting(
             "echo", \.echo, inherited: .never,

@@ -21,7 +21,7 @@ struct SharedSettings: Sendable {
     private static let compared: [(setting: Setting, users: Users)] = [
         (row(\.rooms.replicas), .servers), (row(\.rooms.durability), .servers),
         (row(\.rooms.botStrength), .servers),
-        (row(\.rooms.botThinkMilliseconds.durations), .servers), (row(\.site.auth), .balancers),
+        (row(\.rooms.botThinkTime.asSetting), .servers), (row(\.site.auth), .balancers),
         (row(\.site.authKeysFile), .balancers), (row(\.site.authKeysURL), .balancers),
         (row(\.site.authUserClaim), .balancers), (row(\.site.authNameClaim), .balancers),
         (row(\.site.authIssuer), .balancers), (row(\.site.authAudience), .balancers),

@@ -89,7 +89,7 @@ package final class HTTPClient: @unchecked Sendable {
     }
 
     private func runWaiting() {
-        while runningCount < keptConnectionsMax ?? .max, let call = waiting.popFirst() {
+        while runningCount < (keptConnectionsMax ?? .max), let call = waiting.popFirst() {
             guard .now() < call.deadline else { continue }
             runningCount += 1
             call.promise.futureResult.whenComplete { _ in

@@ -36,7 +36,8 @@ package struct ResponseHead: Sendable {
     /// Whether bytes may follow that belong to no response: those of another protocol, or a body
     /// that the status does not allow.
     var spoilsConnection: Bool {
-        let hasBody = self["Content-Length"] ?? "0" != "0" || self["Transfer-Encoding"] != nil
+        let hasBody =
+            ![nil, "0"].contains(self["Content-Length"]) || self["Transfer-Encoding"] != nil
         return status == 101 || [204, 304].contains(status) && hasBody
     }
 

@@ -21,7 +21,7 @@ public struct RoomSettings: Sendable {
     public var reportsResults = false
     public var botStrength = BotStrength.normal
     /// The delay before a bot's move is shown; 0...0 in tests.
-    public var botThinkMilliseconds: ClosedRange<Milliseconds> = 500...1_400
+    public var botThinkTime = Duration.milliseconds(500)...Duration.milliseconds(1_400)
 
     public init() {}
 
@@ -32,33 +32,33 @@ public struct RoomSettings: Sendable {
     }
 
     /// A room ends when no session has been connected for this long: 4 hours.
-    static let endAfterDesertion: Milliseconds = 4 * 3_600_000
+    static let endAfterDesertion = Duration.seconds(4 * 3_600)
     /// A room that is deserted between matches or in its first hand ends sooner, after 10 minutes:
     /// its players lose little, and most of them only had a look.
-    static let endUnstartedAfterDesertion: Milliseconds = 600_000
+    static let endUnstartedAfterDesertion = Duration.seconds(600)
     /// A disconnected player counts as present for this long, and a full server keeps the room.
     /// A reload of the page or a change of network takes less.
-    static let presenceLasts: Milliseconds = 15_000
+    static let presenceLasts = Duration.seconds(15)
     /// A room ends 10 minutes after its match, so that players can see the score and chat.
-    static let endAfterMatch: Milliseconds = 600_000
+    static let endAfterMatch = Duration.seconds(600)
     /// A token is valid for a day: longer than any room exists without its players.
     static let tokenLifetimeSeconds: UInt64 = 86_400
     /// The longest time without a server that does not count against rooms.
     static let downtimeMaxSeconds: UInt64 = 86_400
     /// How long the room waits for a session whose gateway connection was lost before it tells the
     /// other players that this one is offline.
-    static let absenceMax: Milliseconds = 5_000
+    static let absenceMax = Duration.seconds(5)
     /// How much longer it may wait if many rooms lose the same gateway.
-    static let absenceSpreadMax: Milliseconds = 2_000
+    static let absenceSpreadMax = Duration.seconds(2)
     /// How long a room waits for a server that may have its newest copy, while the other copies are
     /// possibly stale: 10 minutes.
-    static let newestCopyWaitMax: Milliseconds = 600_000
+    static let newestCopyWaitMax = Duration.seconds(600)
     /// Other servers that have the missing views send them within a second.
-    static let historyAwaitedMax: Milliseconds = 1_000
+    static let historyAwaitedMax = Duration.seconds(1)
     /// Players are told of a pause that lasts this long. Turns do not time out during a pause.
-    static let pauseNoticeDelay: Milliseconds = 1_000
+    static let pauseNoticeDelay = Duration.seconds(1)
     /// Shorter pauses are normal network delays and do not extend any deadline.
-    static let ignoredPauseMax: Milliseconds = 200
+    static let ignoredPauseMax = Duration.milliseconds(200)
     /// The most spectators of one room: each receives a copy of every event.
     static let spectatorsMax = 64
     /// The time after which bots fill a table that `quick` opened.
@@ -70,17 +70,17 @@ public struct RoomSettings: Sendable {
     // The times of level 2 (docs/protocol.md).
 
     /// A bot stands in after this long without a connection. A change of network takes less.
-    static let standInAfter: Milliseconds = 10_000
+    static let standInAfter = Duration.seconds(10)
     /// The delay before a stand-in's move, unless all bots are faster.
-    static let standInThinking: Milliseconds = 800
+    static let standInThinking = Duration.milliseconds(800)
     /// How long an absent player's seat stays reserved.
-    static let seatOpensAfter: Milliseconds = 180_000
+    static let seatOpensAfter = Duration.seconds(180)
     /// Before a match, a disconnected player keeps the seat long enough to send invitations.
-    static let seatLapsesAfter: Milliseconds = 120_000
+    static let seatLapsesAfter = Duration.seconds(120)
     /// How long a disconnected player stays host.
-    static let hostChangesAfter: Milliseconds = 60_000
+    static let hostChangesAfter = Duration.seconds(60)
     /// How long a rematch waits for answers after the first one.
-    static let rematchAfter: Milliseconds = 30_000
+    static let rematchAfter = Duration.seconds(30)
 }
 
 /// When rooms are written to the store.

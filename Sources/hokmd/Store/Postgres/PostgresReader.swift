@@ -61,7 +61,7 @@ package struct PostgresReader: StoreReader {
     {
         try revocations(
             "(stored_at, id) > ($1, $2) ORDER BY stored_at, id LIMIT $3",
-            [.integer(start.storedAt), .integer(start.user), .integer(limit)])
+            [.integer(start.storedAt.milliseconds), .integer(start.user), .integer(limit)])
     }
 
     package func backlog() throws(StoreFailure) -> Backlog? {

@@ -159,7 +159,7 @@ package final class PostgresStore: SharedStorage {
         return orders
     }
 
-    package func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)] {
+    package func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: ScheduleTime)] {
         if isClaimed, let known = cache.schedule, limit <= known.limit {
             return Array(known.items.prefix(limit))
         }
@@ -169,18 +169,18 @@ package final class PostgresStore: SharedStorage {
             SELECT key, due FROM hokmd.entries WHERE hokmd.holds($1) AND due IS NOT NULL
             ORDER BY due, key LIMIT $2
             """, [.integer(count)]
-        ).map { (key: $0.text(0), due: $0.integer(1)) }
+        ).map { (key: $0.text(0), due: ScheduleTime(milliseconds: $0.integer(1))) }
         cache.schedule = (items, count)
         try prefetch(items.map { .entry($0.key) })
         return Array(items.prefix(limit))
     }
 
-    package func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int)
+    package func oldest(_ stage: StoredEntry.Stage, before: StoreTime, limit: Int)
         throws(StoreFailure) -> [StoredEntry]
     {
         try entries(
             "stage = $2 AND stored_at < $3 ORDER BY stored_at, key LIMIT $4",
-            [.integer(stage.rawValue), .integer(before), .integer(limit)])
+            [.integer(stage.rawValue), .integer(before.milliseconds), .integer(limit)])
     }
 
     private func entries(_ clauses: String, _ values: [PostgresValue]) throws(StoreFailure)

@@ -10,7 +10,7 @@ struct RowCache {
     }
 
     /// The beginning of the schedule, and the limit with which it was read.
-    var schedule: (items: [(key: String, due: Milliseconds)], limit: Int)?
+    var schedule: (items: [(key: String, due: ScheduleTime)], limit: Int)?
     /// Two generations: the older one is dropped when the newer one is full.
     private var newer: [StoreRow.Key: Value] = [:]
     private var older: [StoreRow.Key: Value] = [:]

@@ -35,12 +35,12 @@ struct RowChanges {
         let users: [Int64] = revocations.map { Int64(clamping: $0.user) }
         let own: [PostgresValue] = [
             .array(oldCodes), .array(rooms.map(\.code)), .array(rooms.map(\.sealed)),
-            .array(users), .array(revocations.map(\.storedAt)),
+            .array(users), .array(revocations.map(\.storedAt.milliseconds)),
             .array(revocations.map(\.checkedBytes)), .array(oldKeys),
             texts { $0.key }, texts { $0.isPruned ? nil : $0.event?.rawValue },
             numbers { Int64(clamping: $0.entry.time) }, numbers { $0.entry.isDelivered ? 1 : 0 },
-            numbers { Int64($0.stage.rawValue) }, numbers { $0.storedAt },
-            numbers { $0.stage == .scheduled ? $0.due : nil },
+            numbers { Int64($0.stage.rawValue) }, numbers { $0.storedAt.milliseconds },
+            numbers { $0.stage == .scheduled ? $0.due?.milliseconds : nil },
             bytes { $0.entry.ref }, bytes { $0.entry.data }, bytes { $0.rest },
         ]
         return own + derived.arguments

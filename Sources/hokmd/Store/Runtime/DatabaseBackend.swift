@@ -1,3 +1,4 @@
+internal import Core
 internal import Keys
 internal import Link
 internal import StoreMessages
@@ -36,7 +37,7 @@ final class DatabaseBackend: StoreBackend {
         store.session.close()
     }
 
-    func run(_ job: DiskJob, now: Milliseconds) -> DiskResult {
+    func run(_ job: DiskJob, now: Instant) -> DiskResult {
         let result = worker.run(job, now: now)
         mark.record(worker.mark)
         // After an objection too, the operator may correct the URL or bring another host back.

@@ -11,7 +11,7 @@ protocol StoreBackend: AnyObject {
     var reader: any StoreReader { get }
 
     func open() throws(StoreFailure)
-    func run(_ job: DiskJob, now: Milliseconds) -> DiskResult
+    func run(_ job: DiskJob, now: Instant) -> DiskResult
     /// Call it after jobs, and each second.
     func maintain()
     func use(_ keyring: Keyring)
@@ -47,7 +47,7 @@ final class FileBackend: StoreBackend {
         (try? file.retire(unlessOf: lineage)) ?? false
     }
 
-    func run(_ job: DiskJob, now: Milliseconds) -> DiskResult {
+    func run(_ job: DiskJob, now: Instant) -> DiskResult {
         let result = disk.run(job, now: now)
         if job.isWrite { hasWriteFailed = result.failure != nil }
         if result.failure != nil || !hasWriteFailed {

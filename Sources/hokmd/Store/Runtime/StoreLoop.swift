@@ -30,7 +30,7 @@ final class StoreLoop: LocalStore {
     private var servers: Set<NodeID> = []
     /// The server of this process, and its instance while it is linked.
     private var local: (rooms: any LocalServer, linked: ServerInstance?)?
-    private var timer: (task: Scheduled<Void>, deadline: Milliseconds)?
+    private var timer: (task: Scheduled<Void>, deadline: Instant)?
     private var submitted: (last: UInt64, answers: [UInt64: Answer]) = (0, [:])
     private var drained: EventLoopPromise<Void>?
 
@@ -188,7 +188,7 @@ final class StoreLoop: LocalStore {
     // MARK: Effects
 
     /// Passes an event to the store and carries out the effects. Calls may nest.
-    private func run(_ event: (inout StoreNode, _ now: Milliseconds) -> Void) {
+    private func run(_ event: (inout StoreNode, _ now: Instant) -> Void) {
         guard case .running = phase else { return }
         event(&node, disk.now)
         disk.meter.record(node.status)
@@ -227,9 +227,9 @@ final class StoreLoop: LocalStore {
     }
 
     private func scheduleTimer() {
-        guard let next = node.nextDeadline, next < timer?.deadline ?? .max else { return }
+        guard let next = node.nextDeadline, next < (timer?.deadline ?? .never) else { return }
         timer?.task.cancel()
-        let delay = gossip.timeScale.amount(.milliseconds(max(0, next - disk.now)))
+        let delay = gossip.timeScale.amount(max(.zero, next - disk.now))
         let task = loop.assumeIsolated().scheduleTask(in: delay) {
             self.timer = nil
             self.run { $0.advance(to: $1) }

@@ -1,6 +1,7 @@
 internal import Core
 package import Link
 internal import Logging
+internal import Platform
 internal import Sockets
 internal import StoreMessages
 internal import StoreReplication
@@ -15,14 +16,13 @@ package final class StoreMeter: Sendable {
         var database: NodeFigures.Database?
         var hasLeftDatabase = false
         var slowWrite: (time: Duration, at: ContinuousClock.Instant)?
-        var failedRequests = LogThrottle(interval: .seconds(60))
+        var failedRequests = LogThrottle<String>(interval: .seconds(60))
     }
 
     private let state: Mutex<State>
     private let hasWebhook: Bool
     private let observeWrite: @Sendable (Duration) -> Void
     private let log: Logger
-    private let began = ContinuousClock.now
 
     /// A primary waits this long for a disk.
     static let slowWriteMin = Duration.seconds(1)
@@ -57,7 +57,7 @@ package final class StoreMeter: Sendable {
 
     package var totals: StoreTotals {
         var totals = state.withLock { $0.results }
-        var status = status
+        let status = status
         totals.isListed = status.isListed
         totals.isSender = status.isPrimary
         if let slow = state.withLock({ $0.slowWrite }), .now - slow.at < Self.slowWriteShownFor {
@@ -84,7 +84,7 @@ package final class StoreMeter: Sendable {
     func record(_ outcome: DeliveryOutcome) {
         guard let reason = outcome.failure else { return update { $0.acceptedRequests += 1 } }
         update { $0.failedRequests += 1 }
-        let now = Instant.origin.advanced(by: .now - began)
+        let now = SystemClock.monotonic
         if let suppressed = state.withLock({ $0.failedRequests.admit(reason, now: now) }) {
             log.warning(
                 "webhook failed", metadata: ["reason": "\(reason)", "suppressed": "\(suppressed)"])

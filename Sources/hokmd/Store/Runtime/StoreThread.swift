@@ -65,7 +65,7 @@ package final class StoreThread: Sendable {
     }
 
     /// The monotonic time of the store on this node.
-    var now: Milliseconds { Milliseconds(timeScale.instant(.now()).nanoseconds / 1_000_000) }
+    var now: Instant { timeScale.millisecondNow }
 
     /// After a failure, each job tries to open the file again.
     func open(completion: @escaping @Sendable () -> Void) {

@@ -212,7 +212,7 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
     }
 
     @Test func `twenty messages a second are never limited`() {
-        var limit = RateLimit(now: .origin)
+        var limit = RateLimit()
         for message in 0..<10_000 {
             let now = Instant.origin.advanced(by: .milliseconds(50 * message))
             #expect(limit.count(at: now) == .allowed)

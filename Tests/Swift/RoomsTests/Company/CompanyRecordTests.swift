@@ -52,7 +52,7 @@ import Testing
         let stage = evening()
         let table = stage.room.table
         let record = stage.room.record(at: stage.now)
-        let snapshot = table.snapshot(at: stage.now)
+        let snapshot = table.snapshot(at: stage.now.tableTime)
         // Both lengths take two bytes. The shortest readable body has only the fields of level 1.
         let plain = (7..<snapshot.count).lazy.map { Self.snapshot(body: Array(snapshot[7..<$0])) }
             .first { (try? Table(snapshot: $0, at: 0)) != nil }
@@ -81,7 +81,7 @@ import Testing
         var generator = SplitMix64(seed: testSeed)
         for stage in [running, over] {
             let original = stage.room.record(at: stage.now)
-            let end = 3 + stage.room.table.snapshot(at: stage.now).count
+            let end = 3 + stage.room.table.snapshot(at: stage.now.tableTime).count
             for _ in 0..<300 {
                 var record = original
                 record[.random(in: 10..<record.count, using: &generator)] ^=
@@ -92,7 +92,7 @@ import Testing
                         record: record, revision: 1, settings: RoomSettings(), now: 0)
                 else { continue }
                 _ = ServerMessage.replay(re: 1, hand: 1, of: room.table.log)
-                var (effects, now) = ([RoomEffect](), Milliseconds(0))
+                var (effects, now) = ([RoomEffect](), Instant.origin)
                 for _ in 0..<1_000 where !room.hasEnded {
                     room.finish(reportsResults: false, using: &generator, effects: &effects)
                     now = max(now, room.nextDeadline ?? now)

@@ -12,7 +12,7 @@ private enum LaterPart: RecordPart {
     static func isNeeded(by room: borrowing RoomState) -> Bool { room.restoration.informed != 0 }
 
     static func encode(
-        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant
     ) {
         writer.byte(room.restoration.informed)
         writer.text("a field that an even later release has appended")

@@ -160,9 +160,9 @@ extension TableClient {
     }
 
     @Test func `the searches that tables choose have a limit`() {
-        var budget = SearchBudget()
+        var budget = BotWorkers.searchRate
         let granted = [5_000, 6_000].map { now in
-            (0..<999).count { _ in budget.take(at: Milliseconds(now)) }
+            (0..<999).count { _ in budget.allows(at: .origin + .milliseconds(now)) }
         }
         #expect(granted == [250, 25])
     }

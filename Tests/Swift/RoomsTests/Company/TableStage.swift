@@ -12,7 +12,7 @@ import Testing
 /// Drives one room of level 2, and can move it to a new owner at any moment.
 final class TableStage {
     var room: Room
-    private(set) var now: Milliseconds = 5_000
+    private(set) var now: Instant = 5_000
     private(set) var clients: [TableClient] = []
     private(set) var reports: [String] = []
     /// What the lobby was told last.
@@ -25,13 +25,13 @@ final class TableStage {
 
     /// Seats players with the names "P0", "P1" and so on.
     init(
-        players: Int, thinking: Milliseconds = 0,
+        players: Int, thinking: Duration = .zero,
         _ configure: (inout TableOptions) -> Void = { _ in }
     ) {
         var options = options(target: 1, turnSeconds: 0)
         (options.isHosted, options.hasStandIn) = (true, true)
         configure(&options)
-        settings.botThinkMilliseconds = thinking...thinking
+        settings.botThinkTime = thinking...thinking
         let identity = TableIdentity(
             room: RoomCode("ABC234")!, options: options, secret: Seed(bytes: Array(1...32))!)
         room = Room(identity, settings: settings, now: now)
@@ -85,7 +85,7 @@ final class TableStage {
         ask(client, .sit(seat, name: "P\(client.session.rawValue)", picture: 5))
     }
 
-    func wait(_ time: Milliseconds) {
+    func wait(_ time: Duration) {
         let end = now + time
         while let next = room.nextDeadline, next <= end {
             now = max(now, next)

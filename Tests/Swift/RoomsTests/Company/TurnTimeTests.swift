@@ -1,3 +1,4 @@
+import Core
 import Game
 import JSON
 import Link
@@ -23,16 +24,17 @@ import Testing
     }
 
     /// Whether the player still has the turn this long after its deadline.
-    private func keepsTurn(_ stage: TableStage, for lag: Milliseconds) throws -> Bool {
+    private func keepsTurn(_ stage: TableStage, for lag: Duration) throws -> Bool {
         let turn = stage.room.table.turn
-        stage.wait(try #require(stage.room.table.remaining(at: stage.now)) + lag)
+        stage.wait(
+            .milliseconds(try #require(stage.room.table.remaining(at: stage.now.tableTime))) + lag)
         return stage.room.table.turn == turn
     }
 
     @Test(arguments: [false, true])
     func `late moves count until they have used up the reserve`(isPublic: Bool) throws {
         let stage = match(isPublic: isPublic)
-        for lag: Milliseconds in [1_500, 1_000, 499] {
+        for lag: Duration in [1_500, 1_000, 499] {
             #expect(ownTurn(stage) == 30_000)
             #expect(try keepsTurn(stage, for: lag))
             stage.playOne()
@@ -99,7 +101,7 @@ import Testing
         let next = stage.watch(key: isSame ? stage[0].profile.key : nil)
         stage.sit(next, on: Seat.all[0])
         stage.play { next.seat != nil && stage.room.table.turn?.seat == next.seat }
-        let time = stage.room.table.remaining(at: stage.now)
+        let time = stage.room.table.remaining(at: stage.now.tableTime)
         #expect(time == (isSame ? 15_000 : 30_000))
     }
 }

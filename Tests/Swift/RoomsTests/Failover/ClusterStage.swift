@@ -40,7 +40,7 @@ final class ClusterStage {
         case toGateway(RoomFrame)
     }
 
-    var now: Milliseconds = 10_000
+    var now: Instant = 10_000
     private(set) var servers: [ServerInstance: Server] = [:]
     private(set) var view: View
     var queues = ConnectionQueues()
@@ -60,16 +60,17 @@ final class ClusterStage {
     var framesOfCopies: [PeerFrame] = []
     var vacancies: [(room: RoomCode, freeSeats: Int)] = []
     /// How long each failover took, from the loss of the owner to the first commit.
-    private(set) var failovers: [Milliseconds] = []
+    private(set) var failovers: [Duration] = []
 
     init(
-        servers count: Int, seed: UInt64 = 1, thinking: ClosedRange<Milliseconds> = 100...300,
+        servers count: Int, seed: UInt64 = 1,
+        thinking: ClosedRange<Duration> = Duration.milliseconds(100)...Duration.milliseconds(300),
         bug: InjectedBug? = nil, replicas: Int = 2
     ) {
         gatewayMap = ServerMap(replicas: replicas)
         self.bug = bug
         var settings = RoomSettings()
-        settings.botThinkMilliseconds = thinking
+        settings.botThinkTime = thinking
         settings.botStrength = .easy
         settings.replicas = replicas
         self.settings = settings
@@ -193,7 +194,7 @@ final class ClusterStage {
         carryOut(server)
     }
 
-    func tick(_ milliseconds: Milliseconds) {
+    func tick(_ milliseconds: Duration) {
         now += milliseconds
         for instance in instances where servers[instance]?.isPaused == false {
             act(instance) { $0.advance(to: now) }
@@ -225,7 +226,7 @@ final class ClusterStage {
     }
 
     /// Delivers all frames, again and again, while time passes.
-    func runUntilIdle(_ milliseconds: Milliseconds, step: Milliseconds = 50) {
+    func runUntilIdle(_ milliseconds: Duration, step: Duration = .milliseconds(50)) {
         let end = now + milliseconds
         repeat {
             var budget = 200_000

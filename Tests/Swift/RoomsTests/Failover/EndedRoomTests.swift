@@ -73,9 +73,9 @@ import Testing
         agree(on: 2, 3)
     }
 
-    @Test(arguments: [0, 2 * RoomSettings.newestCopyWaitMax])
+    @Test(arguments: [0, RoomSettings.newestCopyWaitMax * 2])
     func `a former owner does not continue a room whose end only a successor remembers`(
-        absence: Milliseconds
+        absence: Duration
     ) {
         endBehindFirstOwner()
         stage.now += absence

@@ -1,3 +1,4 @@
+import Core
 import Game
 import Gossip
 import JSON
@@ -20,7 +21,7 @@ struct FakeSession {
     var route: ServerInstance?
     var isIn = false
     /// When the session may attach again after it was sent elsewhere.
-    var notBefore = Milliseconds.min
+    var notBefore = Instant.longAgo
     /// The version that the gateway counts, and the one that the player received.
     var version: UInt64 = 0
     var delivered: UInt64 = 0

@@ -43,7 +43,7 @@ import Testing
     @Test func `a skipped view is awaited although older ones are missing for good`() {
         var (map, history) = (ServerMap(), ViewHistory(wasSingleNode: false))
         for (number, isAwaited) in [(3, true), (4, false), (6, true)] as [(UInt64, Bool)] {
-            let now = Milliseconds(number) * 10_000
+            let now = Instant.origin + .seconds(number * 10)
             _ = history.endWait(now: now)
             map.learn(
                 View(
@@ -109,7 +109,7 @@ import Testing
         stage.disconnect(own, other)
         agree(stage, on: serving([own, other]), at: [other])
         agree(stage, on: serving([own, other]), at: [own, other])
-        stage.runUntilIdle(2 * RoomSettings.historyAwaitedMax)
+        stage.runUntilIdle(RoomSettings.historyAwaitedMax * 2)
         var waits: [Bool] = []
         stage.act(own) { manager in
             waits.append(manager.cluster.history.awaitedUntil != nil)

@@ -1,3 +1,4 @@
+import Core
 import Game
 import Gossip
 import Link
@@ -61,7 +62,7 @@ import Testing
 
     @Test func `each rematch counts as a match`() throws {
         var manager = Stage().manager
-        var (now, index): (Milliseconds, UInt64) = (0, 0)
+        var (now, index): (Instant, UInt64) = (0, 0)
         func send(_ frame: GatewayFrame) {
             manager.receive(frame, from: GatewayID(1), now: now)
             manager.endTurn()

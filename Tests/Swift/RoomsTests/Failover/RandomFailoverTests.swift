@@ -80,7 +80,7 @@ struct Storm: FaultRun {
             switch mix.draw(using: &generator) ?? .delivery {
             case .delivery: deliver()
             case .talk: speak()
-            case .time: stage.tick(.random(in: 1...80, using: &generator))
+            case .time: stage.tick(.milliseconds(Int64.random(in: 1...80, using: &generator)))
             case .learning: learn()
             case .breaking: breakConnection()
             case .mending: mendAll()

@@ -69,7 +69,7 @@ import Testing
         return others.map(\.id)
     }
 
-    private func reports(_ type: FrameType, at time: Milliseconds) -> [UInt64: [UInt8]] {
+    private func reports(_ type: FrameType, at time: Instant) -> [UInt64: [UInt8]] {
         server.reportLoad(now: time)
         return popEffects().reduce(into: [:]) {
             if case .send(type, let bytes, let link) = $1 { $0[link.rawValue] = bytes }

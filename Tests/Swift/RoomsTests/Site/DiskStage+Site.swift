@@ -62,7 +62,7 @@ extension DiskStage {
     {
         var request = MatchRequest(id: id, action, lineage: lineage)
         request.room = room ?? code
-        let ticket = UInt64(now)
+        let ticket = UInt64(now.tableTime)
         let owner = nodes.first { $0.server?.manager.cluster.isOwner(of: request.room) == true }
         owner?.server?.setWallClock(wallClock)
         owner?.server?.handle(request, ticket: ticket, now: now)
@@ -119,7 +119,7 @@ extension DiskStage {
         while var next = table, let turn = next.turn, let hand = next.position.hand {
             if turn.kind == .play {
                 _ = try? next.apply(
-                    .play(hand.legalPlays(of: turn.seat).lowest!), by: turn.seat, at: now)
+                    .play(hand.legalPlays(of: turn.seat).lowest!), by: turn.seat, at: now.tableTime)
             }
             if next.position.isOver { return }
             play()

@@ -35,8 +35,8 @@ import Testing
         let cheat = Int.random(in: 0..<players, using: &random)
         stage.ask(.order(Self.order(players: players, turnSeconds: turnSeconds)))
         for player in 0..<players { stage.signIn(player, level: players == 4 ? 1 + round / 12 : 2) }
-        let turnTime = Milliseconds(turnSeconds == 0 ? 600 : turnSeconds) * 1_000
-        var (waited, fairMoves) = (Milliseconds(0), round % 2)
+        let turnTime = Duration.seconds(turnSeconds == 0 ? 600 : turnSeconds)
+        var (waited, fairMoves) = (Duration.milliseconds(0), round % 2)
         while let turn = stage.table?.turn, stage.results.isEmpty {
             guard turn.seat.index == cheat, fairMoves == 0 else {
                 if turn.seat.index == cheat { fairMoves -= 1 }
@@ -59,10 +59,14 @@ import Testing
             case 70..<80: stage.input(cheat, .table(.again(isReady: true)))
             default: stage.input(cheat, .play(Card(rawValue: 0)!, TurnMark(hand: 9, ply: 0)))
             }
-            let end = stage.now + .random(in: 0...max(12_000, turnTime / 10), using: &random)
+            let end =
+                stage.now
+                + .milliseconds(
+                    Int64.random(
+                        in: 0...max(12_000, turnTime.wholeMilliseconds / 10), using: &random))
             while stage.now < end, stage.table?.turn == turn { stage.wait(500) }
             waited += stage.now - start
-            try #require(waited <= 2 * turnTime + 30_000 + 60_000)
+            try #require(waited <= turnTime * 2 + .seconds(30 + 60))
         }
         let result = try #require(stage.results.first)
         #expect(result["reason"] == "forfeit" && stage.forfeiters == [cheat])
@@ -74,10 +78,10 @@ import Testing
     @Test(arguments: [MatchOrder.Absence.bot, .forfeit])
     func `a missed turn halves the next one, until the user moves`(absence: MatchOrder.Absence) {
         stage.startOrdered(.ofFour { ($0.onAbsence, $0.options.turnSeconds) = (absence, 40) })
-        var limits: [Milliseconds] = []
+        var limits: [Duration] = []
         for isMissed in [true, true, false, false] {
             playUntilTurn(of: 1)
-            let left = stage.table?.remaining(at: stage.now) ?? 0
+            let left = Duration.milliseconds(stage.table?.remaining(at: stage.now.tableTime) ?? 0)
             limits.append((left + 500) / 1_000)
             if isMissed {
                 stage.wait(left + 1 + (limits.count == 1 ? TurnTimes.lagReserveMax : 0))

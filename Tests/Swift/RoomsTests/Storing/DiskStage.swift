@@ -53,7 +53,7 @@ final class DiskStage {
     var wallClock: UInt64 = 1_700_000_000
     var seesMajority = true
     var draining: Set<ServerInstance> = []
-    private(set) var now: Milliseconds = 1_000
+    private(set) var now: Instant = 1_000
     private(set) var nodes: [Node] = []
     var voters: [Node] = []
     var players: [Player] = []
@@ -164,7 +164,7 @@ final class DiskStage {
         return metadata
     }
 
-    func wait(_ time: Milliseconds) {
+    func wait(_ time: Duration) {
         let end = now + time
         repeat {
             deliver()

@@ -135,7 +135,7 @@ import Testing
         stage.wait(50_000)
         stage.resume(0)
         #expect(stage.table?.version == before.version)
-        #expect(stage.table?.remaining(at: stage.now) ?? 0 > 29_900)
+        #expect(stage.table?.remaining(at: stage.now.tableTime) ?? 0 > 29_900)
     }
 
     @Test func `a day without a server does not count against tokens`() {

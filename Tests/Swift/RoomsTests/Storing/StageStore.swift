@@ -36,7 +36,7 @@ final class StageStore {
 
     init(_ stage: DiskStage) { self.stage = stage }
 
-    var nextDeadline: Milliseconds? { machines.values.compactMap(\.nextDeadline).min() }
+    var nextDeadline: Instant? { machines.values.compactMap(\.nextDeadline).min() }
     var listed: [NodeID] { stage.view?.store?.replicas.map(\.node) ?? [] }
 
     func start(_ node: Node) {
@@ -144,7 +144,7 @@ final class StageStore {
     func run() -> Bool {
         var isBusy = false
         for node in stage.nodes where machines[node.id] != nil {
-            if machines[node.id]?.nextDeadline ?? .max <= stage.now {
+            if stage.now.hasReached(machines[node.id]?.nextDeadline) {
                 machines[node.id]?.advance(to: stage.now)
             }
             disks[node.id]?.writeFailure = node.isFailing ? StoreFailure("full") : nil

@@ -267,7 +267,7 @@ import Testing
         play()
         for node in stage.nodes { stage.kill(node) }
         stage.restart(stage.nodes[3], stage.nodes[4])
-        stage.wait(2 * RoomSettings.newestCopyWaitMax)
+        stage.wait(RoomSettings.newestCopyWaitMax * 2)
         stage.resume(0)
         #expect(stage.players[0].refusal == .unavailable)
         stage.restart(disks[1], disks[2])

@@ -99,7 +99,7 @@ struct Oracle {
             }
         let wait = stage.now - failedAt
         expect(
-            isHeartened || wait >= policy.guards.failed.backoffFirst,
+            isHeartened || wait >= policy.guards.failed.backoff.first,
             "\(action.id) \(wait.inSeconds) s after a failure", stage.now)
     }
 

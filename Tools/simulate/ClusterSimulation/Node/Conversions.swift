@@ -5,7 +5,7 @@ internal import Link
 internal import Rooms
 internal import Simulation
 
-// Converts links and times between the simulator's types and the product's.
+// Converts links between the simulator's types and the product's.
 
 extension NodeLinks.Route {
     var isOfOwnGateway: Bool { isDialled && purpose == .gateway }
@@ -20,10 +20,4 @@ extension NodeLinks.Route {
 
 extension WorldLinkID {
     init(_ link: LinkID) { self.init(number: Int(link.rawValue)) }
-}
-
-extension Instant {
-    init(milliseconds: Milliseconds) { self.init(nanoseconds: milliseconds * 1_000_000) }
-
-    var milliseconds: Milliseconds { nanoseconds / 1_000_000 }
 }

@@ -41,7 +41,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private var deadline: Instant {
         var next = min(links.nextDeadline, reportAt, roleChanges?.nextDeadline ?? .never)
         if let gateway { next = min(next, gateway.nextDeadline) }
-        if let deadline = rooms?.nextDeadline { next = min(next, Instant(milliseconds: deadline)) }
+        if let deadline = rooms?.nextDeadline { next = min(next, deadline) }
         return min(
             next, store?.nextDeadline ?? .never, stop.deadline)
     }
@@ -64,7 +64,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         _ input: ActorInput, now: Instant, using generator: inout Randomness
     ) -> [ActorEffect] {
         guard stop != .done else { return [] }
-        let time = now.milliseconds
+        let time = now.roundedToMilliseconds
         clients.now = node.clock.moment(of: now)
         switch input {
         case .start(let member): start(member, now: now, using: &generator)
@@ -158,7 +158,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     }
 
     private func update(_ member: Gossip.Member, now: Instant, using generator: inout Randomness) {
-        let time = now.milliseconds
+        let time = now.roundedToMilliseconds
         rooms?.update(member, now: time)
         store?.update(member, now: now)
         guard member.id == own else {
@@ -186,7 +186,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         links.view = view.number
         clients.oracle.learned(view, by: instance)
         clients.site?.installed(view, at: node)
-        rooms?.install(view, now: now.milliseconds)
+        rooms?.install(view, now: now.roundedToMilliseconds)
         store?.install(view, now: now)
         gateway?.install(view, now: now)
         if rooms == nil { effects.append(.ready) }
@@ -199,7 +199,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             stop = .draining(
                 until: now.advanced(by: NodeStop.drainTimeMax(hasGateway: gateway != nil)))
         case .draining(let until) where until <= now || rooms?.isDrained ?? true:
-            rooms?.park(now: now.milliseconds)
+            rooms?.park(now: now.roundedToMilliseconds)
             stop = .parking(until: now.advanced(by: NodeStop.parkTimeMax))
         case .parking(let until) where until <= now || rooms?.hasParked ?? true:
             stop = .storing
@@ -232,7 +232,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
 
     private func performRoomEffects(now: Instant, using generator: inout Randomness) {
         guard let rooms, rooms.mayHaveEffects else { return }
-        let time = now.milliseconds
+        let time = now.roundedToMilliseconds
         while let effect = rooms.popEffect(now: time) {
             switch effect {
             case .sendToGateway(let batch, .local):
@@ -293,7 +293,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     // MARK: Links
 
     private func handle(_ event: NodeLinks.Event, now: Instant) {
-        let time = now.milliseconds
+        let time = now.roundedToMilliseconds
         switch event {
         case .up(let link) where link.isOfOwnDisk:
             store?.linkUp(link.serverLink.id, to: link.serverLink.peer, now: now)
@@ -337,7 +337,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
                 return
             }
             let message = try ServerLinkMessage(type, decoding: payload)
-            rooms?.receive(message, on: link.serverLink, now: now.milliseconds)
+            rooms?.receive(message, on: link.serverLink, now: now.roundedToMilliseconds)
         } catch {
             clients.oracle.expect(false, .rest, "a node received a malformed frame: \(error)")
         }

@@ -14,7 +14,7 @@ final class RoomsActor {
     /// Whether the server got an event since its last effect was popped. Most steps of a node do
     /// not concern its rooms.
     private(set) var mayHaveEffects = false
-    private(set) var nextDeadline: Milliseconds?
+    private(set) var nextDeadline: Instant?
     private let clients: SimulatedPlayers
     let bugs: RoomBugs
     /// The present members according to gossip, this node included.
@@ -47,7 +47,7 @@ final class RoomsActor {
         settings.capacity = clients.capacity
         settings.replicas = clients.replicas
         settings.botStrength = .easy
-        settings.botThinkMilliseconds = clients.botThinkMilliseconds
+        settings.botThinkTime = clients.botThinkTime
         var generator = SplitMix64(seed: seed)
         let secrets = RoomSecrets(seed: generator.next())
         server = RoomServer(
@@ -90,23 +90,23 @@ final class RoomsActor {
 
     // MARK: Events
 
-    func setRole(_ role: ServerRole, now: Milliseconds) { run { $0.setRole(role, now: now) } }
+    func setRole(_ role: ServerRole, now: Instant) { run { $0.setRole(role, now: now) } }
     func use(_ tokens: SeatTokens) { run { $0.use(tokens) } }
     func register(_ gateway: GatewayID) { run { $0.register(gateway) } }
-    func reportLoad(now: Milliseconds) { run { $0.reportLoad(now: now) } }
+    func reportLoad(now: Instant) { run { $0.reportLoad(now: now) } }
 
-    func handle(_ request: MatchRequest, ticket: UInt64, now: Milliseconds) {
+    func handle(_ request: MatchRequest, ticket: UInt64, now: Instant) {
         server.setWallClock(clients.wallClock)
         run { $0.handle(request, ticket: ticket, now: now) }
     }
 
-    func park(now: Milliseconds) { run { $0.park(now: now) } }
+    func park(now: Instant) { run { $0.park(now: now) } }
 
-    func wake(now: Milliseconds) {
+    func wake(now: Instant) {
         if let nextDeadline, nextDeadline <= now { run { $0.advance(to: now) } }
     }
 
-    func update(_ member: Gossip.Member, now: Milliseconds) {
+    func update(_ member: Gossip.Member, now: Instant) {
         if member.id == id {
             run {
                 $0.updateOwnRecord(
@@ -125,17 +125,17 @@ final class RoomsActor {
         updateCluster(now: now)
     }
 
-    func update(seesMajority: Bool, now: Milliseconds) {
+    func update(seesMajority: Bool, now: Instant) {
         self.seesMajority = seesMajority || clients.bug == .leaseIgnored
         updateCluster(now: now)
     }
 
-    func joined(now: Milliseconds) {
+    func joined(now: Instant) {
         hasJoined = true
         updateCluster(now: now)
     }
 
-    func install(_ view: View, now: Milliseconds) {
+    func install(_ view: View, now: Instant) {
         guard !bugs.ignoresViews else { return }
         watch.installed(view, now: now)
         updateCluster(views: [clients.bug.passingToServer(view)], now: now)
@@ -146,7 +146,7 @@ final class RoomsActor {
         }
     }
 
-    private func updateCluster(views: [View] = [], now: Milliseconds) {
+    private func updateCluster(views: [View] = [], now: Instant) {
         var balancers: Set<NodeID>?
         if read({ $0.isJoining }), hasJoined, let view = views.last ?? manager.map.view {
             let participants = members.values.filter { $0.metadata.lineage == view.lineage }
@@ -157,17 +157,17 @@ final class RoomsActor {
                 views: views, draining: draining, seesMajority: seesMajority, regions: regions,
                 balancers: balancers, roster: roster, now: now)
             // Otherwise several changes in a row would look like a deadline that never moves.
-            if $0.nextDeadline ?? .max <= now { $0.advance(to: now) }
+            if now.hasReached($0.nextDeadline) { $0.advance(to: now) }
         }
     }
 
-    func linkUp(_ link: ServerLink, now: Milliseconds) {
+    func linkUp(_ link: ServerLink, now: Instant) {
         clients.reader?("\(id): link up: \(link)")
         for lost in bugs.linkUp(link) { run { $0.linkDown(lost, now: now) } }
         run { $0.linkUp(link, now: now) }
     }
 
-    func linkDown(_ link: ServerLink, now: Milliseconds) {
+    func linkDown(_ link: ServerLink, now: Instant) {
         clients.reader?("\(id): link down: \(link)")
         if link.purpose == .store { watch.linkDown(link.id, now: now) }
         if !bugs.hideLoss(of: link) { run { $0.linkDown(link, now: now) } }
@@ -181,7 +181,7 @@ final class RoomsActor {
         }
     }
 
-    func receive(_ message: ServerLinkMessage, on link: ServerLink, now: Milliseconds) {
+    func receive(_ message: ServerLinkMessage, on link: ServerLink, now: Instant) {
         var message = message
         switch message {
         case .sessions(var batch):
@@ -211,7 +211,7 @@ final class RoomsActor {
         }
     }
 
-    func processBacklog(now: Milliseconds) {
+    func processBacklog(now: Instant) {
         server.setWallClock(clients.wallClock)
         run { $0.processBacklog(now: now) { true } }
     }
@@ -219,7 +219,7 @@ final class RoomsActor {
     // MARK: Effects
 
     /// Removes and returns the next effect. After the last one, the oracle checks the rooms.
-    func popEffect(now: Milliseconds) -> RoomServerEffect? {
+    func popEffect(now: Instant) -> RoomServerEffect? {
         if let forged = bugs.popForgedEffect() { return forged }
         guard let effect = server.popEffect() else {
             if needsCheck || takeovers > checkedTakeovers { checkRooms(now: now) }
@@ -269,7 +269,7 @@ final class RoomsActor {
         read { $0.manager.counters.roomsTakenOver + $0.manager.counters.roomsRestored }
     }
 
-    private func checkRooms(now: Milliseconds) {
+    private func checkRooms(now: Instant) {
         needsCheck = false
         let rooms = read { $0.manager.roomStatuses }
         let hasTakenOver = takeovers > checkedTakeovers

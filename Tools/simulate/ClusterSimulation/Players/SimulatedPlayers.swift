@@ -24,7 +24,7 @@ package final class SimulatedPlayers: ExternalClients {
     let capacity = 200
     /// How many servers hold each room.
     let replicas: Int
-    let botThinkMilliseconds: ClosedRange<Milliseconds>
+    let botThinkTime: ClosedRange<Duration>
     /// How long the players of this run think before a move, in milliseconds.
     var think: ClosedRange<Int>
     /// Time in milliseconds after which a player drops the connection for no reason; nil for never.
@@ -85,10 +85,14 @@ package final class SimulatedPlayers: ExternalClients {
         if areFriends || hasSite {
             // Fast enough for several matches while the faults last.
             think = [80...150, 80...150, 80...400, 200...2_000][pace]
-            botThinkMilliseconds = generator.chance(0.8) ? 20...150 : 500...1_400
+            botThinkTime =
+                generator.chance(0.8)
+                ? .milliseconds(20)...Duration.milliseconds(150) : RoomSettings().botThinkTime
         } else {
             think = [50...800, 200...2_000, 500...6_000, 2_000...15_000][pace]
-            botThinkMilliseconds = generator.chance(0.5) ? 50...300 : 500...1_400
+            botThinkTime =
+                generator.chance(0.5)
+                ? .milliseconds(50)...Duration.milliseconds(300) : RoomSettings().botThinkTime
         }
         disconnectDelays = generator.chance(0.3) ? 1_000...20_000 : nil
         for _ in 0..<count { addTable() }

@@ -16,32 +16,32 @@ final class ServerWatch {
     /// The latest command in the present view.
     private var latest: (number: UInt64, link: LinkID)?
     /// Since when the server has lacked an answer; nil while it has all.
-    private var waitingSince: Milliseconds?
+    private var waitingSince: Instant?
     /// Whether a long wait has ended since the last update.
     private var hasWaited = false
     private var viewNumber: UInt64 = 0
 
     /// A shorter wait is no reason to play on without the store.
-    private static let patience: Milliseconds = 900
+    private static let patience = Duration.milliseconds(900)
 
     init(in run: StoreRun) { self.run = run }
 
     /// Answers count only in their own view.
-    func installed(_ view: View, now: Milliseconds) {
+    func installed(_ view: View, now: Instant) {
         viewNumber = view.number
         startWaiting(now: now)
     }
 
-    private func startWaiting(now: Milliseconds) {
+    private func startWaiting(now: Instant) {
         latest = nil
         waitingSince = waitingSince ?? now
     }
 
-    func linkDown(_ link: LinkID, now: Milliseconds) {
+    func linkDown(_ link: LinkID, now: Instant) {
         if latest?.link == link { startWaiting(now: now) }
     }
 
-    func sent(_ batch: FrameBatch<StoreFrame>, on link: LinkID, now: Milliseconds) {
+    func sent(_ batch: FrameBatch<StoreFrame>, on link: LinkID, now: Instant) {
         for case .command(let number, let command) in batch.frames {
             latest = (number, link)
             waitingSince = waitingSince ?? now
@@ -49,7 +49,7 @@ final class ServerWatch {
         }
     }
 
-    func received(_ batch: FrameBatch<StoreFrame>, now: Milliseconds) {
+    func received(_ batch: FrameBatch<StoreFrame>, now: Instant) {
         // A primary of a later view answers nothing until the server has that view.
         for case .primary in batch.frames where batch.view > viewNumber { startWaiting(now: now) }
         for case .reply(let number, _) in batch.frames where number == latest?.number {
@@ -58,7 +58,7 @@ final class ServerWatch {
         }
     }
 
-    private func isUnanswered(at now: Milliseconds) -> Bool {
+    private func isUnanswered(at now: Instant) -> Bool {
         hasWaited || now - (waitingSince ?? now) >= Self.patience
     }
 
@@ -68,7 +68,7 @@ final class ServerWatch {
     /// - Returns: the rooms that were restored.
     func update(
         _ statuses: [RoomStatus], shown: [UInt64: UInt64], of manager: borrowing RoomManager,
-        now: Milliseconds
+        now: Instant
     ) -> [UInt64] {
         let before = exchange(&counters, with: manager.counters)
         run.clients.record(
@@ -104,7 +104,7 @@ final class ServerWatch {
     }
 
     private func state(of room: UInt64, at version: UInt64) -> TableState? {
-        while rooms[room]?.states.dropFirst().first?.version ?? .max <= version {
+        while let second = rooms[room]?.states.dropFirst().first, second.version <= version {
             rooms[room]?.states.removeFirst()
         }
         return rooms[room]?.states.first.flatMap { $0.version <= version ? $0 : nil }

@@ -17,8 +17,8 @@ struct Sighting: Equatable {
         }
         let lastSeed = result["hands"]?.array?.last?["seed"]
         return (id == nil || result["id"]?.string == id)
-            && score ?? result["score"] == result["score"]
-            && winner ?? result["winner"] == result["winner"] && seed ?? lastSeed == lastSeed
+            && (score == nil || score == result["score"])
+            && (winner == nil || winner == result["winner"]) && (seed == nil || seed == lastSeed)
     }
 
     static func find(in message: JSONValue, room: String, id: String?) -> Sighting? {

@@ -64,7 +64,7 @@ final class OrderedMatch: SocketOwner {
         order.options.houseRules = HouseRules(players: count)
         order.options.target = random.chance(0.8) ? 1 : 2
         order.options.turnSeconds = random.chance(0.2) ? 0 : random.pick(1...5)
-        order.joinWithin = Milliseconds(random.pick(1_000...15_000))
+        order.joinWithin = Duration.milliseconds(random.pick(1_000...15_000))
         order.onAbsence = random.chance(0.5) ? .bot : .forfeit
         order.allowsWatchers = random.chance(0.3)
         return order

@@ -55,7 +55,7 @@ final class WebhookEndpoint {
         case .busy:
             isTaken = false
             return (
-                .failed(reason: "429", retryAfter: Int64(random.pick(1...20)) * 1_000), drawDelay()
+                .failed(reason: "429", retryAfter: .seconds(random.pick(1...20))), drawDelay()
             )
         case .unreachableForSome where node.isMultiple(of: 2):
             isTaken = false

@@ -43,7 +43,7 @@ final class DiskFaults {
         var random = Randomness(seed: run.random.next())
         self.kinds = kinds.filter { _ in random.chance(0.35) }
         pauseMax = [6_000, 15_000, 40_000][random.pick(0...2)]
-        nextAt = Instant(milliseconds: Int64(random.pick(1_000...pauseMax)))
+        nextAt = .origin + .milliseconds(random.pick(1_000...pauseMax))
         self.run = run
         self.random = random
         replacement = DiskReplacement(in: run)

@@ -77,7 +77,7 @@ final class DiskThread {
     }
 
     private func perform(_ job: DiskJob, now: Instant) -> DiskResult {
-        if let result = worker?.run(job, now: now.milliseconds) {
+        if let result = worker?.run(job, now: now.roundedToMilliseconds) {
             run.trace("the database for n\(file.node.index): \(brief(job)) -> \(brief(result))")
             file.mark = worker?.mark ?? file.mark
             return result
@@ -86,10 +86,10 @@ final class DiskThread {
         let isDropped = isFull && run.clients.bug == .fullDiskAgrees
         storage.writeFailure = isFull && !isDropped ? StoreFailure("the disk is full") : nil
         if file.condition == .flaky, random.chance(0.3) {
-            if job.isWrite, random.chance(0.5) { _ = disk.run(job, now: now.milliseconds) }
+            if job.isWrite, random.chance(0.5) { _ = disk.run(job, now: now.roundedToMilliseconds) }
             storage.readFailure = StoreFailure("input/output error")
         }
-        let result = disk.run(job, now: now.milliseconds)
+        let result = disk.run(job, now: now.roundedToMilliseconds)
         storage.readFailure = nil
         run.trace("the disk of n\(file.node.index): \(brief(job)) -> \(brief(result))")
         if storage.contents.state != file.contents.state, !isDropped { recordWrite() }

@@ -101,11 +101,11 @@ final class SimulatedConnection: SharedStorage {
         try rows.orders(after: key, limit: limit)
     }
 
-    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)] {
+    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: ScheduleTime)] {
         try rows.schedule(limit: limit)
     }
 
-    func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int) throws(StoreFailure)
+    func oldest(_ stage: StoredEntry.Stage, before: StoreTime, limit: Int) throws(StoreFailure)
         -> [StoredEntry]
     {
         try rows.oldest(stage, before: before, limit: limit)

@@ -69,11 +69,11 @@ final class StoreActor {
     // MARK: Events
 
     func wake(now: Instant) {
-        let time = now.milliseconds
+        let time = now.roundedToMilliseconds
         if let result = thread.finishJob(now: now) { change { $0.finished(result, now: time) } }
         advancePosts(to: now)
-        if stopDeadline ?? .never <= now { stopDeadline = nil }
-        guard storeDeadline ?? .never <= now else { return }
+        if now.hasReached(stopDeadline) { stopDeadline = nil }
+        guard now.hasReached(storeDeadline) else { return }
         change { $0.advance(to: time) }
         if run.hasCommands, status.servingView != nil {
             change { $0.submit(run.takeCommands(), now: time) }
@@ -103,35 +103,35 @@ final class StoreActor {
         change {
             $0.update(
                 view: cluster.view, roster: cluster.roster, seesMajority: node.views.seesMajority,
-                now: now.milliseconds)
+                now: now.roundedToMilliseconds)
         }
     }
 
     func recordEnd(of nodes: Set<NodeID>, now: Instant) {
-        for node in nodes.sorted() { change { $0.dismiss(node, now: now.milliseconds) } }
+        for node in nodes.sorted() { change { $0.dismiss(node, now: now.roundedToMilliseconds) } }
     }
 
     func linkUp(_ link: LinkID, to server: ServerInstance, now: Instant) {
-        change { $0.linkUp(link, to: server, now: now.milliseconds) }
+        change { $0.linkUp(link, to: server, now: now.roundedToMilliseconds) }
     }
 
     func linkDown(_ link: LinkID, now: Instant) {
-        change { $0.linkDown(link, now: now.milliseconds) }
+        change { $0.linkDown(link, now: now.roundedToMilliseconds) }
     }
 
     func receive(_ batch: FrameBatch<StoreFrame>, on link: LinkID, now: Instant) {
         if let forged = bug.forgedReplies(to: batch) { send(forged, on: link, now: now) }
         let batch = bug.changing(batch, stored: run.file(of: node.index)?.contents)
         if bug == .formerOwnerObeyed, let late = lateSave.follow(batch, in: status.servingView) {
-            change { $0.submit([(.max, late)], now: now.milliseconds) }
+            change { $0.submit([(.max, late)], now: now.roundedToMilliseconds) }
         }
-        change { $0.receive(batch, on: link, now: now.milliseconds) }
+        change { $0.receive(batch, on: link, now: now.roundedToMilliseconds) }
     }
 
     func beginStop(now: Instant) {
         run.trace("the store of n\(node.index) begins its stop")
         stopDeadline = now.advanced(by: bug == .drainEndsAtOnce ? .zero : Self.stopTimeMax)
-        change { $0.beginStop(now: now.milliseconds) }
+        change { $0.beginStop(now: now.roundedToMilliseconds) }
     }
 
     // MARK: Effects
@@ -160,13 +160,13 @@ final class StoreActor {
             case .answered(_, let reply): if reply != nil { run.committed() }
             }
         }
-        storeDeadline = store.nextDeadline.map { Instant(milliseconds: max($0, 0)) } ?? .never
+        storeDeadline = store.nextDeadline.map { max($0, .origin) } ?? .never
         return true
     }
 
     private func send(_ batch: FrameBatch<StoreFrame>, on link: LinkID, now: Instant) {
         guard link == .local else { return links.send(.store, batch, on: WorldLinkID(link)) }
-        rooms?.receive(.store(batch), on: localLink, now: now.milliseconds)
+        rooms?.receive(.store(batch), on: localLink, now: now.roundedToMilliseconds)
     }
 
     private func advancePosts(to now: Instant) {
@@ -176,7 +176,7 @@ final class StoreActor {
             if let outcome = posts[index].outcome {
                 posts.remove(at: index)
                 let outcome = bug == .failureIgnored ? .accepted : outcome
-                change { $0.delivered(entry.key, outcome, now: now.milliseconds) }
+                change { $0.delivered(entry.key, outcome, now: now.roundedToMilliseconds) }
                 continue
             }
             if bug == .timestampRenewed { entry.timestamp = run.clients.wallClock }
@@ -195,10 +195,10 @@ final class StoreActor {
         let isLinked = isLinked && rooms != nil
         guard exchange(&isLinkedLocally, with: isLinked) != isLinked else { return }
         if isLinked {
-            rooms?.linkUp(localLink, now: now.milliseconds)
+            rooms?.linkUp(localLink, now: now.roundedToMilliseconds)
             linkUp(.local, to: cluster.own, now: now)
         } else {
-            rooms?.linkDown(localLink, now: now.milliseconds)
+            rooms?.linkDown(localLink, now: now.roundedToMilliseconds)
             linkDown(.local, now: now)
         }
     }

@@ -97,7 +97,9 @@ struct LateSave {
     /// - Returns: the save of an earlier view, once the primary serves in a later one.
     mutating func follow(_ batch: FrameBatch<StoreFrame>, in servingView: UInt64?) -> StoreCommand?
     {
-        if let servingView, kept?.view ?? .max < servingView { return kept.take()?.command }
+        if let servingView, let view = kept?.view, view < servingView {
+            return kept.take()?.command
+        }
         for case .command(_, .save(let code, let room, nil)) in batch.frames {
             kept = (batch.view, .save(code, room, nil))
         }

@@ -78,7 +78,7 @@ final class StoreRun {
     func count(_ situation: String) { counts[situation, default: 0] += 1 }
 
     func trace(_ text: @autoclosure () -> String) {
-        clients.reader?("\(clients.now.milliseconds) ms  store: \(text())")
+        clients.reader?("\((clients.now - .origin).wholeMilliseconds) ms  store: \(text())")
     }
 
     func trace(_ batch: FrameBatch<StoreFrame>, _ way: @autoclosure () -> String) {

@@ -41,7 +41,7 @@ struct DepartedServers: Sendable {
     ) -> [StoreView.Departed] {
         let listed = Dictionary(servers.map { ($0.id, $0.instance) }, uniquingKeysWith: max)
         let former = view.servers.map { StoreView.Departed(node: $0.id, instance: $0.instance) }
-        let waiting = (view.store?.departed ?? []).filter { now < ends[$0] ?? .never }
+        let waiting = (view.store?.departed ?? []).filter { now < (ends[$0] ?? .never) }
         let departed = (waiting + former).filter { server in
             (listed[server.node].map { $0 < server.instance } ?? true) && !hasEnded(server)
         }

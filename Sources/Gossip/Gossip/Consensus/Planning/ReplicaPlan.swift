@@ -44,7 +44,7 @@ struct ReplicaPlan {
             known = []
         }
         precondition(
-            change?.isRecovery == true || floor >= view.store?.floor ?? floor,
+            change?.isRecovery == true || view.store.map { floor >= $0.floor } != false,
             "only a recovery lowers the floor")
         next.floor = floor
         for node in (floor == view.store?.floor ? known : []) + learners {

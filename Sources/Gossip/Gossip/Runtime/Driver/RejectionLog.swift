@@ -3,15 +3,10 @@ internal import Logging
 
 /// Summarises rejected packets for the log: their counts, in at most one line per minute.
 struct RejectionLog {
-    private static let interval = Duration.seconds(60)
 
     private var reported: [String: UInt64] = [:]
     private var foreignFounders: [String: UInt64] = [:]
-    private var next: Instant
-
-    init(now: Instant) {
-        next = now
-    }
+    private var throttle = LogThrottle<String>(interval: .seconds(60))
 
     /// Records a member that belongs to a cluster founded separately from this one.
     mutating func foreign(_ node: String, lineage: UInt64) {
@@ -23,7 +18,7 @@ struct RejectionLog {
     mutating func due(
         _ counters: GossipCounters, _ refusedStreams: UInt64, now: Instant
     ) -> Logger.Metadata? {
-        guard now >= next else { return nil }
+        guard !throttle.suppresses("", now: now) else { return nil }
         let counts: [(String, UInt64)] = [
             ("malformed", counters.packetsMalformed), ("foreign", counters.packetsForeign),
             ("other-version", counters.packetsOtherVersion),
@@ -42,7 +37,7 @@ struct RejectionLog {
             foreignFounders = [:]
         }
         guard !line.isEmpty else { return nil }
-        next = now.advanced(by: RejectionLog.interval)
+        _ = throttle.admit("", now: now)
         return line
     }
 }

@@ -3,11 +3,10 @@ internal import Logging
 
 /// Logs the status of members, rejected packets, traffic, and why there is no cluster yet.
 final class StatusLog {
-    var rejections: RejectionLog
+    var rejections = RejectionLog()
     private var joinWarning: JoinLogTimer
 
     init(now: Instant) {
-        rejections = RejectionLog(now: now)
         joinWarning = JoinLogTimer(now: now)
     }
 

@@ -25,7 +25,8 @@ final class DiskWatch {
         /// next write of the promises reports it.
         func measure(_ path: String, attempts: Int) {
             var fastest: Duration?
-            for _ in 0..<attempts where fastest ?? DiskWatch.slowFrom >= DiskWatch.slowFrom {
+            for _ in 0..<attempts {
+                if let fastest, fastest < DiskWatch.slowFrom { break }
                 let start = ContinuousClock.now
                 startedAt.withLock { $0 = start }
                 try? AtomicFile.put([0], in: path)

@@ -1,3 +1,4 @@
+internal import Core
 internal import Link
 internal import Logging
 internal import Synchronization
@@ -9,7 +10,12 @@ final class AuditedActions: Sendable {
     private let audit: (any AuditSink)?
     private let log: Logger
     private let throttle = Mutex(RefusalThrottle())
-    private let logins = Mutex(LoginThrottle())
+    private let logins = Mutex(AuditedActions.loginThrottle)
+
+    /// Browsers and scrapers open new connections all the time, and an entry for each login would push the
+    /// actions out of the log. The first login of a sender is always recorded.
+    static let loginThrottle = LogThrottle<Requester>(
+        interval: .seconds(600), kindsMax: 1_024, overflow: .admitted)
 
     init(audit: (any AuditSink)?, log: Logger) {
         self.audit = audit
@@ -59,7 +65,8 @@ final class AuditedActions: Sendable {
 
     /// Records a request with a valid token, unless one of this sender was recorded recently.
     func loggedIn(_ requester: Requester) {
-        guard let audit, logins.withLock({ $0.admit(requester, at: .now) }) else { return }
+        guard let audit, logins.withLock({ $0.admit(requester, now: SystemClock.monotonic) }) != nil
+        else { return }
         audit.note(AuditEvent("login", requester.fields))
     }
 
@@ -91,25 +98,6 @@ private struct RefusalThrottle {
         last = time
         defer { suppressed = 0 }
         return suppressed
-    }
-}
-
-/// Limits the logins in the audit log. Browsers and scrapers open new connections all the time, and
-/// an entry for each would push the actions out of the log.
-struct LoginThrottle {
-    /// How long further logins of an operator from the same address are not recorded.
-    static let interval = Duration.seconds(600)
-    /// How many senders are stored. The logins of further ones are always recorded.
-    private static let sendersMax = 1_024
-
-    private var recorded: [Requester: ContinuousClock.Instant] = [:]
-
-    /// Whether this login is to be recorded.
-    mutating func admit(_ requester: Requester, at now: ContinuousClock.Instant) -> Bool {
-        if let last = recorded[requester], now - last < Self.interval { return false }
-        recorded = recorded.filter { now - $0.value < Self.interval }
-        if recorded.count < Self.sendersMax { recorded[requester] = now }
-        return true
     }
 }
 

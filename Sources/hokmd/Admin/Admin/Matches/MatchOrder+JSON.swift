@@ -33,7 +33,7 @@ extension MatchOrder {
         joinWithin =
             try body["join_within"].read("a time from \"1s\" to \"24h\"") { value in
                 value.string.flatMap { Duration(text: $0) }
-                    .map { Milliseconds($0 / .milliseconds(1)) }
+                    .map { Duration.milliseconds($0.wholeMilliseconds) }
                     .flatMap { times.contains($0) ? $0 : nil }
             } ?? joinWithin
         onAbsence = try body["on_absence"].choice() ?? onAbsence

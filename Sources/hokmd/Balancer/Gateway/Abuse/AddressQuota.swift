@@ -5,8 +5,8 @@ internal import Core
 struct AddressQuota {
     /// The time in which an address regains one use; zero without a limit.
     private let interval: Duration
-    /// When each address has its whole quota again. The limit on the count keeps this under 4 MB.
-    private var restoredAt = RecentValues<Admission.Origin, Instant>(
+    /// The used part of each address's quota. The limit on the count keeps this under 4 MB.
+    private var buckets = RecentValues<Admission.Origin, LeakyBucket>(
         lifetime: debtMax, countMax: 49_000)
 
     private static let period = Duration.seconds(60)
@@ -23,7 +23,7 @@ struct AddressQuota {
         guard interval > .zero else { return }
         for (unit, cost) in costs(origin) {
             let debt = min(max(.zero, debt(of: unit, now: now) + cost * uses), Self.debtMax)
-            restoredAt.set(now.advanced(by: debt), for: unit, now: now)
+            buckets.set(LeakyBucket(debt: debt, at: now), for: unit, now: now)
         }
     }
 
@@ -42,9 +42,9 @@ struct AddressQuota {
         return [(origin, interval), (site, interval / Admission.Origin.siteFactor)]
     }
 
-    mutating func expire(now: Instant) { restoredAt.expire(now: now) }
+    mutating func expire(now: Instant) { buckets.expire(now: now) }
 
     private mutating func debt(of origin: Admission.Origin, now: Instant) -> Duration {
-        now.duration(to: max(now, restoredAt.value(for: origin, now: now) ?? now))
+        buckets.value(for: origin, now: now)?.debt(at: now) ?? .zero
     }
 }

@@ -19,12 +19,12 @@ struct OverheadBudget {
 
     private static let creditMax = Duration.seconds(5)
 
-    private var paidAt = Instant.origin
+    private var bucket = LeakyBucket()
     /// Stays set once the client has exceeded the budget.
     private(set) var isExhausted = false
 
     mutating func spend(_ input: Input, count: Int = 1, now: Instant) {
-        paidAt = max(paidAt, now).advanced(by: .milliseconds(input.rawValue * Int64(count)))
-        if now.duration(to: paidAt) > Self.creditMax { isExhausted = true }
+        bucket.add(.milliseconds(input.rawValue * Int64(count)), at: now)
+        if bucket.debt(at: now) > Self.creditMax { isExhausted = true }
     }
 }

@@ -54,7 +54,7 @@ public struct VerificationKeys: Sendable {
         guard let type = entry["kty"]?.string else { throw Invalid(reason: "it lacks kty") }
         let operations = entry["key_ops"]?.array ?? ["verify"]
         let all = SignatureAlgorithm.all(keyType: type, curve: entry["crv"]?.string)
-        guard entry["use"]?.string ?? "sig" == "sig",
+        guard [nil, "sig"].contains(entry["use"]?.string),
             operations.contains("verify") || operations.contains("sign")
         else { return false }
         func member(_ name: String) throws(Invalid) -> [UInt8] {

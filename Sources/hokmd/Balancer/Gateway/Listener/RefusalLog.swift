@@ -62,7 +62,7 @@ final class RefusalLog: Sendable {
 
     let logger: Logger
     /// Limits each reason to one line per interval, however many connections are refused.
-    private let throttle = Mutex(LogThrottle())
+    private let throttle = Mutex(LogThrottle<String>())
 
     init(_ logger: Logger) {
         self.logger = logger

@@ -13,13 +13,10 @@ public struct RateLimit: Sendable {
         case excessive
     }
 
-    private var messages: CellRate
-    private var refusals: CellRate
+    private var messages = CellRate(interval: .milliseconds(50), burst: 40)
+    private var refusals = CellRate(interval: .milliseconds(100), burst: 40)
 
-    public init(now: Instant) {
-        messages = CellRate(interval: .milliseconds(50), burst: 40, now: now)
-        refusals = CellRate(interval: .milliseconds(100), burst: 40, now: now)
-    }
+    public init() {}
 
     /// Counts one message and returns whether it is within the limits.
     public mutating func count(at now: Instant) -> Verdict {

@@ -37,7 +37,7 @@ public struct SessionMachine {
         self.id = id
         self.tokens = tokens
         self.hold = hold
-        rate = RateLimit(now: now)
+        rate = RateLimit()
         state = .fresh(until: now.advanced(by: Self.idleMax))
     }
 

@@ -320,9 +320,12 @@ final class SimulatedPlayer: CustomStringConvertible {
         }
         if wasJoined { lostAt = .now() }
         // 20 ms after the first failure, then twice as long each time, up to 1.28 s.
-        connect(after: retryAfter.map(table.spread) ?? .milliseconds(20 << Int64(min(failures, 6))))
+        connect(
+            after: retryAfter.map(table.spread) ?? TimeAmount(Self.redial.wait(after: failures)))
         failures += 1
     }
+
+    private static let redial = Backoff(from: .milliseconds(20), upTo: .milliseconds(1_280))
 
     private func retry() { connect(after: .milliseconds(200)) }
 

@@ -15,7 +15,7 @@ package struct UserSigner: Sendable {
     /// Takes the first secret for HS256 from a key set, or from a single key (RFC 7517). Nil if there is none.
     package init?(keys: JSONValue) {
         let key = (keys["keys"]?.array ?? [keys]).first {
-            $0["kty"] == "oct" && $0["alg"]?.string ?? "HS256" == "HS256"
+            $0["kty"] == "oct" && [nil, "HS256"].contains($0["alg"]?.string)
         }
         guard let written = key?["k"]?.string else { return nil }
         let text = String(written.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 })

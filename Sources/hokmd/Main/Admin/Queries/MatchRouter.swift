@@ -15,27 +15,28 @@ struct MatchRouter: Sendable {
     /// Sends a request to the owner of its room in the newest view, and waits at most this long.
     let send: @Sendable (MatchRequest, Duration) async -> MatchAnswer
 
-    /// The pause before a repeat doubles within this range, because hundreds of requests may wait.
-    private static let pauses = Duration.milliseconds(25)...Duration.milliseconds(200)
+    /// The pause before a repeat grows, because hundreds of requests may wait.
+    private static let pauses = Backoff(from: .milliseconds(25), upTo: .milliseconds(200))
     /// With a million rooms, a thousandth of the codes is taken.
     private static let codesMax = 8
 
     func answer(_ request: MatchRequest) async -> MatchAnswer {
         let end = ContinuousClock.now + timeMax
         var request = request
-        var pause = Self.pauses.lowerBound
+        var repeats = 0
         var codes = 1
         while true {
+            let pause = Self.pauses.wait(after: repeats)
             let answer = await send(request, min(end - .now, QueryLimits.answerTimeMax))
             switch answer {
             case .elsewhere(let room) where codes < Self.codesMax:
                 request.room = room
                 codes += 1
             // The last attempt needs time for an answer, or its timeout would hide the reason.
-            case .unavailable where .now + pause + Self.pauses.upperBound < end:
+            case .unavailable where .now + pause + Self.pauses.longest < end:
                 let timer = loop.scheduleTask(in: TimeAmount(pause)) {}
                 guard (try? await timer.futureResult.get()) != nil else { return answer }
-                pause = min(pause + pause, Self.pauses.upperBound)
+                repeats += 1
             case .created, .found, .conflict, .notFound, .elsewhere, .unavailable, .refused:
                 return answer
             }

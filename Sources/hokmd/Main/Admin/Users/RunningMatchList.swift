@@ -39,7 +39,8 @@ struct RunningMatchList {
             do throws(AdminRefusal) {
                 let pages = try await pages(query)
                 let last = pages.filter(\.hasMore).compactMap { $0.matches.last?.id }.min()
-                let all = pages.flatMap(\.matches).filter { $0.id <= last ?? $0.id }
+                var all = pages.flatMap(\.matches)
+                if let last { all.removeAll { $0.id > last } }
                 return (all.sorted { $0.id < $1.id }, last != nil)
             } catch {
                 guard error.code == .unavailable, .now < end else { throw error }

@@ -145,7 +145,7 @@ final class AlarmWatch: Sendable {
         ofStore +=
             ResultCauses(
                 name: name, store: game.store?.meter.totals,
-                waitedFor: totals?.storage.resultsWaitedFor ?? 0
+                waitedFor: totals?.storage.resultsWaitedFor ?? .zero
             ).all
         // Gossip and the store may find the same fault of the disk.
         for cause in ofStore where !causes.contains(where: { $0.alarm.name == cause.alarm.name }) {

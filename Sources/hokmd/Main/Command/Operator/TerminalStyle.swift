@@ -24,7 +24,7 @@ struct TerminalStyle {
     /// The style for standard output: colours only on a terminal, and not if `NO_COLOR` is set
     /// (no-color.org).
     static var standardOutput: TerminalStyle {
-        let isDumb = getenv("TERM").map { String(cString: $0) } ?? "dumb" == "dumb"
+        let isDumb = [nil, "dumb"].contains(getenv("TERM").map { String(cString: $0) })
         let isUnwanted = getenv("NO_COLOR").map { String(cString: $0) }.map { !$0.isEmpty } ?? false
         return TerminalStyle(hasColour: isatty(STDOUT_FILENO) == 1 && !isDumb && !isUnwanted)
     }

@@ -43,7 +43,9 @@ final class Supervisor: Service {
         self.gossip = gossip
         self.mode = mode
         state = Mutex(
-            State(machine: Supervision(watchdog: manager.watchdog, now: Self.now), isMain: isMain))
+            State(
+                machine: Supervision(watchdog: manager.watchdog, now: SystemClock.monotonic),
+                isMain: isMain))
     }
 
     func run() async throws {
@@ -52,7 +54,9 @@ final class Supervisor: Service {
         isOver.store(true, ordering: .relaxed)
     }
 
-    func reloading() { perform { $0.reloading(microseconds: Self.now.nanoseconds / 1_000) } }
+    func reloading() {
+        perform { $0.reloading(microseconds: SystemClock.monotonic.nanoseconds / 1_000) }
+    }
 
     func reloaded() { perform { $0.reloaded() } }
 
@@ -73,7 +77,7 @@ final class Supervisor: Service {
     private func tick() {
         guard !isOver.load(ordering: .relaxed) else { return }
         let condition = condition
-        perform { $0.tick(condition, now: Self.now) }
+        perform { $0.tick(condition, now: SystemClock.monotonic) }
         let interval = state.withLock { $0.machine.interval }
         gossip.eventLoop.scheduleTask(in: TimeAmount(interval)) { self.tick() }
     }
@@ -109,8 +113,4 @@ final class Supervisor: Service {
             isRunning: isRunning, detachedReason: snapshot.detachedReason, summary: summary)
     }
 
-    /// The time of CLOCK_MONOTONIC, which systemd requires and NIO uses.
-    private static var now: Instant {
-        Instant(nanoseconds: Int64(NIODeadline.now().uptimeNanoseconds))
-    }
 }

@@ -58,8 +58,8 @@ struct PathHealth: Sendable {
     var deadline: Instant {
         guard fault != nil else { return timeOfBreaking(after: timing.brokenAfter) }
         guard isUp else { return .never }
-        let doublings = min(max(losses - 1, 0), 16)
-        return since.advanced(by: min(timing.healedMax, timing.healedMin * (1 << doublings)))
+        let healing = Backoff(from: timing.healedMin, upTo: timing.healedMax)
+        return since + healing.wait(after: losses - 1)
     }
 
     /// The time alone proves nothing, because this process may have been suspended.

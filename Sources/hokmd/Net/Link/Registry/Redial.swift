@@ -38,7 +38,7 @@ public struct Redial: Equatable, Sendable {
     /// Handles a failed attempt or the end of a link.
     public mutating func ended(now: Instant, using generator: inout some RandomNumberGenerator) {
         if case .up(let since) = state, since.advanced(by: timing.steady) <= now { failures = 0 }
-        let longest = min(timing.retryMax, timing.retryMin * (1 << min(failures, 16)))
+        let longest = Backoff(from: timing.retryMin, upTo: timing.retryMax).wait(after: failures)
         let wait = Int64.random(
             in: (longest.nanoseconds / 2)...longest.nanoseconds, using: &generator)
         failures += 1

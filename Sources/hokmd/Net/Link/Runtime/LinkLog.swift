@@ -7,7 +7,7 @@ struct LinkLog {
     let logger: Logger
     /// The names of the members. A link that fails has no hello with its name.
     var names: [NodeID: String] = [:]
-    private var throttle = LogThrottle()
+    private var throttle = LogThrottle<String>()
 
     init(logger: Logger) { self.logger = logger }
 

@@ -9,8 +9,7 @@ struct RecordAllowance {
     private let debtBytesMax: Int64
     /// The change of the debt since the last `settle`.
     private var unsettledBytes = 0
-    /// When the passing time will have paid the debt, in nanoseconds.
-    private var paidAt: Int64 = 0
+    private var bucket = LeakyBucket()
 
     /// Time pays 8 KiB a second: 400 records of one byte, or 8 key updates.
     private static let nanosecondsPerByte: Int64 = 1_000_000_000 / 8_192
@@ -36,11 +35,11 @@ struct RecordAllowance {
     mutating func settle(now: @autoclosure () -> Instant) -> Bool {
         let change = Int64(exchange(&unsettledBytes, with: 0)) * Self.nanosecondsPerByte
         guard change > 0 else {
-            paidAt = max(0, paidAt + change)
+            bucket.refund(.nanoseconds(-change))
             return true
         }
-        let now = now().nanoseconds
-        paidAt = max(paidAt, now) + change
-        return (paidAt - now) / Self.nanosecondsPerByte <= debtBytesMax
+        let now = now()
+        bucket.add(.nanoseconds(change), at: now)
+        return bucket.debt(at: now).nanoseconds / Self.nanosecondsPerByte <= debtBytesMax
     }
 }

@@ -20,7 +20,7 @@ public final class TLSLoop {
     private let logger: Logger
     /// Called for each failed handshake, whatever the reason.
     private let failed: @Sendable () -> Void
-    private var throttle = LogThrottle()
+    private var throttle = LogThrottle<String>()
     /// Shared buffers. Each is replaced by an empty one while it is in use.
     private var plaintext = ByteBuffer()
     private var ciphertext = ByteBuffer()

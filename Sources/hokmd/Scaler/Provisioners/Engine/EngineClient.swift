@@ -139,7 +139,7 @@ struct EngineBackOff: Equatable, Sendable {
     /// - Returns: nil if no attempt is left.
     func wait(after attempt: Int, retryAfter: Duration?, jitter: Double) -> Duration? {
         guard attempt < attemptsMax else { return nil }
-        let half = first * (1 << (attempt - 1)) / 2
+        let half = Backoff(from: first, upTo: .seconds(60)).wait(after: attempt - 1) / 2
         return max(half, retryAfter ?? .zero) + half * jitter
     }
 }

@@ -64,9 +64,9 @@ struct PendingAction: Equatable, Sendable {
     mutating func backOff(isAudited: Bool, _ context: ScalerContext) {
         let now = context.now
         let settings = context.settings
-        var wait = settings.retryFirst
-        for _ in 1..<min(action.attempt, 16) where wait < settings.retryMax { wait *= 2 }
+        let wait = Backoff(from: settings.retryFirst, upTo: settings.retryMax).wait(
+            after: action.attempt - 1)
         if isAudited { action.attempt += 1 }
-        stage = .backingOff(until: now + min(wait, settings.retryMax), isAudited: isAudited)
+        stage = .backingOff(until: now + wait, isAudited: isAudited)
     }
 }

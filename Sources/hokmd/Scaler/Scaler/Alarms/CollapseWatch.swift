@@ -62,8 +62,8 @@ struct CollapseWatch: Sendable {
             }
             return
         }
-        let start = closedAt.map { min($0, now) }
-        let recent = decision.input.state.players.entries.first { $0.at >= start ?? $0.at }
+        let start = closedAt.map { min($0, now) } ?? Moment(milliseconds: .min)
+        let recent = decision.input.state.players.entries.first { $0.at >= start }
         guard let most = recent?.value,
             EngineState.isCollapse(from: most, to: players, by: collapse)
         else {

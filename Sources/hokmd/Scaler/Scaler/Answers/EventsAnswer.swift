@@ -21,7 +21,9 @@ struct EventsAnswer {
         }
         let start = snapshot.now - .seconds(hours * 3_600)
         let entries = TimelineFolding.entries(
-            of: snapshot.records.timeline.select { $0.at >= start && $0.kind == kind ?? $0.kind })
+            of: snapshot.records.timeline.select {
+                $0.at >= start && (kind == nil || $0.kind == kind)
+            })
         let events = Self.fitting(entries)
         return .object([
             "source": .string(snapshot.source), "omitted": .count(entries.count - events.count),

@@ -43,7 +43,8 @@ struct Leadership: Sendable {
     /// change, else regularly to show that this scaler is active.
     mutating func beginSharing(_ context: inout ScalerContext) -> Bool {
         let now = context.now
-        guard isActing || now < sharesUntil ?? now, context.mustShare || now >= nextShareAt
+        let stillShares = sharesUntil.map { now < $0 } ?? false
+        guard isActing || stillShares, context.mustShare || now >= nextShareAt
         else { return false }
         context.mustShare = false
         nextShareAt = now + context.settings.decideEvery

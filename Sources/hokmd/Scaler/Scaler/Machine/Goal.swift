@@ -54,7 +54,7 @@ struct Goal {
 
     /// A failed launch lowers the target, so it counts as a lack until another one succeeds.
     func lacksServers(in roster: Roster) -> Bool {
-        engine.failures > 0 || count(roster).serving < desired ?? .max
+        engine.failures > 0 || count(roster).serving < (desired ?? .max)
     }
 
     /// The external servers that serve players, as the policy counts them.
@@ -67,7 +67,7 @@ struct Goal {
         guard !servers.isEmpty else { return .none }
         // The unit is the median share of the launched servers whose role does not change it.
         let shares = roster.instances.compactMap { roster.members[$0.id.name] }
-            .filter { $0.role ?? .active == .active }.compactMap(\.share).filter { $0 > 0 }
+            .filter { $0.role == nil || $0.role == .active }.compactMap(\.share).filter { $0 > 0 }
         let usual = shares.isEmpty ? usualShare : shares.sorted()[shares.count / 2]
         // Sorted, since the rounding of a floating-point sum depends on the order.
         let sizes = servers.map { ($0.share ?? usual) / usual }.sorted()

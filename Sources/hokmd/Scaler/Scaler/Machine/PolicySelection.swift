@@ -38,7 +38,8 @@ struct PolicySelection: Sendable {
             return .refused(.notFound, "no policy '\(name)'; there are: \(choices)")
         }
         let until = Moment(json: parameters["until"].flatMap { Int64($0) }.map(JSONValue.int))
-        guard parameters["until"] == nil || until ?? now > now else {
+        let endsLater = until.map { $0 > now } ?? false
+        guard parameters["until"] == nil || endsLater else {
             return .refused(.invalid, "until must be a time in the future")
         }
         var done = "\(name) decides, as the policy file selects"

@@ -125,7 +125,7 @@ package struct DemandHistory: Equatable, Sendable {
         var older = DemandHistory()
         for row in page["minutes"]?.array ?? [] {
             guard let seconds = row[0]?.int, (0..<1 << 37).contains(seconds),
-                Int64(seconds / 60) < minutes.first?.number ?? .max
+                Int64(seconds / 60) < (minutes.first?.number ?? .max)
             else { continue }
             var figures = PeriodFigures()
             figures[.players] = row[1]?.double

@@ -19,7 +19,7 @@ public struct MatchOrder: Equatable, Sendable {
     public var seats: [Place]
     /// Only the target, the time for a turn and the house rules count.
     public var options = TableOptions()
-    public var joinWithin: Milliseconds = 60_000
+    public var joinWithin: Duration = .seconds(60)
     public var onAbsence = Absence.bot
     public var allowsWatchers = false
     /// JSON text; empty without one.
@@ -29,7 +29,7 @@ public struct MatchOrder: Equatable, Sendable {
 
     public static let idBytesMax = 64
     public static let refBytesMax = 1_024
-    public static let joinWithinRange: ClosedRange<Milliseconds> = 1_000...86_400_000
+    public static let joinWithinRange = Duration.seconds(1)...Duration.seconds(86_400)
 
     public init(seats: [Place], digest: UInt64) {
         self.seats = seats
@@ -115,7 +115,7 @@ extension MatchOrder {
                 writer.text(strength.rawValue)
             }
         }
-        writer.count(Int(joinWithin))
+        writer.count(Int(joinWithin.wholeMilliseconds))
         writer.flags([onAbsence == .forfeit, allowsWatchers])
         writer.bytes(ref)
         writer.fixed(digest)
@@ -132,7 +132,8 @@ extension MatchOrder {
             else { throw .badValue }
             seats.append(place)
         }
-        joinWithin = Milliseconds(try reader.count(max: Int(Self.joinWithinRange.upperBound)))
+        joinWithin = Duration.milliseconds(
+            try reader.count(max: Int(Self.joinWithinRange.upperBound.wholeMilliseconds)))
         let flags = try reader.flags(count: 2)
         onAbsence = flags[0] ? .forfeit : .bot
         allowsWatchers = flags[1]

@@ -184,7 +184,7 @@ package struct MatchRecord {
                 ?? last.hakem
         }
         guard let seed = bytes.flatMap(Seed.init(bytes:)), variant.seats.contains(hakem),
-            hakem == due ?? hakem,
+            due == nil || hakem == due,
             (hands.last?.number ?? 0) < number, score.highest < options.target
         else { throw Fault(description: "hand \(number): its deal does not follow from the match") }
         let replay = HandReplay(

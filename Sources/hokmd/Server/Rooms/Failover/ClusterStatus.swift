@@ -18,7 +18,7 @@ struct ClusterStatus {
     private(set) var replicated = ReplicationState()
     private var connected: Set<ServerInstance> = []
     /// When the connection to each server was lost.
-    private(set) var lostAt: [ServerInstance: Milliseconds] = [:]
+    private(set) var lostAt: [ServerInstance: Instant] = [:]
 
     init(own: ServerInstance, replicas: Int, wasSingleNode: Bool) {
         self.own = own
@@ -55,13 +55,13 @@ struct ClusterStatus {
         history.restartWait(now: turn.now)
     }
 
-    mutating func disconnect(_ server: ServerInstance, now: Milliseconds) {
+    mutating func disconnect(_ server: ServerInstance, now: Instant) {
         if connected.remove(server) != nil { lostAt[server] = now }
     }
 
     // MARK: Views
 
-    mutating func install(_ view: View, now: Milliseconds) {
+    mutating func install(_ view: View, now: Instant) {
         invariant(view.number > map.number, "view numbers rise")
         let before = map.servers
         map.learn(view)
@@ -116,7 +116,7 @@ struct ClusterStatus {
     }
 
     /// A server of the view that has no link may have the missing views, and can't send them.
-    mutating func endWaitForViews(now: Milliseconds) -> Bool {
+    mutating func endWaitForViews(now: Instant) -> Bool {
         guard history.endWait(now: now) else { return false }
         guard others.allSatisfy(isConnected) else {
             history.restartWait(now: now)

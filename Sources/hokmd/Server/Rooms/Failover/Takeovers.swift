@@ -14,7 +14,7 @@ struct Takeovers {
     /// False only if no takeover has a possibly stale copy.
     private var mayHaveStale = false
     /// `possiblyStaleSince` of earlier views. The views of the store must not prolong that wait.
-    private var staleBefore: [RoomCode: Milliseconds] = [:]
+    private var staleBefore: [RoomCode: Instant] = [:]
     /// Servers that have offered all their copies in the current view.
     private var completedOffers: Set<ServerInstance> = []
 
@@ -250,7 +250,7 @@ struct Takeovers {
         }
     }
 
-    private func room(from copy: RoomOffer, now: Milliseconds) -> Room? {
+    private func room(from copy: RoomOffer, now: Instant) -> Room? {
         try? Room(record: copy.record, revision: copy.revision, settings: settings, now: now)
     }
 
@@ -283,14 +283,14 @@ struct Takeovers {
     }
 
     /// When the first room with a possibly stale copy is given up.
-    var giveUpDeadline: Milliseconds? {
+    var giveUpDeadline: Instant? {
         guard mayHaveStale, !pending.isEmpty else { return nil }
         return pending.values.compactMap(\.possiblyStaleSince).min()
             .map { $0 + RoomSettings.newestCopyWaitMax }
     }
 
     /// Rooms whose newest copy did not arrive in time.
-    func expired(at now: Milliseconds) -> [RoomCode] {
+    func expired(at now: Instant) -> [RoomCode] {
         guard let giveUpDeadline, giveUpDeadline <= now else { return [] }
         return sortedCodes.filter { code in
             pending[code]?.possiblyStaleSince
@@ -316,7 +316,7 @@ struct Takeover {
     /// The frames of players who attach meanwhile, for each session from its attach on.
     var waiting: [WaitingFrame] = []
     /// Since when the best copy has possibly been stale; nil if it is the newest, or none is known.
-    var possiblyStaleSince: Milliseconds?
+    var possiblyStaleSince: Instant?
 }
 
 extension GatewayFrame {

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Gossip
 internal import Link
@@ -10,12 +11,12 @@ struct ViewHistory {
     /// The first view that this instance installed; 0 before it.
     private var firstView: UInt64 = 0
     /// When each server left the view. It may come back with rooms.
-    private var departedAt: [ServerInstance: Milliseconds] = [:]
+    private var departedAt: [ServerInstance: Instant] = [:]
     /// Since when views have been missing here that another server may have; nil if none is
     /// missing.
-    private(set) var missingSince: Milliseconds?
+    private(set) var missingSince: Instant?
     /// Until when other servers may still send the missing views; nil if they have had the time.
-    private(set) var awaitedUntil: Milliseconds?
+    private(set) var awaitedUntil: Instant?
     /// The newest view that has been awaited. An old gap may never close, and each new one needs its time.
     private var awaitedView: UInt64 = 0
 
@@ -27,7 +28,7 @@ struct ViewHistory {
     ///
     /// - Parameter before: the servers of the previous view.
     mutating func installed(
-        _ map: ServerMap, after before: [ServerInstance], now: Milliseconds
+        _ map: ServerMap, after before: [ServerInstance], now: Instant
     ) {
         if firstView == 0 { firstView = map.number }
         departedAt = departedAt.filter { $0.value + RoomSettings.newestCopyWaitMax > now }
@@ -36,14 +37,14 @@ struct ViewHistory {
     }
 
     /// Records the servers of an older view that this server has just learned of.
-    mutating func learned(_ view: View, in map: ServerMap, now: Milliseconds) {
+    mutating func learned(_ view: View, in map: ServerMap, now: Instant) {
         // The time at which they left is not known, only that they may come back.
         for server in view.servers.map(\.serverInstance)
         where !map.contains(server) && departedAt[server] == nil { departedAt[server] = now }
     }
 
     /// Starts or ends the wait for missing views.
-    mutating func updateMissing(in map: ServerMap, now: Milliseconds) {
+    mutating func updateMissing(in map: ServerMap, now: Instant) {
         guard let missing = map.missing, !(wasSingleNode && missing.upperBound < firstView) else {
             missingSince = nil
             awaitedUntil = nil
@@ -56,14 +57,14 @@ struct ViewHistory {
     }
 
     /// Gives a server that has only now been asked the time to send the missing views.
-    mutating func restartWait(now: Milliseconds) {
+    mutating func restartWait(now: Instant) {
         if missingSince != nil { awaitedUntil = now + RoomSettings.historyAwaitedMax }
     }
 
     /// Ends the wait for missing views when every server that has them would have sent them.
     ///
     /// - Returns: whether the wait ended just now.
-    mutating func endWait(now: Milliseconds) -> Bool {
+    mutating func endWait(now: Instant) -> Bool {
         guard let until = awaitedUntil, until <= now else { return false }
         awaitedUntil = nil
         return true
@@ -71,7 +72,7 @@ struct ViewHistory {
 
     /// Whether the room may have been lost: all its holders left before others had it, and one of
     /// them left so recently that it is still waited for. While views are missing, this is assumed.
-    func mayHaveLost(_ room: RoomCode, in cluster: ClusterStatus, now: Milliseconds) -> Bool {
+    func mayHaveLost(_ room: RoomCode, in cluster: ClusterStatus, now: Instant) -> Bool {
         let map = cluster.map
         let own = cluster.own
         let replication = cluster.replicated

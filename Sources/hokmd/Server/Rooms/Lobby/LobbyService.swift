@@ -29,15 +29,15 @@ struct LobbyService {
     var listing: [OpenTable] { isHere ? lobby.listing : [] }
 
     /// Returns when `advance` must be called next, or `other` if that is earlier.
-    func deadline(before other: Milliseconds?) -> Milliseconds? {
+    func deadline(before other: Instant?) -> Instant? {
         guard let own = matchmaker.nextDeadline else { return other }
         return min(own, other ?? own)
     }
 
-    func isDue(at now: Milliseconds) -> Bool { lobby.queueLength > 0 || isRoundDue(at: now) }
+    func isDue(at now: Instant) -> Bool { lobby.queueLength > 0 || isRoundDue(at: now) }
 
     /// Assigns the seats that have become free. Call it after each turn if `isDue`.
-    mutating func advance(to now: Milliseconds, load: NodeReport.Load) -> [LobbyEffect] {
+    mutating func advance(to now: Instant, load: NodeReport.Load) -> [LobbyEffect] {
         lobby.record(load, of: node)
         let effects = lobby.assignSeats(using: &generator)
         guard isRoundDue(at: now) else { return effects }
@@ -45,7 +45,7 @@ struct LobbyService {
         return effects + matchmaker.advance(to: now, using: &generator)
     }
 
-    private func isRoundDue(at now: Milliseconds) -> Bool { matchmaker.nextDeadline ?? .max <= now }
+    private func isRoundDue(at now: Instant) -> Bool { now.hasReached(matchmaker.nextDeadline) }
 
     /// - Parameter owner: the owner of `key` in the view.
     mutating func install(_ view: View, owner: NodeID?) -> [LobbyEffect] {
@@ -64,7 +64,7 @@ struct LobbyService {
     /// Handles a `seek` or an `abandon`.
     mutating func receive(
         _ frame: GatewayFrame, from gateway: GatewayID, region: String, load: NodeReport.Load,
-        now: Milliseconds
+        now: Instant
     ) -> [LobbyEffect] {
         lobby.record(load, of: node)
         guard case .seek(let session, let id, _, let wasFull, let user, let preferences) = frame

@@ -17,7 +17,7 @@ struct Matchmaker {
         /// The region of the gateway; empty if it has none.
         let region: String
         let user: SignedUser
-        var since: Milliseconds
+        var since: Instant
         /// Increases with each new user, and orders the queue.
         var ticket: UInt64
         /// Of the user's ID.
@@ -28,7 +28,7 @@ struct Matchmaker {
     private struct Assignment {
         let seeker: Seeker
         let server: NodeID?
-        let until: Milliseconds
+        let until: Instant
         /// Set if that is the table of the user's running match.
         var running: RoomCode?
     }
@@ -41,12 +41,12 @@ struct Matchmaker {
     private var lastTicket: UInt64 = 0
     private var placement = RoomPlacement()
     /// When `advance` must be called next.
-    private(set) var nextDeadline: Milliseconds?
+    private(set) var nextDeadline: Instant?
 
     /// The time between two rounds, each of which sorts the whole queue.
-    static let interval: Milliseconds = 250
+    static let interval = Duration.milliseconds(250)
     /// How long a seat stays counted if the report of its user's arrival is lost.
-    private static let arrivalTimeMax: Milliseconds = 5_000
+    private static let arrivalTimeMax = Duration.seconds(5)
 
     /// The number of users who wait because all servers are full. Waiting for other players is no
     /// reason to launch a server.
@@ -72,7 +72,7 @@ struct Matchmaker {
     /// - Parameter wasFull: whether the table's server refused him because it is full.
     mutating func seek(
         _ session: SessionID, of gateway: GatewayID, as user: SignedUser, id: Int64?,
-        wasFull: Bool = false, region: String = "", now: Milliseconds
+        wasFull: Bool = false, region: String = "", now: Instant
     ) -> [LobbyEffect] {
         var effects: [LobbyEffect] = []
         let refused = assignments.removeValue(forKey: session)
@@ -134,7 +134,7 @@ struct Matchmaker {
     }
 
     /// Sends the tables that can be formed now to servers with free seats, the oldest first.
-    mutating func advance(to now: Milliseconds, using generator: inout some RandomNumberGenerator)
+    mutating func advance(to now: Instant, using generator: inout some RandomNumberGenerator)
         -> [LobbyEffect]
     {
         defer { nextDeadline = waiting.isEmpty && assignments.isEmpty ? nil : now + Self.interval }
@@ -165,7 +165,7 @@ struct Matchmaker {
         return effects
     }
 
-    private mutating func returnToMatches(now: Milliseconds) -> [LobbyEffect] {
+    private mutating func returnToMatches(now: Instant) -> [LobbyEffect] {
         matches.expire(now: now)
         return waiting.values.compactMap { seeker in
             matches.room(of: seeker.digest).map { (seeker, $0) }

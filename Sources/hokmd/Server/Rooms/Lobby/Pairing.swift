@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Keys
 internal import PlayerProtocol
@@ -15,7 +16,7 @@ enum Pairing {
         let first: Matchmaker.Seeker
         var second: Matchmaker.Seeker?
         /// When the side began to look for other players.
-        var since: Milliseconds
+        var since: Instant
 
         var size: Int { second == nil ? 1 : 2 }
 
@@ -63,9 +64,9 @@ enum Pairing {
         }
     }
 
-    static let botsAfter = Milliseconds(RoomSettings.quickBotsAfterSeconds) * 1_000
+    static let botsAfter = Duration.seconds(RoomSettings.quickBotsAfterSeconds)
     /// How long the member of a party waits for a partner before he looks for strangers.
-    static let partnerWait: Milliseconds = 15_000
+    static let partnerWait = Duration.seconds(15)
     /// The difference in rating that is accepted at once, and its growth. They suit Elo's scale.
     private static let firstRange = 100
     private static let rangePerSecond = 50
@@ -78,7 +79,7 @@ enum Pairing {
     ///   - queue: in the order of the tickets.
     ///   - regions: those with free seats. Their users stay among themselves, and a party belongs
     ///     to the region of its first member.
-    static func tables(of queue: [Matchmaker.Seeker], regions: Set<String>, now: Milliseconds)
+    static func tables(of queue: [Matchmaker.Seeker], regions: Set<String>, now: Instant)
         -> [Table]
     {
         let groups = Dictionary(grouping: sides(of: queue).filter { $0.since <= now }) { side in
@@ -112,7 +113,7 @@ enum Pairing {
     }
 
     /// Forms the tables of one pool and region.
-    private static func tables(of sides: [Side], now: Milliseconds) -> [Table] {
+    private static func tables(of sides: [Side], now: Instant) -> [Table] {
         guard sides.count > 1 || now - sides[0].since >= botsAfter else { return [] }
         var ladder = Ladder(sides.map(\.rating))
         var tables: [Table] = []
@@ -121,7 +122,9 @@ enum Pairing {
         for (index, side) in sides.enumerated() where ladder.contains(index) {
             let waited = now - side.since
             let isOverdue = waited >= botsAfter
-            let range = isOverdue ? .max : UInt(firstRange + rangePerSecond * Int(waited) / 1_000)
+            let range =
+                isOverdue
+                ? .max : UInt(firstRange + rangePerSecond * Int(waited.wholeMilliseconds) / 1_000)
             var chosen = [index]
             var free = settings.options.houseRules.players - side.size
             for other in ladder.neighbours(of: index, within: min(range, widest)).prefix(

@@ -8,10 +8,10 @@ struct PoolMatches {
     /// By the users' digests.
     private var rooms: [UInt64: RoomCode] = [:]
     /// The matches whose end may never be reported, with the time at which they are forgotten.
-    private var doubted: [RoomCode: Milliseconds?] = [:]
+    private var doubted: [RoomCode: Instant?] = [:]
 
     /// Longer than a failover, after which the new owner reports the match again.
-    private static let doubtedMax: Milliseconds = 10_000
+    private static let doubtedMax = Duration.seconds(10)
 
     func room(of user: UInt64) -> RoomCode? { rooms[user] }
 
@@ -30,10 +30,10 @@ struct PoolMatches {
         }
     }
 
-    mutating func expire(now: Milliseconds) {
+    mutating func expire(now: Instant) {
         for (room, end) in doubted {
             if end == nil { doubted[room] = now + Self.doubtedMax }
-            if end ?? .max <= now { forget(room) }
+            if now.hasReached(end) { forget(room) }
         }
     }
 

@@ -166,7 +166,7 @@ struct Reception {
 
     /// Whether a room that is not here may run elsewhere, or come back with a lost holder.
     func mayReturn(
-        _ code: RoomCode, _ ended: EndedRooms, _ cluster: ClusterStatus, now: Milliseconds
+        _ code: RoomCode, _ ended: EndedRooms, _ cluster: ClusterStatus, now: Instant
     ) -> Bool {
         guard cluster.canConfirmAbsence(code), !store.mayHave(code) else { return true }
         return ended.epoch(of: code) == nil && !store.hasAllRooms

@@ -13,9 +13,9 @@ public enum RoomEffect: Equatable, Sendable {
     case closeMisbehavingLink(ServerInstance)
     /// A revision was committed this long after the change. If the players were told of a pause, it
     /// ends now.
-    case committed(after: Milliseconds, endsPause: Bool)
+    case committed(after: Duration, endsPause: Bool)
     /// The time from the loss of a room's owner to the first commit on this server.
-    case failedOver(after: Milliseconds)
+    case failedOver(after: Duration)
     case brokeInvariant(RoomCode, rule: String)
     /// Find a strong bot's move outside of the event loop, and return it with `botMoved`.
     indirect case findBotMove(BotMoveRequest)

@@ -60,7 +60,7 @@ public struct RoomManager {
 
     // MARK: Turns
 
-    var nextDeadline: Milliseconds? {
+    var nextDeadline: Instant? {
         var next = !takeovers.hasQueue && rooms.postponed.isEmpty ? rooms.nextDeadline : turn.now
         if let time = takeovers.giveUpDeadline { next = min(next ?? time, time) }
         if let time = cluster.history.awaitedUntil { next = min(next ?? time, time) }
@@ -68,13 +68,13 @@ public struct RoomManager {
     }
 
     /// Does the next part of the takeovers and copies that no player waits for.
-    mutating func continueFailover(now: Milliseconds) {
+    mutating func continueFailover(now: Instant) {
         turn.advance(to: now)
         decideNextTakeovers()
         rooms.continuePostponed()
     }
 
-    mutating func runTimers(now: Milliseconds) {
+    mutating func runTimers(now: Instant) {
         turn.advance(to: now)
         if cluster.endWaitForViews(now: turn.now) { decideTakeovers() }
         for code in takeovers.expired(at: turn.now) {
@@ -99,7 +99,7 @@ public struct RoomManager {
     /// - Parameter view: the number of the gateway's view; 0 if it always has that of this server. A
     ///   frame with a newer one waits for it: the room may have moved away and back since.
     mutating func receive(
-        _ frame: GatewayFrame, from gateway: GatewayID, view: UInt64 = 0, now: Milliseconds
+        _ frame: GatewayFrame, from gateway: GatewayID, view: UInt64 = 0, now: Instant
     ) {
         turn.advance(to: now)
         guard !isParked else { return }
@@ -153,7 +153,7 @@ public struct RoomManager {
         }
     }
 
-    mutating func lost(_ gateway: GatewayID, now: Milliseconds) {
+    mutating func lost(_ gateway: GatewayID, now: Instant) {
         turn.advance(to: now)
         deferred.removeAll(from: gateway)
         takeovers.removeWaiting(of: gateway)
@@ -164,7 +164,7 @@ public struct RoomManager {
 
     /// - Parameter view: the number of the sender's view.
     mutating func receive(
-        _ frame: PeerFrame, from peer: ServerInstance, view: UInt64, now: Milliseconds
+        _ frame: PeerFrame, from peer: ServerInstance, view: UInt64, now: Instant
     ) {
         turn.advance(to: now)
         if isParked { guard case .tombstoneRequested = frame else { return } }
@@ -191,7 +191,9 @@ public struct RoomManager {
             rooms.markChanged(running)
         case .drop(let room, let epoch):
             guard !map.isFenced(peer) else { return }
-            if rooms[room]?.replication.epoch ?? epoch < epoch { rooms[room]?.isSuperseded = true }
+            if let running = rooms[room], running.replication.epoch < epoch {
+                running.isSuperseded = true
+            }
             takeovers.dropOffers(of: room, before: epoch, in: &turn)
             copies.drop(room, through: epoch, now: turn.now)
         case .offer(let offer) where view == map.number:
@@ -227,7 +229,7 @@ public struct RoomManager {
     }
 
     mutating func reached(
-        _ peer: ServerInstance, now: Milliseconds
+        _ peer: ServerInstance, now: Instant
     ) {
         turn.advance(to: now)
         copies.reached(peer, &rooms, cluster, in: &turn)
@@ -236,7 +238,7 @@ public struct RoomManager {
 
     /// Pauses the rooms that both servers hold, until the connection is back or a view lacks that
     /// server. Its completed offers hold for as long as the view does.
-    mutating func lost(_ peer: ServerInstance, now: Milliseconds) {
+    mutating func lost(_ peer: ServerInstance, now: Instant) {
         turn.advance(to: now)
         cluster.disconnect(peer, now: turn.now)
         for running in rooms.all.values { running.replication.setConnected(peer, false) }
@@ -251,7 +253,7 @@ public struct RoomManager {
     }
 
     /// Servers that drain need not keep copies that are possibly stale.
-    mutating func update(draining servers: Set<ServerInstance>, now: Milliseconds) {
+    mutating func update(draining servers: Set<ServerInstance>, now: Instant) {
         turn.advance(to: now)
         cluster.draining = servers
         decideTakeovers()
@@ -259,7 +261,7 @@ public struct RoomManager {
 
     /// Installs a newer view. Rooms whose owner changes stop, and their copies are offered to the
     /// new owner. This server takes over the rooms that the view assigns to it.
-    mutating func install(_ view: View, now: Milliseconds) {
+    mutating func install(_ view: View, now: Instant) {
         // A parked server stays listed while its node hands the store over, and must confirm its offers.
         guard view.number > map.number, !isParked || holdsNothing
         else { return }
@@ -295,7 +297,7 @@ public struct RoomManager {
     /// For the other servers the former instance is gone with its rooms, but its memory is still
     /// here. The rooms stop and become copies for the owners that the next view names. That view
     /// waits for the offers of the new instance only.
-    mutating func adoptNewerInstance(_ newer: ServerInstance, now: Milliseconds) {
+    mutating func adoptNewerInstance(_ newer: ServerInstance, now: Instant) {
         turn.advance(to: now)
         for running in rooms.sorted() { running.sendSessionsAway(in: &turn) }
         copies.stopAll(&rooms, view: map.number, in: &turn)
@@ -304,7 +306,7 @@ public struct RoomManager {
     }
 
     /// Turns all rooms into copies for good. Sessions are not sent elsewhere: the links end soon.
-    mutating func park(now: Milliseconds) {
+    mutating func park(now: Instant) {
         turn.advance(to: now)
         copies.stopAll(&rooms, view: map.number, in: &turn)
         _ = takeovers.interrupt()
@@ -376,15 +378,15 @@ public struct RoomManager {
     mutating func discard(_ running: ReplicatedRoom) { rooms.discard(running, in: &turn) }
 
     /// Sets how long frames wait for the event loop.
-    mutating func setDelay(_ delay: Duration, now: Milliseconds) {
+    mutating func setDelay(_ delay: Duration, now: Instant) {
         reception.overload.update(
             delay: delay, players: turn.counters.players, limit: settings.overload,
-            now: Instant(nanoseconds: now * 1_000_000))
+            now: now)
     }
 
     mutating func announceVacancies() { rooms.announceVacancies(in: &turn) }
 
-    mutating func announce(_ text: String, now: Milliseconds) {
+    mutating func announce(_ text: String, now: Instant) {
         turn.advance(to: now)
         rooms.announce(ServerMessage.notice(text), in: &turn)
     }

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Link
 internal import PlayerProtocol
@@ -6,14 +7,14 @@ internal import RoomMessages
 /// One turn of `RoomManager`: the time at which it runs, and what it produces.
 struct RoomsTurn {
     /// A monotonic clock in milliseconds.
-    private(set) var now = Milliseconds.min
+    private(set) var now = Instant.longAgo
     var tokens: TokenIssuer
     /// Nil while a server that has just started waits for the list.
     var revocations: Revocations? = Revocations()
     var effects: [RoomEffect] = []
     var counters = RoomCounters()
 
-    mutating func advance(to now: Milliseconds) {
+    mutating func advance(to now: Instant) {
         self.now = max(self.now, now)
     }
 

@@ -43,7 +43,7 @@ struct RunningRooms {
         all.compactMap { matches($1) ? ($0.number, $1) : nil }.sorted { $0.0 < $1.0 }.map(\.1)
     }
 
-    var nextDeadline: Milliseconds? { timers.nextDeadline }
+    var nextDeadline: Instant? { timers.nextDeadline }
 
     // MARK: Start and end
 
@@ -123,7 +123,7 @@ struct RunningRooms {
 
     /// Ends the room whose players have been away for the longest time, if a room has none present.
     mutating func endLongestAbandoned(in turn: inout RoomsTurn) {
-        var longest: (since: Milliseconds, code: RoomCode)?
+        var longest: (since: Instant, code: RoomCode)?
         // A room that waits for its successor may run on another server by now.
         for code in abandoned {
             guard let running = all[code], running.pendingSince == nil else { continue }
@@ -214,7 +214,10 @@ struct RunningRooms {
         }
         for (index, running) in affected.enumerated() {
             // Thousands of waits that end together would delay the moves of all other rooms.
-            let start = turn.now + Milliseconds(index / 8 * 10) % RoomSettings.absenceSpreadMax
+            let start =
+                turn.now
+                + .milliseconds(
+                    Int64(index / 8 * 10) % RoomSettings.absenceSpreadMax.wholeMilliseconds)
             change(running.code, in: &turn) { room, _ in
                 room.state.audience.lose(gateway, now: start)
             }
@@ -231,7 +234,7 @@ struct RunningRooms {
             if running.pendingSince != nil {
                 running.announceLongPause(in: &turn)
                 markChanged(running)
-            } else if !running.isMarkedChanged, running.plannedDeadline ?? .max > now {
+            } else if !running.isMarkedChanged, (running.plannedDeadline ?? .never) > now {
                 // Each move leaves up to two outdated timers: for its pause notice and its turn.
                 timers.schedule(code, at: running.plannedDeadline)
             } else {
@@ -246,11 +249,11 @@ struct RunningRooms {
     }
 
     /// Otherwise each move would wake a quiet server twice more.
-    private mutating func skipOutdatedTimers(until end: Milliseconds, countMax: Int) {
+    private mutating func skipOutdatedTimers(until end: Instant, countMax: Int) {
         for _ in 0..<countMax {
             guard let (deadline, code) = timers.first, deadline <= end, let running = all[code],
                 running.pendingSince == nil, !running.isMarkedChanged,
-                running.plannedDeadline ?? .max > deadline
+                (running.plannedDeadline ?? .never) > deadline
             else { return }
             _ = timers.popDue(at: deadline)
             timers.schedule(code, at: running.plannedDeadline)

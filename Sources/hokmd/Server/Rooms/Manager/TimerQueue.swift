@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import HeapModule
 
@@ -7,7 +8,7 @@ internal import HeapModule
 /// costs less than finding its entry.
 struct TimerQueue {
     private struct Entry: Comparable {
-        var deadline: Milliseconds
+        var deadline: Instant
         var room: RoomCode
 
         static func < (left: Entry, right: Entry) -> Bool { left.deadline < right.deadline }
@@ -15,20 +16,20 @@ struct TimerQueue {
 
     private var heap = Heap<Entry>()
     /// The earliest entry of each room in the heap.
-    private var earliest: [RoomCode: Milliseconds] = [:]
+    private var earliest: [RoomCode: Instant] = [:]
 
-    var nextDeadline: Milliseconds? { heap.min?.deadline }
+    var nextDeadline: Instant? { heap.min?.deadline }
 
-    var first: (deadline: Milliseconds, room: RoomCode)? { heap.min.map { ($0.deadline, $0.room) } }
+    var first: (deadline: Instant, room: RoomCode)? { heap.min.map { ($0.deadline, $0.room) } }
 
-    mutating func schedule(_ room: RoomCode, at deadline: Milliseconds?) {
-        guard let deadline, deadline < earliest[room] ?? .max else { return }
+    mutating func schedule(_ room: RoomCode, at deadline: Instant?) {
+        guard let deadline, deadline < (earliest[room] ?? .never) else { return }
         earliest[room] = deadline
         heap.insert(Entry(deadline: deadline, room: room))
     }
 
     /// Removes and returns the next room whose timer is due.
-    mutating func popDue(at now: Milliseconds) -> RoomCode? {
+    mutating func popDue(at now: Instant) -> RoomCode? {
         guard let first = heap.min, first.deadline <= now else { return nil }
         heap.removeMin()
         if earliest[first.room] == first.deadline { earliest[first.room] = nil }

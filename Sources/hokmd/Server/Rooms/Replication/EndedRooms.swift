@@ -1,17 +1,18 @@
+internal import Core
 internal import DequeModule
 internal import Game
 
 /// The rooms that ended lately, so that a late copy does not bring one back.
 struct EndedRooms {
     private var epochs: [RoomCode: UInt64] = [:]
-    private var order: Deque<(code: RoomCode, epoch: UInt64, at: Milliseconds)> = []
+    private var order: Deque<(code: RoomCode, epoch: UInt64, at: Instant)> = []
     /// The highest epoch of the entries that were deleted for space.
     private(set) var forgotten: UInt64?
 
     /// More rooms than end within the minutes by which a copy can be late.
     private static let countMax = 16_384
 
-    mutating func add(_ code: RoomCode, epoch: UInt64, at now: Milliseconds) {
+    mutating func add(_ code: RoomCode, epoch: UInt64, at now: Instant) {
         if epochs.updateValue(epoch, forKey: code) != epoch { order.append((code, epoch, now)) }
         guard order.count > Self.countMax else { return }
         let oldest = order.removeFirst()
@@ -26,7 +27,7 @@ struct EndedRooms {
     }
 
     /// The rooms that ended at that time or later, the latest first.
-    func since(_ time: Milliseconds) -> some Sequence<(RoomCode, epoch: UInt64)> {
+    func since(_ time: Instant) -> some Sequence<(RoomCode, epoch: UInt64)> {
         order.reversed().lazy.prefix { $0.at >= time }
             .filter { [epochs] in epochs[$0.code] == $0.epoch }.map { ($0.code, epoch: $0.epoch) }
     }

@@ -18,13 +18,13 @@ final class ReplicatedRoom {
     private(set) var isPauseAnnounced = false
     /// When the connection to the previous owner was lost; nil after the first commit on this
     /// server.
-    var ownerLostAt: Milliseconds?
+    var ownerLostAt: Instant?
     /// Whether other servers have continued the room in a view that this one has not installed yet.
     var isSuperseded = false
     /// Whether the room is in the list of rooms to replicate at the end of the turn.
     var isMarkedChanged = false
     /// `nextDeadline` at the end of the last turn in which the room changed.
-    var plannedDeadline: Milliseconds?
+    var plannedDeadline: Instant?
     /// What this room adds to `RunningRooms.gauges`.
     var gauges = RoomGauges()
     var matches = MatchTally()
@@ -36,12 +36,12 @@ final class ReplicatedRoom {
     }
 
     /// Since when the game has been paused because a copy, a record or a result is unacknowledged.
-    var pendingSince: Milliseconds? {
+    var pendingSince: Instant? {
         replication.pendingSince ?? gate.closedSince
     }
 
     /// The next time at which the room needs attention.
-    var nextDeadline: Milliseconds? {
+    var nextDeadline: Instant? {
         guard let since = pendingSince else { return room.ownDeadline() }
         let notice = isPauseAnnounced ? nil : since + RoomSettings.pauseNoticeDelay
         guard let notice, let retry = replication.retryAt else {
@@ -56,7 +56,7 @@ final class ReplicatedRoom {
     }
 
     /// The record of the committed revision; nil if the room has changed since and has no successor.
-    func committedRecord(at now: Milliseconds) -> [UInt8]? {
+    func committedRecord(at now: Instant) -> [UInt8]? {
         replication.committedRecord
             ?? (room.state.audience.newestRevision == replication.committed
                 ? room.ownRecord(at: now) : nil)
@@ -139,14 +139,14 @@ final class ReplicatedRoom {
     }
 
     /// Call this when the `gate` shows players further revisions.
-    func endWaitForStore(after pause: Milliseconds, in turn: inout RoomsTurn) {
+    func endWaitForStore(after pause: Duration, in turn: inout RoomsTurn) {
         if isPauseAnnounced, pendingSince == nil {
             turn.effects.append(.committed(after: pause, endsPause: true))
         }
         endPause(after: pause, in: &turn)
     }
 
-    private func endPause(after pause: Milliseconds, in turn: inout RoomsTurn) {
+    private func endPause(after pause: Duration, in turn: inout RoomsTurn) {
         if pause > RoomSettings.ignoredPauseMax { room.postpone(by: pause, at: turn.now) }
         guard isPauseAnnounced, pendingSince.map({ $0 == turn.now }) ?? true else { return }
         isPauseAnnounced = false
@@ -177,8 +177,8 @@ extension Room {
             version: state.table.version, isInMatch: state.position.isRunning)
     }
 
-    fileprivate mutating func ownDeadline() -> Milliseconds? { nextDeadline }
-    mutating func ownRecord(at now: Milliseconds) -> [UInt8] { record(at: now) }
+    fileprivate mutating func ownDeadline() -> Instant? { nextDeadline }
+    mutating func ownRecord(at now: Instant) -> [UInt8] { record(at: now) }
 }
 
 /// Counts the starts and ends of one room's matches.

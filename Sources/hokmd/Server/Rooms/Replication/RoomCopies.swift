@@ -11,7 +11,7 @@ struct RoomCopies {
     private(set) var superseded = EndedRooms()
 
     /// The longest time that a frame takes to arrive.
-    private static let deliveryMax: Milliseconds = 5_000
+    private static let deliveryMax = Duration.seconds(5)
 
     subscript(code: RoomCode) -> HeldCopy? { held[code] }
     var count: Int { held.count }
@@ -58,7 +58,7 @@ struct RoomCopies {
     }
 
     /// Handles the news that a room has committed in this epoch, or has ended.
-    mutating func drop(_ room: RoomCode, through epoch: UInt64, now: Milliseconds) {
+    mutating func drop(_ room: RoomCode, through epoch: UInt64, now: Instant) {
         // Servers that were cut off may still offer older copies, also of a room that has ended.
         if epoch > (superseded.epoch(of: room) ?? 0) {
             superseded.add(room, epoch: epoch - 1, at: now)

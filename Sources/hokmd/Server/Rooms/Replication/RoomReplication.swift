@@ -19,14 +19,14 @@ struct RoomReplication {
         var acknowledged: SentCopy?
         var unacknowledged: SentCopy?
         /// After a refusal, the owner sends no copy before this time.
-        var notBefore = Milliseconds.min
+        var notBefore = Instant.longAgo
         var isConnected: Bool
 
-        var retryAt: Milliseconds? {
-            notBefore > .min && isConnected && unacknowledged == nil ? notBefore : nil
+        var retryAt: Instant? {
+            notBefore > .longAgo && isConnected && unacknowledged == nil ? notBefore : nil
         }
 
-        func needsCopy(of revision: UInt64, now: Milliseconds) -> Bool {
+        func needsCopy(of revision: UInt64, now: Instant) -> Bool {
             isConnected && unacknowledged == nil && notBefore <= now
                 && acknowledged.map { $0.revision < revision } ?? true
         }
@@ -46,14 +46,14 @@ struct RoomReplication {
     /// Whether a revision was committed under this epoch. Older copies are obsolete then.
     private(set) var isSafe = false
     /// Since when the newest revision has waited for an acknowledgement; nil if it is committed.
-    private(set) var pendingSince: Milliseconds?
+    private(set) var pendingSince: Instant?
     private var successors: [Successor]
     /// The record of a revision is written once, so that all successors receive the same bytes.
     private var latest: SentCopy?
 
     /// The pause before the next copy to a successor whose view names other holders. One of the two
     /// servers learns the newer view meanwhile.
-    static let retryAfter: Milliseconds = 25
+    static let retryAfter = Duration.milliseconds(25)
 
     /// Begins the epoch of the current view.
     ///
@@ -63,7 +63,7 @@ struct RoomReplication {
     init(
         of code: RoomCode, in cluster: ClusterStatus, awaited: Set<ServerInstance> = [],
         formerHolders: Set<ServerInstance> = [], committed: UInt64,
-        pendingSince: Milliseconds? = nil
+        pendingSince: Instant? = nil
     ) {
         let holders = cluster.map.holders(of: code)
         invariant(holders.first == cluster.own, "only its owner runs a room")
@@ -86,14 +86,14 @@ struct RoomReplication {
     }
 
     /// When the next copy may be sent to a successor that refused one.
-    var retryAt: Milliseconds? {
+    var retryAt: Instant? {
         successors.compactMap { $0.retryAt }.min()
     }
 
     /// Marks the next copy that is due as sent, and returns it with the copy that it is compressed
     /// against.
     mutating func sendNextCopy(
-        of revision: UInt64, now: Milliseconds, record: () -> [UInt8]
+        of revision: UInt64, now: Instant, record: () -> [UInt8]
     ) -> (to: ServerInstance, sent: SentCopy, base: SentCopy?)? {
         guard revision > committed || !isSafe else { return nil }
         pendingSince = pendingSince ?? now
@@ -102,14 +102,14 @@ struct RoomReplication {
         else { return nil }
         let sent = encodeOnce(revision, record)
         successors[index].unacknowledged = sent
-        successors[index].notBefore = .min
+        successors[index].notBefore = .longAgo
         return (successors[index].server, sent, successors[index].acknowledged)
     }
 
     /// Commits the newest revision at once if the room has no successor.
     ///
     /// - Returns: how long the revision was pending; nil if nothing new was committed.
-    mutating func commitWithoutSuccessor(_ revision: UInt64, now: Milliseconds) -> Milliseconds? {
+    mutating func commitWithoutSuccessor(_ revision: UInt64, now: Instant) -> Duration? {
         guard !hasSuccessor, awaited.isEmpty, revision > committed || !isSafe else { return nil }
         let since = pendingSince ?? now
         committed = revision
@@ -132,8 +132,8 @@ struct RoomReplication {
     /// - Parameter newest: the room's newest revision.
     /// - Returns: how long the revision was pending; nil if nothing new was committed.
     mutating func acknowledged(
-        by successor: ServerInstance, revision: UInt64, newest: UInt64, now: Milliseconds
-    ) -> Milliseconds? {
+        by successor: ServerInstance, revision: UInt64, newest: UInt64, now: Instant
+    ) -> Duration? {
         guard let index = successors.firstIndex(where: { $0.server == successor }),
             let sent = successors[index].unacknowledged, sent.revision == revision
         else { return nil }
@@ -151,7 +151,7 @@ struct RoomReplication {
 
     /// Handles the refusal of a copy.
     mutating func refused(
-        by successor: ServerInstance, revision: UInt64, _ why: CopyRefusal, now: Milliseconds
+        by successor: ServerInstance, revision: UInt64, _ why: CopyRefusal, now: Instant
     ) {
         guard let index = successors.firstIndex(where: { $0.server == successor }),
             successors[index].unacknowledged?.revision == revision
@@ -169,7 +169,7 @@ struct RoomReplication {
         guard let index = successors.firstIndex(where: { $0.server == server }) else { return }
         successors[index].isConnected = isConnected
         successors[index].unacknowledged = nil
-        successors[index].notBefore = .min
+        successors[index].notBefore = .longAgo
     }
 
     /// Handles a former successor's confirmation that it offered all its copies.

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import RoomMessages
 
@@ -7,31 +8,32 @@ struct Bots {
     private struct PlannedMove {
         let turn: Turn
         /// The delay makes a bot look like a player.
-        var due: Milliseconds
+        var due: Instant
         /// Whether `BotWorkers` is looking for the move.
         var isSearching: Bool
         var found: Action?
     }
 
     /// When bots take the free seats; nil if they do not.
-    private(set) var fillAt: Milliseconds?
+    private(set) var fillAt: Instant?
     private var planned: PlannedMove?
     /// The operator's choice.
     let strength: BotStrength
-    private let thinking: ClosedRange<Milliseconds>
+    private let thinking: ClosedRange<Duration>
 
-    init(_ settings: RoomSettings, fillAt: Milliseconds?) {
+    init(_ settings: RoomSettings, fillAt: Instant?) {
         strength = settings.botStrength
-        thinking = settings.botThinkMilliseconds
+        thinking = settings.botThinkTime
         self.fillAt = fillAt
     }
 
     var isSearching: Bool { planned?.isSearching == true }
     /// When the next move is shown, once it can be.
-    var moveAt: Milliseconds? { isSearching ? nil : planned?.due }
+    var moveAt: Instant? { isSearching ? nil : planned?.due }
 
-    mutating func postpone(by pause: Milliseconds, at now: Milliseconds, _ options: TableOptions) {
-        let delay = Milliseconds(options.botsAfterSeconds ?? RoomSettings.quickBotsAfterSeconds)
+    mutating func postpone(by pause: Duration, at now: Instant, _ options: TableOptions) {
+        let delay = Duration.milliseconds(
+            options.botsAfterSeconds ?? RoomSettings.quickBotsAfterSeconds)
         fillAt = fillAt.map { min($0 + pause, now + delay * 1_000) }
         if let due = planned?.due { planned?.due = min(due + pause, now + thinking.upperBound) }
     }
@@ -46,7 +48,7 @@ struct Bots {
         else { return }
         room.players[seat]?.awaitsBots = true
         room.audience.markChanged()
-        fillAt = fillAt ?? room.now + Milliseconds(RoomSettings.quickBotsAfterSeconds) * 1_000
+        fillAt = fillAt ?? room.now + Duration.seconds(RoomSettings.quickBotsAfterSeconds)
     }
 
     mutating func fill(_ room: inout RoomState) {
@@ -80,7 +82,11 @@ struct Bots {
         let delay =
             room.players[turn.seat] != nil
             ? min(RoomSettings.standInThinking, thinking.upperBound)
-            : Milliseconds.random(in: thinking, using: &generator)
+            : .milliseconds(
+                Int64.random(
+                    in: thinking.lowerBound
+                        .wholeMilliseconds...thinking.upperBound.wholeMilliseconds,
+                    using: &generator))
         let strength = strength(on: turn.seat, in: room)
         planned = PlannedMove(turn: turn, due: room.now + delay, isSearching: strength.isSlow)
         guard strength.isSlow else { return }

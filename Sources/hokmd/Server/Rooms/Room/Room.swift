@@ -33,8 +33,8 @@ struct Room {
         hasEnded = state.duty == .remove
     }
 
-    init(_ identity: TableIdentity, settings: RoomSettings, now: Milliseconds) {
-        let fillAt = identity.options.botsAfterSeconds.map { now + Milliseconds($0) * 1_000 }
+    init(_ identity: TableIdentity, settings: RoomSettings, now: Instant) {
+        let fillAt = identity.options.botsAfterSeconds.map { now + Duration.seconds($0) }
         self.init(
             state: RoomState(Table(identity: identity), now: now),
             bots: Bots(settings, fillAt: fillAt), expiry: RoomExpiry(desertedSince: now),
@@ -44,7 +44,7 @@ struct Room {
     // MARK: Events
 
     /// Begins a change with the server's present time and keys.
-    mutating func begin(at now: Milliseconds, tokens: TokenIssuer) {
+    mutating func begin(at now: Instant, tokens: TokenIssuer) {
         if state.restoration.heldUntil != nil {
             postpone(by: now - state.now, at: now)
             state.restartClocks(at: now)
@@ -101,11 +101,11 @@ struct Room {
     // MARK: Timers
 
     /// The next time at which something happens without an input.
-    var nextDeadline: Milliseconds? {
+    var nextDeadline: Instant? {
         guard !hasEnded, state.site?.closing == nil else { return nil }
         if let until = state.restoration.heldUntil { return until }
         var next = expiry.deadline(of: state)
-        func consider(_ time: Milliseconds?) {
+        func consider(_ time: Instant?) {
             if let time { next = min(next ?? time, time) }
         }
         consider(TurnTimes.deadline(in: state))
@@ -124,7 +124,7 @@ struct Room {
     /// Does one thing that is due.
     mutating func advance(using generator: inout some RandomNumberGenerator) {
         let now = state.now
-        func isDue(_ time: Milliseconds?) -> Bool { time ?? .max <= now }
+        func isDue(_ time: Instant?) -> Bool { now.hasReached(time) }
         guard state.site?.closing == nil else { return }
         if let until = state.restoration.heldUntil {
             if isDue(until) { Restarts.endHold(in: &state) }
@@ -151,7 +151,7 @@ struct Room {
 
     /// Extends the deadlines that players see by a pause that ends now, in which no player could
     /// play. A deadline that was set during the pause gets its full time again, and not more.
-    mutating func postpone(by pause: Milliseconds, at now: Milliseconds) {
+    mutating func postpone(by pause: Duration, at now: Instant) {
         state.postpone(by: pause, at: now)
         bots.postpone(by: pause, at: now, state.options)
     }

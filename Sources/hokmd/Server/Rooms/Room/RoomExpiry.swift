@@ -1,13 +1,14 @@
+internal import Core
 internal import Game
 
 /// Decides when a room ends because it is deserted or its last match is over.
 struct RoomExpiry {
     /// When the last session left the room; nil while one is connected.
-    private(set) var desertedSince: Milliseconds?
+    private(set) var desertedSince: Instant?
     /// Whether the last session left before the end of the room's first hand.
     private(set) var wasBarelyPlayed = false
     /// When the match ended, if no rematch can follow.
-    private(set) var overSince: Milliseconds?
+    private(set) var overSince: Instant?
 
     mutating func update(_ room: borrowing RoomState) {
         if room.position.isOver, !room.options.hasRematch || room.site?.placed != nil {
@@ -24,7 +25,7 @@ struct RoomExpiry {
         }
     }
 
-    func deadline(of room: borrowing RoomState) -> Milliseconds? {
+    func deadline(of room: borrowing RoomState) -> Instant? {
         let afterMatch = overSince.map { $0 + RoomSettings.endAfterMatch }
         // An order has its own times.
         guard let desertedSince, room.site?.placed == nil else { return afterMatch }
@@ -32,6 +33,6 @@ struct RoomExpiry {
         let timeout =
             hasMatch && !wasBarelyPlayed
             ? RoomSettings.endAfterDesertion : RoomSettings.endUnstartedAfterDesertion
-        return min(afterMatch ?? .max, desertedSince + timeout)
+        return min(afterMatch ?? .never, desertedSince + timeout)
     }
 }

@@ -1,5 +1,6 @@
 internal import Core
 internal import Game
+internal import Gossip
 internal import NIOCore
 public import NIOPosix
 internal import Synchronization
@@ -8,7 +9,11 @@ internal import Synchronization
 public final class BotWorkers: Sendable {
     private let pool: NIOThreadPool
     private let jobs = Mutex<[RoomCode: Job]>([:])
-    private let budget = Mutex(SearchBudget())
+    private let budget = Mutex(BotWorkers.searchRate)
+
+    /// Limits the CPU time that players can take from a server by choosing strong bots. Beyond it, a normal bot
+    /// makes the move. A search takes up to 10 ms, so this is a quarter of one core, with bursts of ten seconds.
+    static let searchRate = CellRate(interval: .milliseconds(40), burst: 250)
 
     /// A search for a move that can be cancelled.
     private final class Job: Sendable {
@@ -25,8 +30,8 @@ public final class BotWorkers: Sendable {
         _ request: BotMoveRequest, for loop: any EventLoop,
         then deliver: @escaping (Action) -> Void
     ) {
-        let now = Milliseconds(loop.now.uptimeNanoseconds / 1_000_000)
-        let isGranted = !request.isBudgeted || budget.withLock { $0.take(at: now) }
+        let now = TimeScale.real.instant(loop.now)
+        let isGranted = !request.isBudgeted || budget.withLock { $0.allows(at: now) }
         let strength = isGranted ? request.strength : .normal
         let job = Job()
         jobs.withLock { $0[request.room] = job }
@@ -48,23 +53,5 @@ public final class BotWorkers: Sendable {
     func cancel(_ room: RoomCode) {
         jobs.withLock { $0.removeValue(forKey: room) }?
             .isCancelled.store(true, ordering: .relaxed)
-    }
-}
-
-/// Limits the CPU time that players can take from a server by choosing strong bots. Beyond it, a
-/// normal bot makes the move.
-struct SearchBudget {
-    /// A search takes up to 10 ms, so this is at most a quarter of one core.
-    private static let interval: Milliseconds = 40
-    /// The searches of ten seconds.
-    private static let burst: Milliseconds = 250
-
-    private var spentUntil = Milliseconds.min
-
-    mutating func take(at now: Milliseconds) -> Bool {
-        let start = max(spentUntil, now)
-        guard start - now < Self.interval * Self.burst else { return false }
-        spentUntil = start + Self.interval
-        return true
     }
 }

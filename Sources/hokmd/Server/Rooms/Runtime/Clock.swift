@@ -8,10 +8,7 @@ internal import Platform
 struct Clock {
     let timeScale: TimeScale
 
-    /// Monotonic milliseconds.
-    var now: Milliseconds {
-        Milliseconds(timeScale.instant(.now()).nanoseconds / 1_000_000)
-    }
+    var now: Instant { timeScale.millisecondNow }
 
     /// Gives the server the time of day, which the time scale of tests does not change.
     func setTimeOfDay(in server: inout RoomServer) {
@@ -22,8 +19,4 @@ struct Clock {
         server.setClockLead(time.system - time.steady)
     }
 
-    /// The duration of a timer, with the time scale of tests applied.
-    func amount(_ milliseconds: Milliseconds) -> TimeAmount {
-        timeScale.amount(.milliseconds(milliseconds))
-    }
 }

@@ -24,7 +24,7 @@ final class RoomsLoop {
     private let clock: Clock
     private var keyring: Keyring?
     private var localGateways: [GatewayID: any GatewayPort] = [:]
-    private var timer: (task: Scheduled<Void>, deadline: Milliseconds)?
+    private var timer: (task: Scheduled<Void>, deadline: Instant)?
     private var reporting: RepeatedTask?
     private var drainWaiters: [EventLoopPromise<Bool>] = []
     /// The callers that wait for answers about matches, by ticket; nil after `stop`.
@@ -35,14 +35,14 @@ final class RoomsLoop {
     private var logged = RoomCounters()
     private var brokenRule: String?
     private var decoder = ServerLinkDecoder()
-    private var overloads = LogThrottle(interval: .seconds(60))
-    private var reportedNames = LogThrottle(interval: .seconds(60))
+    private var overloads = LogThrottle<String>(interval: .seconds(60))
+    private var reportedNames = LogThrottle<String>(interval: .seconds(60))
 
     /// After a failure thousands of players may return at once, and each needs the missed events.
     /// A turn that handled all of them would leave the links silent until they time out.
     private static let turnMax = TimeAmount.milliseconds(10)
     /// Deadlines are rounded up to this, so that the timers of many rooms share one wake-up.
-    private static let timerStep: Milliseconds = 10
+    private static let timerStep = Duration.milliseconds(10)
     private static let stopping = MatchAnswer.unavailable("the server is stopping")
 
     init(
@@ -246,7 +246,7 @@ final class RoomsLoop {
         run { $0.reportLoad(now: $1) }
         logRestoredRooms()
         if server.manager.isOverloaded,
-            overloads.admit("", now: .origin.advanced(by: .milliseconds(clock.now))) != nil
+            overloads.admit("", now: clock.now) != nil
         {
             logger.warning(
                 "new rooms refused: this node is overloaded; add a server, or give it more CPU")
@@ -282,7 +282,7 @@ final class RoomsLoop {
 
     /// Passes an event to the server and carries out the effects. Calls may nest, because the hub
     /// reports at once the end of a link that an effect closed.
-    private func run(_ event: (inout RoomServer, _ now: Milliseconds) -> Void) {
+    private func run(_ event: (inout RoomServer, _ now: Instant) -> Void) {
         let now = clock.now
         event(&server, now)
         while let effect = server.popEffect() { perform(effect, now: now) }
@@ -295,7 +295,7 @@ final class RoomsLoop {
         if let parked, server.hasParked { parked.succeed() }
     }
 
-    private func perform(_ effect: RoomServerEffect, now: Milliseconds) {
+    private func perform(_ effect: RoomServerEffect, now: Instant) {
         switch effect {
         case .sendToGateway(let batch, .local(let gateway)):
             localGateways[gateway]?.deliver(batch.frames)
@@ -346,21 +346,21 @@ final class RoomsLoop {
             logger.error(
                 "room broke an invariant", metadata: ["room": "\(room)", "rule": "\(rule)"])
         case .committed(let time, let endsPause):
-            observer.commit(.milliseconds(time))
-            if endsPause { observer.pause(.milliseconds(time)) }
-        case .failedOver(let time): observer.failover(.milliseconds(time))
+            observer.commit(time)
+            if endsPause { observer.pause(time) }
+        case .failedOver(let time): observer.failover(time)
         }
     }
 
-    private func logReport(of name: String, in room: RoomCode, now: Milliseconds) {
-        let time = Instant.origin.advanced(by: .milliseconds(now))
+    private func logReport(of name: String, in room: RoomCode, now: Instant) {
+        let time = now
         guard let suppressed = reportedNames.admit(name, now: time) else { return }
         logger.warning(
             "name reported",
             metadata: ["name": "\(name)", "room": "\(room)", "suppressed": "\(suppressed)"])
     }
 
-    private func processBacklog(of server: inout RoomServer, now: Milliseconds) {
+    private func processBacklog(of server: inout RoomServer, now: Instant) {
         server.setDelay(loop.delay, now: now)
         let end = NIODeadline.now() + Self.turnMax
         clock.setTimeOfDay(in: &server)
@@ -379,12 +379,15 @@ final class RoomsLoop {
     }
 
     /// Runs one timer at a time, for the earliest deadline.
-    private func scheduleTimer(now: Milliseconds) {
-        guard let next = server.nextDeadline, next < timer?.deadline ?? .max else { return }
-        let deadline = next <= now ? next : next + Self.timerStep - next % Self.timerStep
-        guard deadline < timer?.deadline ?? .max else { return }
+    private func scheduleTimer(now: Instant) {
+        guard let next = server.nextDeadline, next < (timer?.deadline ?? .never) else { return }
+        let deadline =
+            next <= now
+            ? next
+            : next + Self.timerStep - .nanoseconds(next.nanoseconds % Self.timerStep.nanoseconds)
+        guard deadline < (timer?.deadline ?? .never) else { return }
         timer?.task.cancel()
-        let delay = clock.amount(max(0, deadline - now))
+        let delay = clock.timeScale.amount(max(.zero, deadline - now))
         let task = loop.assumeIsolated().scheduleTask(in: delay) { [self] in
             timer = nil
             run { $0.advance(to: $1) }

@@ -50,7 +50,7 @@ struct LoadReporter {
     mutating func receive(
         _ message: ServerLinkMessage, on link: LinkID, from node: NodeID,
         at manager: borrowing RoomManager,
-        _ lobby: inout LobbyService, now: Milliseconds, effects: inout Deque<RoomServerEffect>
+        _ lobby: inout LobbyService, now: Instant, effects: inout Deque<RoomServerEffect>
     ) {
         switch message {
         case .load(let load):
@@ -82,7 +82,7 @@ struct LoadReporter {
     /// Sends one report to gateways, other servers and the scalers.
     mutating func report(
         _ load: NodeReport.Load, to gateways: [GatewayID], and peers: PeerTable, by map: ServerMap,
-        now: Milliseconds,
+        now: Instant,
         effects: inout Deque<RoomServerEffect>
     ) {
         let encoded = load.encode()

@@ -51,34 +51,34 @@ public struct RoomServer {
     public mutating func popEffect() -> RoomServerEffect? { effects.popFirst() }
 
     /// `mutating`, because Swift copies a server that is stored in a class before a plain getter.
-    public var nextDeadline: Milliseconds? {
+    public var nextDeadline: Instant? {
         mutating get {
             let stored = min(desk.deadline, store.deadline(after: manager.turn.now))
-            let next = min(manager.nextDeadline ?? .max, stored)
-            return lobby.deadline(before: next == .max ? nil : next)
+            let next = min(manager.nextDeadline ?? .never, stored)
+            return lobby.deadline(before: next == .never ? nil : next)
         }
     }
 
     /// Does everything that is due.
-    public mutating func advance(to now: Milliseconds) {
+    public mutating func advance(to now: Instant) {
         manager.continueFailover(now: now)
         finishTurn(now)
     }
 
     /// Sets how long frames wait for the server's event loop.
-    mutating func setDelay(_ delay: Duration, now: Milliseconds) {
+    mutating func setDelay(_ delay: Duration, now: Instant) {
         manager.setDelay(delay, now: now)
     }
 
     /// Changes the rooms in a turn of their own: with a bot's move, a notice, or the site's revocations.
-    package mutating func change(now: Milliseconds, _ body: (inout RoomManager) -> Void) {
+    package mutating func change(now: Instant, _ body: (inout RoomManager) -> Void) {
         manager.turn.advance(to: now)
         body(&manager)
         finishTurn(now)
     }
 
     /// Handles a request of the site. One `answer` effect with the ticket follows within 4 s.
-    public mutating func handle(_ request: MatchRequest, ticket: UInt64, now: Milliseconds) {
+    public mutating func handle(_ request: MatchRequest, ticket: UInt64, now: Instant) {
         manager.turn.advance(to: now)
         desk.handle(request, ticket: ticket, &manager)
         finishTurn(now)
@@ -92,7 +92,7 @@ public struct RoomServer {
     /// Handles gossip's record of this node. Its instance number rises if other nodes know a newer
     /// instance of this server.
     public mutating func updateOwnRecord(
-        instance number: UInt64, state: Metadata.State, now: Milliseconds
+        instance number: UInt64, state: Metadata.State, now: Instant
     ) {
         // The role may have changed since the announcement that ended the joining.
         if isJoining, state != .joining, reporter.mayAnnounceAgain { effects.append(.ready) }
@@ -114,7 +114,7 @@ public struct RoomServer {
     public mutating func updateCluster(
         views: [View], draining: Set<ServerInstance>, seesMajority: Bool,
         regions: [NodeID: String] = [:], balancers: Set<NodeID>? = [],
-        roster: ServerRoster = ServerRoster(), now: Milliseconds
+        roster: ServerRoster = ServerRoster(), now: Instant
     ) {
         store.update(roster, in: manager.map.view)
         self.balancers = balancers
@@ -129,7 +129,7 @@ public struct RoomServer {
         announceIfReady()
     }
 
-    private mutating func install(_ view: View, now: Milliseconds) {
+    private mutating func install(_ view: View, now: Instant) {
         manager.install(view, now: now)
         gateways.send(lobby.install(view, owner: manager.map.owner(of: LobbyService.key)))
         effects.append(.installedView(view.number, rooms: manager.roomCount))
@@ -152,14 +152,14 @@ public struct RoomServer {
     public var readiness: ServerReadiness { reporter.readiness(servers: manager.map.servers.count) }
 
     /// Takes the role that the scaler assigned.
-    public mutating func setRole(_ role: ServerRole, now: Milliseconds) {
+    public mutating func setRole(_ role: ServerRole, now: Instant) {
         guard reporter.assign(role) else { return }
         if !isJoining { effects.append(.ready) }
         reportLoad(now: now)
     }
 
     /// Stops all rooms for good and stores them. Wait for `hasParked` afterwards.
-    public mutating func park(now: Milliseconds) {
+    public mutating func park(now: Instant) {
         manager.turn.advance(to: now)
         store.park(&manager)
         finishTurn(now)
@@ -173,7 +173,7 @@ public struct RoomServer {
 
     // MARK: Links
 
-    public mutating func linkUp(_ link: ServerLink, now: Milliseconds) {
+    public mutating func linkUp(_ link: ServerLink, now: Instant) {
         switch link.purpose {
         case .gateway:
             register(GatewayID(link: link.id), on: link.peer.id)
@@ -194,7 +194,7 @@ public struct RoomServer {
         }
     }
 
-    public mutating func linkDown(_ link: ServerLink, now: Milliseconds) {
+    public mutating func linkDown(_ link: ServerLink, now: Instant) {
         switch link.purpose {
         case .gateway: unregister(GatewayID(link: link.id))
         case .scaler: reporter.removeScaler(link.id)
@@ -207,7 +207,7 @@ public struct RoomServer {
     }
 
     public mutating func receive(
-        _ message: ServerLinkMessage, on link: LinkID, from node: NodeID, now: Milliseconds
+        _ message: ServerLinkMessage, on link: LinkID, from node: NodeID, now: Instant
     ) {
         if message.view > manager.map.number {
             effects.append(.fetchView(message.view, from: node))
@@ -240,7 +240,7 @@ public struct RoomServer {
 
     /// Handles the frames of a connected server.
     public mutating func receive(
-        _ batch: FrameBatch<PeerFrame>, from peer: ServerInstance, now: Milliseconds
+        _ batch: FrameBatch<PeerFrame>, from peer: ServerInstance, now: Instant
     ) {
         let hasLobby = lobby.isHere || batch.view > manager.map.number
         for frame in batch.frames {
@@ -255,7 +255,7 @@ public struct RoomServer {
         finishTurn(now)
     }
 
-    private mutating func lost(_ peer: ServerInstance, now: Milliseconds) {
+    private mutating func lost(_ peer: ServerInstance, now: Instant) {
         manager.lost(peer, now: now)
         lobby.lost(peer.id)
         finishTurn(now)
@@ -289,7 +289,7 @@ public struct RoomServer {
     /// Handles events of gateways in one turn, as a `processBacklog` effect asked for.
     ///
     /// - Parameter hasTime: called between two events; false leaves the rest to a later turn.
-    public mutating func processBacklog(now: Milliseconds, while hasTime: () -> Bool) {
+    public mutating func processBacklog(now: Instant, while hasTime: () -> Bool) {
         repeat {
             switch gateways.popEvent() {
             case .frame(let frame, let gateway, let view)?:
@@ -305,7 +305,7 @@ public struct RoomServer {
     }
 
     private mutating func handle(
-        _ frame: GatewayFrame, from gateway: GatewayID, view: UInt64, now: Milliseconds
+        _ frame: GatewayFrame, from gateway: GatewayID, view: UInt64, now: Instant
     ) {
         switch frame {
         case .seek, .abandon:
@@ -321,7 +321,7 @@ public struct RoomServer {
 
     // MARK: The end of a turn
 
-    private mutating func finishTurn(_ now: Milliseconds) {
+    private mutating func finishTurn(_ now: Instant) {
         manager.turn.advance(to: now)
         store.advance(&manager)
         if desk.deadline <= now { desk.review(&manager) }
@@ -381,7 +381,7 @@ public struct RoomServer {
     public var load: NodeReport.Load { reporter.load(of: manager, lobby: lobby) }
 
     /// Sends this server's load to all gateways, servers and scalers that are linked to it.
-    public mutating func reportLoad(now: Milliseconds) {
+    public mutating func reportLoad(now: Instant) {
         let load = load
         effects.append(.storeLoad(load, of: instance.id))
         reporter.report(

@@ -61,9 +61,9 @@ public enum RoomServerEffect: Equatable, Sendable {
     case peerOverflowed(NodeID)
     indirect case nameReported(String, in: RoomCode)
     indirect case brokeInvariant(RoomCode, rule: String)
-    case committed(after: Milliseconds, endsPause: Bool)
+    case committed(after: Duration, endsPause: Bool)
     /// The time from the loss of a room's owner to the first commit on this server.
-    case failedOver(after: Milliseconds)
+    case failedOver(after: Duration)
 }
 
 /// The state and the weight that a server announces by gossip once it can take rooms.

@@ -12,7 +12,7 @@ struct SiteDesk {
         let request: MatchRequest
         /// Nil for a check, which has no answer.
         let ticket: UInt64?
-        let since: Milliseconds
+        let since: Instant
         /// The view in which the room was certainly absent when the lookup began.
         var absentIn: UInt64?
         var hasOpenedRoom = false
@@ -26,28 +26,28 @@ struct SiteDesk {
     private var missing = MissingOrders()
     private var answers: Deque<RoomServerEffect> = []
     /// When `review` is due; `.max` while nothing is going on.
-    private(set) var deadline = Milliseconds.max
+    private(set) var deadline = Instant.never
 
     /// Less than a node waits for another node's answer.
-    static let queryTimeMax: Milliseconds = 3_500
-    private static let reviewInterval: Milliseconds = 250
+    static let queryTimeMax = Duration.milliseconds(3_500)
+    private static let reviewInterval = Duration.milliseconds(250)
     /// Several seconds of the requests that a server can answer.
     private static let queriesMax = 8_192
 
     init(store: StoreClient) { self.store = store }
 
     mutating func endTurn(
-        isStoreIdle: Bool, now: Milliseconds, effects: inout Deque<RoomServerEffect>
+        isStoreIdle: Bool, now: Instant, effects: inout Deque<RoomServerEffect>
     ) {
         while !answers.isEmpty { effects.append(answers.removeFirst()) }
-        if deadline == .max, !queries.isEmpty || !isStoreIdle {
+        if deadline == .never, !queries.isEmpty || !isStoreIdle {
             deadline = now + Self.reviewInterval
         }
     }
 
     /// Gives up the queries that take too long or whose rooms have moved.
     mutating func review(_ manager: inout RoomManager) {
-        deadline = .max
+        deadline = .never
         let late = queries.filter { $0.value.since + Self.queryTimeMax <= manager.turn.now }
         let moved = waiting.filter { manager.rooms[$0.key] == nil }
         for code in moved.keys { waiting[code] = nil }
@@ -130,7 +130,7 @@ struct SiteDesk {
 
     private static let otherOrder = "a match with this ID was ordered with another body"
 
-    private mutating func lookUp(_ query: Query, now: Milliseconds) {
+    private mutating func lookUp(_ query: Query, now: Instant) {
         store.lookUp(query.request.id, query: add(query), now: now)
     }
 
@@ -227,13 +227,13 @@ struct SiteDesk {
 /// The orders for which this server has found neither a room nor a result. A server behind a
 /// cut may still have the room, so they don't count as lost at once.
 private struct MissingOrders {
-    private var seen: [String: (first: Milliseconds, latest: Milliseconds)] = [:]
-    private var sweptAt: Milliseconds = 0
+    private var seen: [String: (first: Instant, latest: Instant)] = [:]
+    private var sweptAt = Instant.origin
 
     /// Records that an order's room is missing.
     ///
     /// - Returns: whether it has been so for as long as a room waits for a lost copy.
-    mutating func hasWaited(for id: String, now: Milliseconds) -> Bool {
+    mutating func hasWaited(for id: String, now: Instant) -> Bool {
         let wait = RoomSettings.newestCopyWaitMax
         if sweptAt + wait <= now {
             seen = seen.filter { $0.value.latest + wait > now }

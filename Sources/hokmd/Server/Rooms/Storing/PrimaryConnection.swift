@@ -30,18 +30,18 @@ struct PrimaryConnection<Purpose> {
     private(set) var session: StoreSessionID?
     /// The latest announcement of a primary.
     private(set) var primary = PrimaryState()
-    private var unanswered: Deque<(number: UInt64, purpose: Purpose, sentAt: Milliseconds)> = []
+    private var unanswered: Deque<(number: UInt64, purpose: Purpose, sentAt: Instant)> = []
     private var lastNumber: UInt64 = 0
     /// Since when the server has had no session, or no answer to a command.
-    private(set) var waitingSince: Milliseconds?
+    private(set) var waitingSince: Instant?
     /// Whether the store can't commit, as far as this server can tell.
     private(set) var isStalled = false
 
     /// After this time, tables without a stake play on.
-    private static var patience: Milliseconds { 1_000 }
+    private static var patience: Duration { .seconds(1) }
 
-    var deadline: Milliseconds {
-        isStalled ? .max : waitingSince.map { $0 + Self.patience } ?? .max
+    var deadline: Instant {
+        isStalled ? .never : waitingSince.map { $0 + Self.patience } ?? .never
     }
     var linkedNodes: [NodeID] { peers.map(\.node) }
 
@@ -65,7 +65,7 @@ struct PrimaryConnection<Purpose> {
     ///
     /// - Parameter view: nil for a server that has stopped, whose last command fits any view.
     /// - Returns: whether it has.
-    mutating func update(view: UInt64?, now: Milliseconds) -> Bool {
+    mutating func update(view: UInt64?, now: Instant) -> Bool {
         let wanted = view ?? peers.map(\.primaryIn).max()
         let next = peers.last { $0.primaryIn == wanted && $0.primaryIn > 0 }.map {
             StoreSessionID(link: $0.link, view: $0.primaryIn)
@@ -82,7 +82,7 @@ struct PrimaryConnection<Purpose> {
     }
 
     /// Does nothing without a session.
-    mutating func send(_ command: StoreCommand, for purpose: Purpose, now: Milliseconds) {
+    mutating func send(_ command: StoreCommand, for purpose: Purpose, now: Instant) {
         guard let session else { return }
         lastNumber += 1
         waitingSince = waitingSince ?? now
@@ -97,7 +97,7 @@ struct PrimaryConnection<Purpose> {
     }
 
     /// - Returns: the reply to a command of this session.
-    mutating func receive(_ frame: StoreFrame, view: UInt64, on link: LinkID, now: Milliseconds)
+    mutating func receive(_ frame: StoreFrame, view: UInt64, on link: LinkID, now: Instant)
         -> (Purpose, StoreReply)?
     {
         guard let index = peers.firstIndex(where: { $0.link == link }) else { return nil }
@@ -112,7 +112,7 @@ struct PrimaryConnection<Purpose> {
             let command = unanswered.removeFirst()
             waitingSince = unanswered.isEmpty ? nil : now
             // Commands that earlier replies of this turn have caused are no backlog.
-            let hasCaughtUp = unanswered.first?.sentAt ?? now == now
+            let hasCaughtUp = unanswered.isEmpty || unanswered.first?.sentAt == now
             if hasCaughtUp || now - command.sentAt < Self.patience { isStalled = false }
             return (command.purpose, reply)
         case .reply, .check, .command, .peers, .flushed, .leaving: break

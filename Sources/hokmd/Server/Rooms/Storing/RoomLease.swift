@@ -1,23 +1,24 @@
+internal import Core
 internal import Game
 
 /// The time for which a server may run rooms without seeing a majority of the voters. After it,
 /// servers on the majority's side restore its rooms from their records.
 struct RoomLease {
-    private var end = Milliseconds.max
+    private var end = Instant.never
     /// The next renewal; nil while no other server could restore a room.
-    private(set) var deadline: Milliseconds?
+    private(set) var deadline: Instant?
     /// Whether a majority was seen without a gap since the previous renewal.
     private var isSteady = false
 
-    static let duration: Milliseconds = 120_000
+    static let duration = Duration.seconds(120)
     /// How long the others wait. The margin covers the time that a server takes to notice a cut.
-    static let awaited: Milliseconds = duration + 30_000
-    private static let renewalInterval: Milliseconds = 5_000
+    static let awaited = duration + .seconds(30)
+    private static let renewalInterval = Duration.seconds(5)
 
-    func isOver(at now: Milliseconds) -> Bool { end <= now }
+    func isOver(at now: Instant) -> Bool { end <= now }
 
     /// Does nothing if the lease applies already.
-    mutating func begin(now: Milliseconds) {
+    mutating func begin(now: Instant) {
         if deadline == nil {
             end = now + Self.duration
             deadline = now + Self.renewalInterval
@@ -28,7 +29,7 @@ struct RoomLease {
 
     /// A process that was suspended still has its old picture of the cluster, so a renewal that comes
     /// late does not count.
-    mutating func renew(seesMajority: Bool, now: Milliseconds) {
+    mutating func renew(seesMajority: Bool, now: Instant) {
         guard let due = deadline, due <= now else { return }
         if isSteady, seesMajority, now - due < Self.renewalInterval { end = now + Self.duration }
         isSteady = seesMajority

@@ -1,5 +1,5 @@
 public import Core
-public import Game
+internal import Game
 
 /// How the rooms of a server are stored, for alarms.
 public struct StorageStatus: Equatable, Sendable {
@@ -16,7 +16,7 @@ public struct StorageStatus: Equatable, Sendable {
     /// Whether the rooms are paused because this server has seen no majority for too long.
     public var isLeaseOver = false
     /// The longest time for which a room has waited for the store to commit its order or result.
-    public var resultsWaitedFor: Milliseconds = 0
+    public var resultsWaitedFor: Duration = .zero
 
     public init() {}
 }

@@ -20,7 +20,7 @@ final class StoreClient {
     private enum Stop: Equatable {
         case running
         /// The rooms are being stored exactly, here and on the servers that stop too.
-        case flushing(until: Milliseconds)
+        case flushing(until: Instant)
         case reporting
         case over
     }
@@ -45,7 +45,7 @@ final class StoreClient {
     private var hasWebhook = false
 
     /// The other servers of a cluster that stops take a commit or two.
-    private static let flushTimeMax: Milliseconds = 2_000
+    private static let flushTimeMax = Duration.seconds(2)
 
     init(_ settings: RoomSettings) {
         self.settings = settings
@@ -80,7 +80,7 @@ final class StoreClient {
         hasWebhook = roster.deliversResults(in: view, ifUnknown: hasWebhook)
     }
 
-    func installed(_ cluster: ClusterStatus, now: Milliseconds) {
+    func installed(_ cluster: ClusterStatus, now: Instant) {
         stored = StoredRooms()
         needsReview = true
         guard let view = cluster.map.view else { return }
@@ -178,9 +178,9 @@ final class StoreClient {
 
     // MARK: Turns
 
-    func deadline(after now: Milliseconds) -> Milliseconds {
-        guard hasReplicas else { return .max }
-        let next = min(connection.deadline, lease.deadline ?? .max)
+    func deadline(after now: Instant) -> Instant {
+        guard hasReplicas else { return .never }
+        let next = min(connection.deadline, lease.deadline ?? .never)
         if case .flushing(let until) = stop { return min(next, until) }
         return next
     }
@@ -348,7 +348,7 @@ final class StoreClient {
             "results that the webhook has not accepted fill results-size; see hokmd webhooks status"
     }
 
-    func lookUp(_ id: String, query: UInt64, now: Milliseconds) {
+    func lookUp(_ id: String, query: UInt64, now: Instant) {
         lookUps[query] = id
         // The site repeats its requests, which would pile up behind a batch that can't commit.
         guard now - (connection.waitingSince ?? now) < SiteDesk.queryTimeMax else { return }

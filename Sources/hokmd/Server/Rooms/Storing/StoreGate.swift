@@ -13,9 +13,9 @@ struct StoreGate {
         /// Players see each revision that the successors have. The store may be behind.
         case open
         /// Players see nothing from this revision on, until the store has a record of it.
-        case awaitingRecord(firstHidden: UInt64, since: Milliseconds)
+        case awaitingRecord(firstHidden: UInt64, since: Instant)
         /// The same for an order or a result. No policy opens the gate before the store has it.
-        case awaitingEvent(firstHidden: UInt64, since: Milliseconds)
+        case awaitingEvent(firstHidden: UInt64, since: Instant)
     }
 
     /// What the store has of the room, as far as this server can tell.
@@ -67,7 +67,7 @@ struct StoreGate {
         }
     }
 
-    var closedSince: Milliseconds? {
+    var closedSince: Instant? {
         switch state {
         case .open: nil
         case .awaitingRecord(_, let since), .awaitingEvent(_, let since): since
@@ -97,8 +97,8 @@ struct StoreGate {
     /// - Returns: for how long players have waited, if that wait is over.
     mutating func update(
         _ room: inout RoomState, _ replication: borrowing RoomReplication, demand: Demand?,
-        now: Milliseconds
-    ) -> Milliseconds? {
+        now: Instant
+    ) -> Duration? {
         if let demand {
             findUnstored(in: &room, isNew: replication.committed == 0, demand)
             // The successor that has just gone may have lacked some revisions.
@@ -140,7 +140,7 @@ struct StoreGate {
         }
     }
 
-    private func nextState(eventRevision: UInt64?, since: Milliseconds) -> State {
+    private func nextState(eventRevision: UInt64?, since: Instant) -> State {
         let recordRevision = playsOn ? nil : unstored?.lowerBound
         if let eventRevision {
             let first = min(eventRevision, recordRevision ?? .max)
@@ -180,8 +180,7 @@ struct StoreGate {
     /// Handles the store's answer.
     ///
     /// - Returns: for how long players have waited, if they may see more now.
-    mutating func stored(_ save: Save, _ room: inout RoomState, now: Milliseconds) -> Milliseconds?
-    {
+    mutating func stored(_ save: Save, _ room: inout RoomState, now: Instant) -> Duration? {
         invariant(isSending, "the store answers each command once")
         isSending = false
         record = save.isExact ? .exact : .checkpoint
@@ -210,7 +209,7 @@ enum StoreDuty: UInt8, RecordPart {
     static func isNeeded(by room: borrowing RoomState) -> Bool { room.duty != .nothing }
 
     static func encode(
-        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant
     ) {
         writer.byte(room.duty.rawValue)
     }

@@ -50,7 +50,7 @@ struct StoredRooms {
     private static func admits(_ room: Room, savedAt: UInt64, in turn: inout RoomsTurn) -> Bool {
         let expiry =
             savedAt + RoomSettings.downtimeMaxSeconds
-            + UInt64(RoomSettings.endAfterDesertion / 1_000)
+            + UInt64(RoomSettings.endAfterDesertion.components.seconds)
         if expiry <= turn.tokens.wallClock {
             // The writer's clock may have been wrong too, so a match with a stake is never given up.
             guard expiry > turn.tokens.earliest || !room.state.isOpen else {
@@ -80,7 +80,7 @@ extension SavedRoom {
     package init?(record: [UInt8], revision: UInt64, isExact: Bool, savedAt: UInt64) {
         guard
             let room = try? Room(
-                record: record, revision: revision, settings: RoomSettings(), now: 0)
+                record: record, revision: revision, settings: RoomSettings(), now: .origin)
         else { return nil }
         self.init(
             instance: room.state.instance, revision: revision, isExact: isExact, savedAt: savedAt,

@@ -40,13 +40,24 @@ extension UInt64: WireValue {
     }
 }
 
-/// A time of the store. It is never negative, and leaves room for additions.
-extension Int64: WireValue {
-    package func write(to writer: inout WireWriter) { writer.varint(UInt64(clamping: self)) }
+/// A duration of the store, in milliseconds. It is never negative, and leaves room for additions.
+extension Duration: WireValue {
+    package func write(to writer: inout WireWriter) {
+        writer.varint(UInt64(clamping: wholeMilliseconds))
+    }
 
     @_lifetime(reader: copy reader)
     package init(from reader: inout WireReader) throws(WireError) {
-        self = Int64(try reader.count(max: 1 << 60))
+        self = .milliseconds(try reader.count(max: 1 << 60))
+    }
+}
+
+extension StoredTime: WireValue {
+    package func write(to writer: inout WireWriter) { writer.put(self - .start) }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        self = try .start + Duration(from: &reader)
     }
 }
 

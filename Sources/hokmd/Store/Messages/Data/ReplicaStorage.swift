@@ -14,9 +14,9 @@ public protocol StoreContents: AnyObject {
     /// The orders that follow this key, in the order of their keys.
     func orders(after key: String, limit: Int) throws(StoreFailure) -> [SiteEntry]
     /// The scheduled entries, by `due` and then by key.
-    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)]
+    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: ScheduleTime)]
     /// The entries of a stage that were stored before that time, by `storedAt` and then by key.
-    func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int) throws(StoreFailure)
+    func oldest(_ stage: StoredEntry.Stage, before: StoreTime, limit: Int) throws(StoreFailure)
         -> [StoredEntry]
     /// It takes constant time.
     func usage() throws(StoreFailure) -> StoreUsage

@@ -62,9 +62,9 @@ extension StoredEntry {
     /// The backlog whose oldest event this is.
     ///
     /// - Parameter now: `StoreHeader.time`.
-    package func backlog(of count: Int, at now: Milliseconds) -> Backlog {
+    package func backlog(of count: Int, at now: StoreTime) -> Backlog {
         // An event from a clock that was ahead still ages by the store's clock.
-        let time = SystemClock.seconds - (now - storedAt) / 1_000
+        let time = SystemClock.seconds - (now - storedAt).components.seconds
         return .init(count: count, oldest: min(Int64(entry.time), time), isRetried: due != nil)
     }
 }

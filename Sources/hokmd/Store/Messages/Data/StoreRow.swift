@@ -42,18 +42,18 @@ public enum StoreRow: Equatable, Sendable {
 public struct StoreHeader: Equatable, Sendable {
     /// The store's clock: the time for which it has had a primary. Primaries measure it with their
     /// monotonic clocks, so a wrong time of day deletes nothing.
-    public var time: Milliseconds = 0
+    public var time = StoreTime.start
     /// How far the clock of the webhooks' schedule is ahead of `time`. A new primary advances it, so
     /// that all retries are due at once.
-    public var scheduleLead: Milliseconds = 0
+    public var scheduleLead: Duration = .zero
     /// Undelivered events are owed to a site until this `time`, which a node with a webhook extends.
-    public var owesUntil: Milliseconds = 0
+    public var owesUntil: StoreTime = .start
     /// The servers that run no room any more, as long as the view still names them.
     public var stopped: [ServerInstance] = []
 
     public init() {}
 
-    package var scheduleTime: Milliseconds { time + scheduleLead }
+    package var scheduleTime: ScheduleTime { .start + (time - .start) + scheduleLead }
 }
 
 /// A revision of a room that all its holders have had.
@@ -87,9 +87,9 @@ public struct Revocation: Codable, Equatable, Sendable {
     /// The latest `iat` that is refused, in seconds since 1970.
     public var time: UInt64
     /// By `StoreHeader.time`.
-    public var storedAt: Milliseconds
+    public var storedAt: StoreTime
 
-    public init(user: UInt64, time: UInt64, storedAt: Milliseconds = 0) {
+    public init(user: UInt64, time: UInt64, storedAt: StoreTime = .start) {
         self.user = user
         self.time = time
         self.storedAt = storedAt
@@ -110,16 +110,16 @@ public struct StoredEntry: Equatable, Sendable {
 
     public var entry: SiteEntry
     /// By `StoreHeader.time`.
-    public var storedAt: Milliseconds
+    public var storedAt: StoreTime
     /// The next attempt, by the clock of the schedule.
-    public var due: Milliseconds?
+    public var due: ScheduleTime?
     /// The sum of the delays between its attempts.
-    public var waited: Milliseconds
+    public var waited: Duration
 
-    package static let keptTime: Milliseconds = 30 * 86_400_000
+    package static let keptTime = Duration.seconds(30 * 86_400)
 
     public init(
-        _ entry: SiteEntry, storedAt: Milliseconds, due: Milliseconds?, waited: Milliseconds = 0
+        _ entry: SiteEntry, storedAt: StoreTime, due: ScheduleTime?, waited: Duration = .zero
     ) {
         self.entry = entry
         self.storedAt = storedAt

@@ -11,7 +11,7 @@ struct DatabaseTarget: CommitTarget {
     private enum Step {
         case idle
         /// The claim or the commit is due at this time.
-        case due(Milliseconds)
+        case due(Instant)
         case running(ticket: UInt64)
         case claimed(StorePosition?)
     }
@@ -23,11 +23,11 @@ struct DatabaseTarget: CommitTarget {
     private var hasCommitted = false
     private var hasRequested = false
     /// Since when servers have relayed the reports of this view.
-    private var listeningSince: Milliseconds
+    private var listeningSince: Instant
 
-    private static let retryAfter: Milliseconds = 500
+    private static let retryAfter = Duration.milliseconds(500)
 
-    init(_ list: StoreView, in view: View, now: Milliseconds) {
+    init(_ list: StoreView, in view: View, now: Instant) {
         self.view = view
         self.list = list
         listeningSince = now
@@ -38,7 +38,7 @@ struct DatabaseTarget: CommitTarget {
     var allowsCommands: Bool { list.replicas[0].state == .current }
 
     var missing: [NodeID] { if case .idle = step { [] } else { [list.replicas[0].node] } }
-    var deadline: Milliseconds? { if case .due(let time) = step { time } else { nil } }
+    var deadline: Instant? { if case .due(let time) = step { time } else { nil } }
 
     // No disk catches up, and no node gets calls.
     var learners: [NodeID] { [] }
@@ -51,16 +51,17 @@ struct DatabaseTarget: CommitTarget {
     ) {}
 
     /// Another replica may have a later mark, above all after a restart.
-    func awaited(after waited: Milliseconds, in turn: StoreTurn) -> [NodeID] {
+    func awaited(after waited: Duration, in turn: StoreTurn) -> [NodeID] {
         list.replicas.dropFirst().map(\.node).filter {
             let patience =
                 list.replicas[0].state == .restarted
-                ? Settlement.othersAwaitedMax : turn.roster.isPresent($0) ? Follower.patience : 0
+                ? Settlement.othersAwaitedMax
+                : turn.roster.isPresent($0) ? Follower.patience : .zero
             return waited < patience && turn.database.reports[$0]?.report.view != view.number
         }
     }
 
-    mutating func settle(after waited: Milliseconds, in turn: inout StoreTurn) -> DiskState? {
+    mutating func settle(after waited: Duration, in turn: inout StoreTurn) -> DiskState? {
         switch step {
         case .claimed(let position):
             step = .idle
@@ -77,7 +78,7 @@ struct DatabaseTarget: CommitTarget {
     }
 
     mutating func advance(in turn: inout StoreTurn) {
-        guard deadline ?? .max <= turn.now else { return }
+        guard turn.now.hasReached(deadline) else { return }
         step = .running(ticket: turn.run(batch.map { .commit($0) } ?? .claim, in: view))
     }
 

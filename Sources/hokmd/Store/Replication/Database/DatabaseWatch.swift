@@ -7,9 +7,9 @@ internal import StoreMessages
 struct DatabaseEvidence {
     var mark: StorePosition?
     /// When a job of this node last succeeded.
-    var reachedAt = Milliseconds.min
+    var reachedAt = Instant.longAgo
     var hasFailed = false
-    var reports: [NodeID: (report: DatabaseReport, at: Milliseconds)] = [:]
+    var reports: [NodeID: (report: DatabaseReport, at: Instant)] = [:]
 }
 
 extension StoreTurn {
@@ -35,15 +35,15 @@ extension StoreTurn {
 struct DatabaseWatch {
     private var probe: UInt64?
     /// Nil while the node has no view with a store.
-    private(set) var deadline: Milliseconds?
+    private(set) var deadline: Instant?
     /// Reports take turns among the servers, in case the link to one stalls.
     private var round = 0
 
-    private static let interval: Milliseconds = 1_000
+    private static let interval = Duration.seconds(1)
     /// The next probe or report is overdue after this time.
     static let freshFor = interval * 3 / 2
     /// A node that sends no report for so long has no database, or no link.
-    static let silenceMax = 5 * interval
+    static let silenceMax = interval * 5
 
     /// Call this when the view or the links have changed.
     mutating func wake() { deadline = nil }
@@ -53,7 +53,7 @@ struct DatabaseWatch {
             deadline = nil
             return
         }
-        guard deadline ?? .min <= turn.now else { return }
+        if let deadline, deadline > turn.now { return }
         round = deadline == nil ? 0 : round + 1
         deadline = turn.now + Self.interval
         let isPrimary = list.replicas.first?.node == turn.own.id

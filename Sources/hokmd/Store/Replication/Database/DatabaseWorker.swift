@@ -1,3 +1,4 @@
+public import Core
 internal import Keys
 public import StoreMessages
 
@@ -40,7 +41,7 @@ public struct DatabaseWorker {
     public mutating func resumeDeliveries() { machine.resumeDeliveries() }
 
     /// - Parameter now: a monotonic time.
-    public mutating func run(_ job: DiskJob, now: Milliseconds) -> DiskResult {
+    public mutating func run(_ job: DiskJob, now: Instant) -> DiskResult {
         if case .database(_, let newer) = job.work { expectation = newer }
         if let newer = expectation?.mark { mark.advance(to: newer) }
         expectation?.require(mark)
@@ -60,7 +61,7 @@ public struct DatabaseWorker {
         return result
     }
 
-    private mutating func run(_ work: DiskJob.Work, now: Milliseconds) throws(StoreFailure)
+    private mutating func run(_ work: DiskJob.Work, now: Instant) throws(StoreFailure)
         -> DiskResult.Value
     {
         switch work {

@@ -14,9 +14,9 @@ struct StandbyChoice {
     private let isEarly: Bool
 
     /// By this time the others report a database that is down for all, so that this changes no view.
-    private static let unreachedMax = 2 * DatabaseWatch.freshFor
+    private static let unreachedMax = DatabaseWatch.freshFor * 2
 
-    init(_ list: StoreView, in view: View, listeningSince: Milliseconds, _ turn: StoreTurn) {
+    init(_ list: StoreView, in view: View, listeningSince: Instant, _ turn: StoreTurn) {
         self.list = list
         self.view = view
         roster = turn.roster

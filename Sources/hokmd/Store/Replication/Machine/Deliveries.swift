@@ -5,9 +5,9 @@ public import StoreMessages
 public enum DeliveryOutcome: Equatable, Sendable {
     case accepted
     /// The site works, but does not take this event. Only this event waits.
-    case refused(reason: String, retryAfter: Milliseconds?)
+    case refused(reason: String, retryAfter: Duration?)
     /// The site may be down or overloaded.
-    case failed(reason: String, retryAfter: Milliseconds?)
+    case failed(reason: String, retryAfter: Duration?)
 
     /// Why the site has not accepted the event.
     public var failure: String? {
@@ -22,7 +22,7 @@ public enum DeliveryOutcome: Equatable, Sendable {
 public protocol DeliverySource {
     func entry(_ key: String) throws(StoreFailure) -> SiteEntry?
     /// The keys of the entries that are to be sent, the earliest first.
-    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)]
+    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: ScheduleTime)]
 }
 
 /// Decides which entries a sender posts to the site now.
@@ -35,19 +35,19 @@ package struct Deliveries {
     private var fresh: [String] = []
     /// The requests that have failed since the site last worked.
     private var failures = 0
-    private var probeAt = Milliseconds.min
+    private var probeAt = ScheduleTime.longAgo
     /// The end of the pause that the site has asked for.
-    package private(set) var pausedUntil = Milliseconds.min
+    package private(set) var pausedUntil = ScheduleTime.longAgo
     package private(set) var lastFailure: String?
     /// When `start` must be called next.
-    package private(set) var deadline: Milliseconds?
+    package private(set) var deadline: ScheduleTime?
 
     package static let inFlightMax = 16
     private static let backlogInFlightMax = 12
     private static let freshMax = 256
     /// After so many failures in a row the site is down, and gets one retry a second.
     private static let failuresMax = 8
-    private static let probeInterval: Milliseconds = 1_000
+    private static let probeInterval = Duration.seconds(1)
 
     package init() {}
 
@@ -57,7 +57,7 @@ package struct Deliveries {
     }
 
     /// Returns the entries to send now.
-    package mutating func start(in storage: any DeliverySource, now: Milliseconds)
+    package mutating func start(in storage: any DeliverySource, now: ScheduleTime)
         throws(StoreFailure)
         -> [SiteEntry]
     {
@@ -96,12 +96,12 @@ package struct Deliveries {
 
     /// Ends a pause, and treats the site as working again.
     package mutating func resume() {
-        pausedUntil = .min
+        pausedUntil = .longAgo
         failures = 0
     }
 
     /// Records the end of a request.
-    package mutating func finish(_ key: String, _ outcome: DeliveryOutcome, now: Milliseconds) {
+    package mutating func finish(_ key: String, _ outcome: DeliveryOutcome, now: ScheduleTime) {
         inFlight.remove(key)
         switch outcome {
         case .accepted, .refused: failures = 0
@@ -113,7 +113,7 @@ package struct Deliveries {
                 probeAt = now + Self.probeInterval
             }
             pausedUntil = max(
-                pausedUntil, now + min(retryAfter ?? 0, RetrySchedule.delays.upperBound))
+                pausedUntil, now + min(retryAfter ?? .zero, RetrySchedule.delays.upperBound))
         }
         lastFailure = outcome.failure
     }

@@ -7,20 +7,23 @@ package import StoreMessages
 /// storage, so a backlog needs no memory.
 package enum RetrySchedule {
     /// An entry waits a quarter of its age, within these limits.
-    package static let delays: ClosedRange<Milliseconds> = 2_000...3_600_000
+    package static let delays = Duration.seconds(2)...Duration.seconds(3_600)
     /// The first failure after this age is the last, unless the entry has a stake.
-    private static let ageMax: Milliseconds = 3 * 86_400_000
+    private static let ageMax = Duration.seconds(3 * 86_400)
 
     /// The time of the next attempt after a failed one, if there is one, and the entry's age then.
     package static func retry(
-        of entry: SiteEntry, after outcome: DeliveryOutcome, waited: Milliseconds,
-        now: Milliseconds
-    ) -> (due: Milliseconds?, waited: Milliseconds) {
+        of entry: SiteEntry, after outcome: DeliveryOutcome, waited: Duration,
+        now: ScheduleTime
+    ) -> (due: ScheduleTime?, waited: Duration) {
         let key = entry.key
         let age = min(waited, ageMax)
-        var delay = min(max(age / 4, Self.delays.lowerBound), Self.delays.upperBound)
+        var delay = min(
+            max(.milliseconds(age.wholeMilliseconds / 4), Self.delays.lowerBound),
+            Self.delays.upperBound)
         // The jitter keeps entries that have failed together from returning together.
-        delay -= Milliseconds(ShortHash.number(of: Array("\(key) \(now)".utf8)) % UInt64(delay / 4))
+        let hash = ShortHash.number(of: Array("\(key) \(now.milliseconds)".utf8))
+        delay -= .milliseconds(hash % UInt64(delay.wholeMilliseconds / 4))
         if case .refused(_, let wait?) = outcome {
             delay = max(delay, min(wait, Self.delays.upperBound))
         }

@@ -32,7 +32,7 @@ struct PreparedBatch: Equatable, Sendable {
     /// Orders that have neither a result nor a stored room.
     var orphanedOrders: [SiteEntry] = []
     /// The time until the next proposal is due without a command.
-    var idleTime: Milliseconds = 0
+    var idleTime: Duration = .zero
     var site = SiteStatus()
 }
 
@@ -53,15 +53,15 @@ struct StoreMachine {
     private let events: Set<WebhookEvent>
     private var deliveries = Deliveries()
     private var site = SiteStatus()
-    /// `StoreHeader.time` minus this node's monotonic time.
-    private var clockOffset: Milliseconds = 0
-    private var upkeepAt = Milliseconds.min
+    /// One moment on the store's clock and on this node's.
+    private var reference = (store: StoreTime.start, node: Instant.origin)
+    private var upkeepAt = Instant.longAgo
     /// The key up to which the present round has checked the orders.
     private var checkedOrder = ""
 
-    private static let upkeepInterval: Milliseconds = 1_000
+    private static let upkeepInterval = Duration.seconds(1)
     /// A change of the primary loses at most this much of the store's time.
-    private static let unwrittenTimeMax: Milliseconds = 600_000
+    private static let unwrittenTimeMax = Duration.seconds(600)
     /// A round over 25,000 matches takes two minutes.
     private static let ordersPerStep = 200
 
@@ -73,7 +73,7 @@ struct StoreMachine {
     /// Ends a pause that the site has asked for.
     mutating func resumeDeliveries() { deliveries.resume() }
 
-    mutating func prepare(_ proposal: BatchProposal, now: Milliseconds) throws(StoreFailure)
+    mutating func prepare(_ proposal: BatchProposal, now: Instant) throws(StoreFailure)
         -> PreparedBatch
     {
         let stored = try contents.header()
@@ -97,7 +97,7 @@ struct StoreMachine {
                 base: proposal.base, position: proposal.position, rows: transaction.rows)
         }
         guard !proposal.isFirst else { return prepared }
-        prepared.idleTime = max(0, upkeepAt - now)
+        prepared.idleTime = max(.zero, upkeepAt - now)
         for each in proposal.outcomes {
             deliveries.finish(each.key, each.outcome, now: header.scheduleTime)
         }
@@ -105,31 +105,31 @@ struct StoreMachine {
             prepared.due = try deliver(after: proposal.outcomes, now: header.scheduleTime)
             for key in transaction.posted { deliveries.add(key) }
             let changesEntries = prepared.batch?.rows.last.map { $0.key >= .entry("") } ?? false
-            let next = changesEntries ? 0 : deliveries.deadline.map { $0 - header.scheduleTime }
-            prepared.idleTime = min(prepared.idleTime, next ?? .max)
+            let next = changesEntries ? .zero : deliveries.deadline.map { $0 - header.scheduleTime }
+            if let next { prepared.idleTime = min(prepared.idleTime, next) }
         }
         prepared.site = site
         return prepared
     }
 
     private mutating func advance(
-        _ stored: StoreHeader, for proposal: BatchProposal, now: Milliseconds
+        _ stored: StoreHeader, for proposal: BatchProposal, now: Instant
     )
         -> StoreHeader
     {
         var header = stored
         if proposal.base?.stamp != proposal.position.stamp {
-            clockOffset = header.time - now
+            reference = (store: header.time, node: now)
             // The clock of a recovered store may be hours behind the former one.
             deliveries.resume()
             header.scheduleLead += RetrySchedule.delays.upperBound + Self.unwrittenTimeMax
         }
-        header.time = max(header.time, now + clockOffset)
+        header.time = max(header.time, reference.store + (now - reference.node))
         if proposal.hasWebhook { header.owesUntil = header.time + StoredEntry.keptTime }
         return header
     }
 
-    private mutating func prune(_ transaction: inout Transaction, now: Milliseconds)
+    private mutating func prune(_ transaction: inout Transaction, now: Instant)
         throws(StoreFailure)
     {
         let count = try transaction.prune()
@@ -152,7 +152,7 @@ struct StoreMachine {
         return orphaned
     }
 
-    private mutating func deliver(after outcomes: [BatchProposal.Outcome], now: Milliseconds)
+    private mutating func deliver(after outcomes: [BatchProposal.Outcome], now: ScheduleTime)
         throws(StoreFailure) -> [SiteEntry]
     {
         let source = CommittedEvents(contents: contents, finished: Set(outcomes.map(\.key)))
@@ -160,7 +160,8 @@ struct StoreMachine {
         for entry in due { deliveries.sent(entry.key) }
         site.lastFailure = deliveries.lastFailure
         site.pausedSeconds =
-            deliveries.pausedUntil > now ? Int(deliveries.pausedUntil - now + 999) / 1_000 : nil
+            deliveries.pausedUntil > now
+            ? Int((deliveries.pausedUntil - now).inSeconds.rounded(.up)) : nil
         return due
     }
 }
@@ -175,7 +176,7 @@ private struct CommittedEvents: DeliverySource {
         return stored.stage == .scheduled ? stored.entry : nil
     }
 
-    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)] {
+    func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: ScheduleTime)] {
         try contents.schedule(limit: limit + finished.count).filter { !finished.contains($0.key) }
     }
 }

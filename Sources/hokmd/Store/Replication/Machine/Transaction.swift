@@ -20,7 +20,7 @@ struct Transaction {
     private(set) var posted: [String] = []
 
     /// In this time the site gets the answer to the request that has caused a result.
-    private static let keptTimeMin: Milliseconds = 10_000
+    private static let keptTimeMin = Duration.seconds(10)
     /// Deleting so many entries takes a few milliseconds.
     private static let prunedMax = 128
 
@@ -58,8 +58,8 @@ struct Transaction {
         case .post(let event): return try add(event) ? .done : .refused
         case .resend(let key, let isFirst):
             guard var stored = try event(key) else { return .refused }
-            stored.due = isFirst ? 0 : header.scheduleTime
-            stored.waited = 0
+            stored.due = isFirst ? .start : header.scheduleTime
+            stored.waited = .zero
             put(.entry(key, stored))
         case .giveUp(let key):
             guard try event(key)?.entry.isDelivered == false else { return .refused }
@@ -88,7 +88,7 @@ struct Transaction {
         if outcome == .accepted || stored.entry.isDelivered {
             stored.entry.isDelivered = true
             stored.due = nil
-            stored.waited = 0
+            stored.waited = .zero
         } else {
             (stored.due, stored.waited) = RetrySchedule.retry(
                 of: stored.entry, after: outcome, waited: stored.waited, now: header.scheduleTime)
@@ -128,7 +128,7 @@ struct Transaction {
         _ code: RoomID, instance: UInt64, by newer: SavedRoom?, with event: SiteEntry?
     ) throws(StoreFailure) -> StoreReply {
         let stored = try room(code)
-        guard stored?.instance ?? instance == instance else { return .codeTaken }
+        if let stored, stored.instance != instance { return .codeTaken }
         if let event, try !add(event) { return .refused }
         if stored != nil || newer != nil { put(.room(code, newer)) }
         return .done
@@ -218,7 +218,7 @@ extension SiteEntry {
     }
 
     package func mayBeForgotten(at seconds: UInt64) -> Bool {
-        time + UInt64(StoredEntry.keptTime / 1_000) - 86_400 < seconds
+        time + UInt64(StoredEntry.keptTime.components.seconds) - 86_400 < seconds
     }
 
     /// Of two results in the files of one cluster, the delivered one wins. Once the store is in use, an

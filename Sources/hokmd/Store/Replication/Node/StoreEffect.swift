@@ -27,7 +27,7 @@ public struct StoreStatus: Equatable, Sendable {
     /// The view in which this node takes commands; nil if it takes none.
     public var servingView: UInt64?
     /// For how long the primary has been unable to commit, and the replicas that it waits for.
-    public var stalledFor: Milliseconds = 0
+    public var stalledFor: Duration = .zero
     public var awaited: [NodeID] = []
     /// The disks that are catching up, and those that have failed lately.
     public var learners: [NodeID] = []

@@ -36,9 +36,9 @@ public struct StoreNode {
 
     public mutating func popEffect() -> StoreEffect? { turn.effects.popFirst() }
 
-    public var nextDeadline: Milliseconds? {
+    public var nextDeadline: Instant? {
         [primary?.deadline, turn.health.deadline, stop.deadline, database?.deadline]
-            .compactMap { $0 }.filter { $0 < .max }.min().map { max($0, turn.now) }
+            .compactMap { $0 }.filter { $0 < .never }.min().map { max($0, turn.now) }
     }
 
     public var status: StoreStatus {
@@ -49,7 +49,7 @@ public struct StoreNode {
         status.site = site
         guard let primary else { return status }
         status.servingView = primary.isServing ? turn.view : nil
-        status.stalledFor = primary.isServing && primary.isIdle ? 0 : turn.now - primary.since
+        status.stalledFor = primary.isServing && primary.isIdle ? .zero : turn.now - primary.since
         status.awaited = primary.awaited(in: turn)
         status.learners = primary.target.learners
         return status
@@ -58,7 +58,7 @@ public struct StoreNode {
     private var isListed: Bool { view?.store?.replica(turn.own.id) != nil }
 
     /// Does everything that is due.
-    public mutating func advance(to now: Milliseconds) {
+    public mutating func advance(to now: Instant) {
         turn.now = now
         turn.health.advance(to: now, at: turn.own)
         repeat {
@@ -83,7 +83,7 @@ public struct StoreNode {
 
     /// Handles a change of the view or of the members.
     public mutating func update(
-        view newer: View?, roster: StoreRoster, seesMajority: Bool, now: Milliseconds
+        view newer: View?, roster: StoreRoster, seesMajority: Bool, now: Instant
     ) {
         let dismissed = turn.roster.dismissed.filter {
             !roster.isPresent($0)
@@ -127,14 +127,14 @@ public struct StoreNode {
     }
 
     /// Records that an operator or a provisioner has declared an absent node gone.
-    public mutating func dismiss(_ node: NodeID, now: Milliseconds) {
+    public mutating func dismiss(_ node: NodeID, now: Instant) {
         if !turn.roster.isPresent(node) { turn.roster.dismissed.insert(node) }
         primary?.requestReview()
         advance(to: now)
     }
 
     /// Call this while the node drains, and keep it a member until `hasStopped`.
-    public mutating func beginStop(now: Milliseconds) {
+    public mutating func beginStop(now: Instant) {
         if stop == .running { stop = .awaitingDisk }
         advance(to: now)
     }
@@ -144,7 +144,7 @@ public struct StoreNode {
 
     // MARK: Servers
 
-    public mutating func linkUp(_ link: LinkID, to server: ServerInstance, now: Milliseconds) {
+    public mutating func linkUp(_ link: LinkID, to server: ServerInstance, now: Instant) {
         // With one link to a server, its commands arrive in their order.
         for old in turn.links.servers where old.link == link || old.instance.id == server.id {
             linkDown(old.link, now: now)
@@ -153,7 +153,7 @@ public struct StoreNode {
         advance(to: now)
     }
 
-    public mutating func linkDown(_ link: LinkID, now: Milliseconds) {
+    public mutating func linkDown(_ link: LinkID, now: Instant) {
         turn.links.servers.removeAll { $0.link == link }
         primary?.linkDown(link)
         routesChanged()
@@ -161,7 +161,7 @@ public struct StoreNode {
     }
 
     public mutating func receive(
-        _ batch: FrameBatch<StoreFrame>, on link: LinkID, now: Milliseconds
+        _ batch: FrameBatch<StoreFrame>, on link: LinkID, now: Instant
     ) {
         turn.now = now
         guard let index = turn.links.servers.firstIndex(where: { $0.link == link }) else { return }
@@ -215,7 +215,7 @@ public struct StoreNode {
     /// Takes commands of this node, each with a number for its `answered` effect. Only a primary
     /// that serves carries them out.
     public mutating func submit(
-        _ commands: [(number: UInt64, command: StoreCommand)], now: Milliseconds
+        _ commands: [(number: UInt64, command: StoreCommand)], now: Instant
     ) {
         for (number, command) in commands {
             if primary?.isServing == true, turn.submitted.count < Self.submittedMax {
@@ -229,20 +229,20 @@ public struct StoreNode {
     }
 
     /// Asks for the view that puts the store in use. Call it when all of the import has committed in this view.
-    public mutating func endImport(in number: UInt64, now: Milliseconds) {
+    public mutating func endImport(in number: UInt64, now: Instant) {
         guard number == turn.view, primary?.isServing == true else { return }
         primary?.target.requestView(endingImport: true, in: &turn)
         advance(to: now)
     }
 
     /// Handles the end of the request that a `deliver` effect asked for.
-    public mutating func delivered(_ key: String, _ outcome: DeliveryOutcome, now: Milliseconds) {
+    public mutating func delivered(_ key: String, _ outcome: DeliveryOutcome, now: Instant) {
         turn.outcomes.append(.init(key: key, outcome: outcome))
         primary?.wake()
         advance(to: now)
     }
 
-    public mutating func finished(_ result: DiskResult, now: Milliseconds) {
+    public mutating func finished(_ result: DiskResult, now: Instant) {
         turn.now = now
         turn.health.finished(hasFailed: result.failure != nil, now: now)
         if case .prepared(let prepared) = result.value { carryOut(prepared) }

@@ -9,13 +9,13 @@ enum StoreStop: Equatable {
     case running
     /// Another disk stays. Only the caller limits this wait, since a refill can take minutes.
     case awaitingDisk
-    case awaitingServers(until: Milliseconds)
+    case awaitingServers(until: Instant)
     case over
 
     /// Servers that stop too take a view and a commit.
-    private static let serversAwaitedMax: Milliseconds = 3_000
+    private static let serversAwaitedMax = Duration.seconds(3)
 
-    var deadline: Milliseconds? {
+    var deadline: Instant? {
         if case .awaitingServers(let until) = self { until } else { nil }
     }
     var isLast: Bool { deadline != nil || self == .over }

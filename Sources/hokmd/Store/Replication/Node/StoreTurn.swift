@@ -7,7 +7,7 @@ internal import StoreMessages
 struct StoreTurn {
     var own: ServerInstance
     let stamp: UInt64
-    var now = Milliseconds.min
+    var now = Instant.longAgo
     var lineage: UInt64 = 0
     var view: UInt64 = 0
     var roster = StoreRoster()
@@ -66,38 +66,38 @@ struct StoreTurn {
 
 /// Tracks which disks have failed lately, and whether this node's own disk answers.
 struct DiskHealth {
-    private var failedAt: [ServerInstance: Milliseconds] = [:]
+    private var failedAt: [ServerInstance: Instant] = [:]
     private var jobs = 0
     /// When the running job began.
-    private var busySince: Milliseconds?
+    private var busySince: Instant?
     /// Whether the latest job has failed, or the running one is late.
     private(set) var isOwnDiskDown = false
 
     /// Each return of a disk that fails again delays commits and costs two views.
-    private static let avoidedFor: Milliseconds = 10_000
+    private static let avoidedFor = Duration.seconds(10)
 
     var hasFailures: Bool { !failedAt.isEmpty }
     var failed: [NodeID] { Set(failedAt.keys.map(\.id)).sorted() }
-    var deadline: Milliseconds? { isOwnDiskDown ? nil : busySince.map { $0 + Follower.patience } }
+    var deadline: Instant? { isOwnDiskDown ? nil : busySince.map { $0 + Follower.patience } }
 
     func hasFailed(_ peer: ServerInstance) -> Bool { failedAt[peer] != nil }
 
-    mutating func recordFailure(of peer: ServerInstance, now: Milliseconds) { failedAt[peer] = now }
+    mutating func recordFailure(of peer: ServerInstance, now: Instant) { failedAt[peer] = now }
 
-    mutating func began(now: Milliseconds) {
+    mutating func began(now: Instant) {
         jobs = jobs + 1
         busySince = busySince ?? now
     }
 
-    mutating func finished(hasFailed: Bool, now: Milliseconds) {
+    mutating func finished(hasFailed: Bool, now: Instant) {
         invariant(jobs > 0, "each job has one result")
         jobs -= 1
         busySince = jobs > 0 ? now : nil
         isOwnDiskDown = hasFailed
     }
 
-    mutating func advance(to now: Milliseconds, at own: ServerInstance) {
-        if deadline ?? .max <= now { isOwnDiskDown = true }
+    mutating func advance(to now: Instant, at own: ServerInstance) {
+        if now.hasReached(deadline) { isOwnDiskDown = true }
         if isOwnDiskDown { failedAt[own] = now }
         if hasFailures { failedAt = failedAt.filter { $1 + Self.avoidedFor > now } }
     }

@@ -16,12 +16,12 @@ protocol CommitTarget {
     var awaitsLearner: Bool { get }
     /// Whether `review` may find something that no timer and no change of the cluster announces.
     var isChanging: Bool { get }
-    var deadline: Milliseconds? { get }
+    var deadline: Instant? { get }
 
     /// The nodes that the settlement waits for.
-    func awaited(after waited: Milliseconds, in turn: StoreTurn) -> [NodeID]
+    func awaited(after waited: Duration, in turn: StoreTurn) -> [NodeID]
     /// Returns the state on which the first batch builds, once that is known.
-    mutating func settle(after waited: Milliseconds, in turn: inout StoreTurn) -> DiskState?
+    mutating func settle(after waited: Duration, in turn: inout StoreTurn) -> DiskState?
     /// Commits a batch or, without one, confirms that no other primary has committed.
     mutating func beginRound(with newer: StoreBatch?, in turn: inout StoreTurn)
     mutating func advance(in turn: inout StoreTurn)

@@ -8,8 +8,8 @@ struct Follower {
         case idle
         /// The primary's disk reads the next update.
         case reading(ticket: UInt64)
-        case calling(ReplicaCall, since: Milliseconds, repeats: Int)
-        case pausing(until: Milliseconds)
+        case calling(ReplicaCall, since: Instant, repeats: Int)
+        case pausing(until: Instant)
     }
 
     /// Only this process's answers count: another one may have another disk.
@@ -25,17 +25,17 @@ struct Follower {
     private(set) var hasFailed = false
 
     /// A disk that takes longer for a call counts as failed.
-    static let patience: Milliseconds = 1_000
+    static let patience = Duration.seconds(1)
     /// A call is repeated through another server, and after a failure.
-    private static let repeatInterval: Milliseconds = 500
+    private static let repeatInterval = Duration.milliseconds(500)
 
     init(_ peer: ServerInstance) { self.peer = peer }
 
-    var deadline: Milliseconds? {
+    var deadline: Instant? {
         switch step {
         case .idle, .reading: nil
         case .calling(_, let since, let repeats):
-            since + Self.repeatInterval * Milliseconds(repeats + 1)
+            since + Self.repeatInterval * (repeats + 1)
         case .pausing(let until): until
         }
     }
@@ -53,7 +53,7 @@ struct Follower {
         in turn: inout StoreTurn
     ) {
         switch step {
-        case .calling(let call, let since, let repeats) where deadline ?? .max <= turn.now:
+        case .calling(let call, let since, let repeats) where turn.now.hasReached(deadline):
             if turn.now - since >= Self.patience {
                 turn.health.recordFailure(of: peer, now: turn.now)
             }

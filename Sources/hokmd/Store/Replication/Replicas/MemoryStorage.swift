@@ -13,8 +13,8 @@ package final class MemoryStorage: ReplicaStorage {
         fileprivate var revocations: [UInt64: Revocation] = [:]
         fileprivate var log: (batches: ArraySlice<StoreBatch>, bytes: Int) = ([], 0)
         fileprivate var usage = StoreUsage()
-        fileprivate var schedule = Index()
-        fileprivate var ages: [StoredEntry.Stage: Index] = [:]
+        fileprivate var schedule = Index<ScheduleTime>()
+        fileprivate var ages: [StoredEntry.Stage: Index<StoreTime>] = [:]
 
         package init() {}
 
@@ -51,11 +51,11 @@ package final class MemoryStorage: ReplicaStorage {
     }
 
     /// Keys in the order of a time.
-    fileprivate struct Index {
-        private(set) var items: [(time: Milliseconds, key: String)] = []
+    fileprivate struct Index<Time: Comparable & Sendable> {
+        private(set) var items: [(time: Time, key: String)] = []
 
         /// Inserts the item, or removes it if it is present.
-        mutating func toggle(_ time: Milliseconds, _ key: String) {
+        mutating func toggle(_ time: Time, _ key: String) {
             var low = 0
             var high = items.count
             while low < high {
@@ -103,11 +103,11 @@ package final class MemoryStorage: ReplicaStorage {
         }
     }
 
-    package func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)] {
+    package func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: ScheduleTime)] {
         try read().schedule.items.prefix(limit).map { ($0.key, $0.time) }
     }
 
-    package func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int)
+    package func oldest(_ stage: StoredEntry.Stage, before: StoreTime, limit: Int)
         throws(StoreFailure) -> [StoredEntry]
     {
         let items = try read().ages[stage]?.items ?? []

@@ -34,21 +34,21 @@ struct Primary {
     var target: any CommitTarget
     private var phase = Phase.settling
     /// When the phase began.
-    private(set) var since: Milliseconds
+    private(set) var since: Instant
     private var queue: Deque<Request> = []
     /// When the next batch is due.
-    private var dueAt = Milliseconds.min
-    private var notBefore = Milliseconds.min
-    private var reviewAt = Milliseconds.min
+    private var dueAt = Instant.longAgo
+    private var notBefore = Instant.longAgo
+    private var reviewAt = Instant.longAgo
     /// Whether the first batch has committed.
     private var isEstablished = false
 
     /// Under load this shares one `fsync` among the ends of many hands. Players don't notice it.
-    private static let batchInterval: Milliseconds = 20
+    private static let batchInterval = Duration.milliseconds(20)
     private static let commandsPerBatchMax = 512
-    private static let retryAfter: Milliseconds = 500
+    private static let retryAfter = Duration.milliseconds(500)
 
-    init(on target: any CommitTarget, in view: View, now: Milliseconds) {
+    init(on target: any CommitTarget, in view: View, now: Instant) {
         self.target = target
         self.view = view
         since = now
@@ -59,10 +59,10 @@ struct Primary {
     var isIdle: Bool { if case .idle = phase { true } else { false } }
     var hasCommands: Bool { !queue.isEmpty || !isIdle }
 
-    var deadline: Milliseconds {
-        if case .resigning = phase { return .max }
-        let next = isIdle && isServing && !target.awaitsLearner ? max(dueAt, notBefore) : .max
-        return min(next, reviewAt, target.deadline ?? .max)
+    var deadline: Instant {
+        if case .resigning = phase { return .never }
+        let next = isIdle && isServing && !target.awaitsLearner ? max(dueAt, notBefore) : .never
+        return min(next, reviewAt, target.deadline ?? .never)
     }
 
     /// The disks that hold the store up.
@@ -74,17 +74,17 @@ struct Primary {
 
     mutating func add(_ request: Request) {
         queue.append(request)
-        dueAt = min(dueAt, request.command.isUrgent ? .min : since + Self.batchInterval)
+        dueAt = min(dueAt, request.command.isUrgent ? .longAgo : since + Self.batchInterval)
     }
 
     /// Call this when a request to the site has ended.
-    mutating func wake() { dueAt = .min }
+    mutating func wake() { dueAt = .longAgo }
 
     /// The server sends its present state on the next link, after which no older one may be stored.
     mutating func linkDown(_ link: LinkID) { queue.removeAll { $0.link == link } }
 
     /// Call this when members or links have changed.
-    mutating func requestReview() { reviewAt = .min }
+    mutating func requestReview() { reviewAt = .longAgo }
 
     mutating func answered(
         _ ticket: UInt64, by peer: ServerInstance, with progress: ReplicaProgress?,
@@ -102,7 +102,7 @@ struct Primary {
         guard case .preparing(result.ticket, let requests, let outcomes) = phase else { return }
         guard case .prepared(let prepared) = result.value else {
             requeue(requests, in: turn)
-            dueAt = .min
+            dueAt = .longAgo
             notBefore = turn.now + Self.retryAfter
             phase = target.batch == nil ? .settling : .idle
             return
@@ -134,7 +134,7 @@ struct Primary {
     private mutating func requeue(_ requests: some Collection<Request>, in turn: StoreTurn) {
         guard !requests.isEmpty else { return }
         queue.prepend(contentsOf: requests.filter { $0.link.map(turn.links.has) ?? true })
-        dueAt = .min
+        dueAt = .longAgo
     }
 
     // MARK: The end of a turn
@@ -187,6 +187,6 @@ struct Primary {
             outcomes: outcomes, hasWebhook: turn.roster.hasWebhook)
         phase = .preparing(ticket: turn.run(.prepare(proposal)), requests, outcomes: outcomes.count)
         if isEstablished { since = turn.now }
-        dueAt = queue.isEmpty ? .max : .min
+        dueAt = queue.isEmpty ? .never : .longAgo
     }
 }

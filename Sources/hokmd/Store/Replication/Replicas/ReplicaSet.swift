@@ -26,7 +26,7 @@ struct ReplicaSet: CommitTarget {
         choice = ReplicaChoice(list, in: view, roster) { _ in true }
     }
 
-    var deadline: Milliseconds? { followers.compactMap(\.deadline).min() }
+    var deadline: Instant? { followers.compactMap(\.deadline).min() }
 
     /// The voters may drop founders, so these commit nothing that counts. A higher minimum holds
     /// as soon as it is due, since its request may have to wait. A requested one may be chosen already.
@@ -68,11 +68,11 @@ struct ReplicaSet: CommitTarget {
         follower.confirmed > round && (batch == nil ? follower.progress != nil : isSynced(follower))
     }
 
-    func awaited(after waited: Milliseconds, in turn: StoreTurn) -> [NodeID] {
+    func awaited(after waited: Duration, in turn: StoreTurn) -> [NodeID] {
         settlement(turn.roster).awaited(after: waited)
     }
 
-    mutating func settle(after waited: Milliseconds, in turn: inout StoreTurn) -> DiskState? {
+    mutating func settle(after waited: Duration, in turn: inout StoreTurn) -> DiskState? {
         guard !hasFoundRollback, let newest = settlement(turn.roster).newest(after: waited) else {
             if Follower.patience <= waited {
                 yieldToDatabase(in: &turn)

@@ -36,22 +36,23 @@ struct Settlement {
 
     /// A machine that does not return must not keep the store from starting. After a restart, gossip and
     /// the links take longer than a call to reach those that do.
-    static let othersAwaitedMax: Milliseconds = 5_000
+    static let othersAwaitedMax = Duration.seconds(5)
+    private static let forever = Duration.milliseconds(Int64.max)
 
     /// The nodes whose answers the primary still waits for.
-    func awaited(after waited: Milliseconds) -> [NodeID] {
+    func awaited(after waited: Duration) -> [NodeID] {
         let proof = proof
-        let patience: (listed: Milliseconds, unlisted: Milliseconds) =
+        let patience: (listed: Duration, unlisted: Duration) =
             switch proof {
-            case .current: (0, 0)
+            case .current: (.zero, .zero)
             case .confirmed: (Self.othersAwaitedMax, Self.othersAwaitedMax)
-            case .none: (.max, .max)
+            case .none: (Self.forever, Self.forever)
             case .founding: (Self.othersAwaitedMax, Follower.patience)
             }
         let replicas = list.replicas.map(\.node).filter {
             // A present replica that is one batch ahead would otherwise need a refill.
             !roster.dismissed.contains($0)
-                && waited < max(patience.listed, roster.isPresent($0) ? Follower.patience : 0)
+                && waited < max(patience.listed, roster.isPresent($0) ? Follower.patience : .zero)
         }
         let others = unlisted.filter {
             waited < patience.unlisted
@@ -61,7 +62,7 @@ struct Settlement {
     }
 
     /// The node with the newest disk, of equal ones the first; nil if the primary has to wait.
-    func newest(after waited: Milliseconds) -> NodeID? {
+    func newest(after waited: Duration) -> NodeID? {
         guard awaited(after: waited).isEmpty, let chosen = choose() else { return nil }
         precondition(answers[chosen] != nil, "the store continues from a disk that has answered")
         precondition(

@@ -1,4 +1,4 @@
-internal import Core
+public import Core
 internal import Gossip
 public import StoreMessages
 
@@ -63,14 +63,14 @@ public struct StoreDisk {
     public mutating func resumeDeliveries() { machine.resumeDeliveries() }
 
     /// - Parameter now: a monotonic time.
-    public mutating func run(_ job: DiskJob, now: Milliseconds) -> DiskResult {
+    public mutating func run(_ job: DiskJob, now: Instant) -> DiskResult {
         do { return DiskResult(ticket: job.ticket, value: try run(job.work, now: now)) } catch {
             draft = nil
             return DiskResult(ticket: job.ticket, value: .failed(error))
         }
     }
 
-    private mutating func run(_ work: DiskJob.Work, now: Milliseconds) throws(StoreFailure)
+    private mutating func run(_ work: DiskJob.Work, now: Instant) throws(StoreFailure)
         -> DiskResult.Value
     {
         let position = try storage.state().position

@@ -39,7 +39,7 @@ package struct DatabaseCauses {
     }
 
     private var left: [AlarmTracker.Cause] {
-        guard .milliseconds(meter.status.stalledFor) >= StoreMeter.slowWriteMin else { return [] }
+        guard meter.status.stalledFor >= StoreMeter.slowWriteMin else { return [] }
         return [
             .advising(
                 .resultsWaiting, "\(name) has no store-url-file, but its data was in PostgreSQL.",

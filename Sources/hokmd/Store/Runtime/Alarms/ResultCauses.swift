@@ -1,5 +1,5 @@
 package import Monitoring
-package import StoreMessages
+internal import StoreMessages
 internal import Text
 
 /// Finds the problems of this node with its store, and with posting events to the site.
@@ -8,9 +8,9 @@ package struct ResultCauses {
     /// Nil without a state directory.
     let store: StoreTotals?
     /// The longest time for which a room of this node has waited for the store.
-    let waitedFor: Milliseconds
+    let waitedFor: Duration
 
-    package init(name: String, store: StoreTotals?, waitedFor: Milliseconds) {
+    package init(name: String, store: StoreTotals?, waitedFor: Duration) {
         self.name = name
         self.store = store
         self.waitedFor = waitedFor
@@ -25,12 +25,12 @@ package struct ResultCauses {
 
     package var all: [AlarmTracker.Cause] {
         var causes = store.map(causes(of:)) ?? []
-        if waitedFor > 0 {
+        if waitedFor > .zero {
             causes.append(
                 cause(
                     .resultsWaiting,
-                    "Players on \(name) have waited \(Quantities.time(seconds: Int(waitedFor / 1_000))) "
-                        + "for disks to store a result or an order.", age: .milliseconds(waitedFor))
+                    "Players on \(name) have waited \(Quantities.time(seconds: Int(waitedFor.components.seconds))) "
+                        + "for disks to store a result or an order.", age: waitedFor)
             )
         }
         return causes

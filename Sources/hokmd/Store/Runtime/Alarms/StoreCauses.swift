@@ -28,7 +28,7 @@ package struct StoreCauses {
 
     /// Only the primary detects this.
     package var ofNode: AlarmTracker.Cause? {
-        guard let status, .milliseconds(status.stalledFor) >= StoreMeter.slowWriteMin else {
+        guard let status, status.stalledFor >= StoreMeter.slowWriteMin else {
             return nil
         }
         let awaited = status.awaited.filter { !absent.contains($0) }
@@ -47,7 +47,7 @@ package struct StoreCauses {
             } else {
                 cause(away, "may have newer data", todo: Self.forgetting)
             }
-        cause.age = .milliseconds(status.stalledFor)
+        cause.age = status.stalledFor
         return cause
     }
 

@@ -65,7 +65,7 @@ package final class WebhookSender: Sendable {
             guard !response.isSuccess else { return .accepted }
             let note = response.status / 100 == 3 ? "; redirects are not followed" : ""
             let reason = "the site answered \(response.status)\(note)"
-            let wait = response.retryAfter.map { $0.components.seconds * 1_000 }
+            let wait = response.retryAfter.map { Duration.seconds($0.components.seconds) }
             // 408 and 429 are about the site's load. Any other 4xx is about this request.
             return response.status / 100 == 4 && ![408, 429].contains(response.status)
                 ? .refused(reason: reason, retryAfter: wait)

@@ -92,6 +92,6 @@ package struct ResultsFile {
         entry.ref = row.blob(Column.ref.rawValue)
         entry.data = row.blob(Column.data.rawValue)
         guard ShortHash.number(of: entry.ref + entry.data) == number(.checksum) else { return nil }
-        return StoredEntry(entry, storedAt: 0, due: isNull(.due) ? nil : 0)
+        return StoredEntry(entry, storedAt: .start, due: isNull(.due) ? nil : .start)
     }
 }

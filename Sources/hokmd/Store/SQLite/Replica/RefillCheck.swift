@@ -16,10 +16,10 @@ struct RefillCheck {
     /// A primary prepares commands only after its earlier batches have committed, and sends only committed
     /// events. So the entries of the last batch alone are in doubt, until they are sent.
     init(former: StoreTables) throws(StoreProblem) {
-        let last = try Self.newest(in: former, before: .max, limit: 1)
-        let sent = last.filter { $0.entry.isDelivered || $0.waited > 0 }
+        let last = try Self.newest(in: former, before: .never, limit: 1)
+        let sent = last.filter { $0.entry.isDelivered || $0.waited > .zero }
         let earlier = try Self.newest(
-            in: former, before: last.map(\.storedAt).max() ?? .min, limit: Self.comparedMax)
+            in: former, before: last.map(\.storedAt).max() ?? .longAgo, limit: Self.comparedMax)
         committed = (sent + earlier).filter { $0.entry.isOrder || $0.entry.isResult }
     }
 
@@ -38,23 +38,23 @@ struct RefillCheck {
         return false
     }
 
-    private static func newest(in former: StoreTables, before time: Milliseconds, limit: Int)
+    private static func newest(in former: StoreTables, before time: StoreTime, limit: Int)
         throws(StoreProblem) -> [StoredEntry]
     {
         var found: [StoredEntry] = []
         for stage in stages {
             found += try former.entries(
                 "INDEXED BY ages WHERE stage = ? AND stored_at < ? ORDER BY stored_at DESC LIMIT ?",
-                [.number(stage.rawValue), .integer(time), .number(limit)])
+                [.number(stage.rawValue), .integer(time.milliseconds), .number(limit)])
         }
         return found
     }
 
     /// The time up to which results may have been deleted for space. Those of orders leave their IDs.
     private static func prunedUntil(in refill: StoreTables, entryBytesMax: Int) throws(StoreProblem)
-        -> Milliseconds
+        -> StoreTime
     {
-        guard refill.summary.usage.excessBytes > entryBytesMax / 2 else { return .min }
-        return try refill.oldest(.settled, before: .max, limit: 1).first?.storedAt ?? .max
+        guard refill.summary.usage.excessBytes > entryBytesMax / 2 else { return .longAgo }
+        return try refill.oldest(.settled, before: .never, limit: 1).first?.storedAt ?? .never
     }
 }

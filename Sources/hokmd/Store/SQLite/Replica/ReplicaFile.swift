@@ -121,14 +121,14 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
         ).map(\.entry)
     }
 
-    package func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: Milliseconds)] {
+    package func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: ScheduleTime)] {
         try read(
             "SELECT key, due FROM entries WHERE due IS NOT NULL ORDER BY due, key LIMIT ?",
             [.number(limit)]
-        ) { ($0.text(0), $0.integer(1)) }
+        ) { ($0.text(0), ScheduleTime(milliseconds: $0.integer(1))) }
     }
 
-    package func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int)
+    package func oldest(_ stage: StoredEntry.Stage, before: StoreTime, limit: Int)
         throws(StoreFailure) -> [StoredEntry]
     {
         try reading { tables throws(StoreProblem) in
@@ -222,7 +222,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
         try reading { tables throws(StoreProblem) in
             try tables.revocations(
                 "WHERE (stored_at, id) > (?, ?) ORDER BY stored_at, id LIMIT ?",
-                [.integer(start.storedAt), .number(start.user), .number(limit)])
+                [.integer(start.storedAt.milliseconds), .number(start.user), .number(limit)])
         }
     }
 

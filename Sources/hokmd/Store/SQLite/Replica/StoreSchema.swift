@@ -99,7 +99,8 @@ extension StoredEntry {
             .text(entry.key),
             entry.event.flatMap { entry.isPruned ? nil : .text($0.rawValue) } ?? .null,
             .number(entry.time), .integer(entry.isDelivered ? 1 : 0), .number(stage.rawValue),
-            .integer(storedAt), due.flatMap { stage == .scheduled ? .integer($0) : nil } ?? .null,
+            .integer(storedAt.milliseconds),
+            due.flatMap { stage == .scheduled ? .integer($0.milliseconds) : nil } ?? .null,
         ]
     }
 

@@ -50,12 +50,12 @@ final class StoreTables {
         try read("SELECT * FROM entries " + clauses, values, StoredEntry.init(row:))
     }
 
-    func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int) throws(StoreProblem)
+    func oldest(_ stage: StoredEntry.Stage, before: StoreTime, limit: Int) throws(StoreProblem)
         -> [StoredEntry]
     {
         try entries(
             "INDEXED BY ages WHERE stage = ? AND stored_at < ? ORDER BY stored_at, key LIMIT ?",
-            [.number(stage.rawValue), .integer(before), .number(limit)])
+            [.number(stage.rawValue), .integer(before.milliseconds), .number(limit)])
     }
 
     func entry(_ key: String) throws(StoreProblem) -> StoredEntry? {
@@ -160,7 +160,7 @@ final class StoreTables {
         case .revocation(let new):
             try run(
                 "REPLACE INTO revocations VALUES (?, ?, ?)",
-                [.number(new.user), .integer(new.storedAt), .blob(new.checkedBytes)])
+                [.number(new.user), .integer(new.storedAt.milliseconds), .blob(new.checkedBytes)])
         case .entry(let key, let new):
             let former = try entry(key)
             let index = UserIndex(tables: self)

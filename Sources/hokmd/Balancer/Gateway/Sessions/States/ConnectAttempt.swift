@@ -19,7 +19,7 @@ struct ConnectAttempt: Equatable {
     /// When the session lost, or began to need, its server.
     let since: Instant
     private var step = Step.noRoute
-    private var pause = Self.pauseMin
+    private var rejections = 0
     /// Whether the latest answer was that the room does not exist on any server.
     private(set) var wasLost = false
     /// The server whose link was lost after the request was sent and before an answer came. It may
@@ -29,9 +29,8 @@ struct ConnectAttempt: Equatable {
     /// unable to pass the room on until a broken link is back.
     private var wasMoved = false
 
-    /// The pause between a rejection and the next request. It doubles with each rejection.
-    static let pauseMin = Duration.milliseconds(50)
-    static let pauseMax = Duration.milliseconds(500)
+    /// The pause between a rejection and the next request.
+    static let pauses = Backoff(from: .milliseconds(50), upTo: .milliseconds(500))
 
     init(since: Instant) { self.since = since }
 
@@ -66,15 +65,15 @@ struct ConnectAttempt: Equatable {
 
     /// Handles the answer that, by the server's view, another server owns the room.
     mutating func moved(by node: NodeID, now: Instant) {
-        step = .rejected(node, until: now.advanced(by: pause))
-        pause = min(pause * 2, Self.pauseMax)
+        step = .rejected(node, until: now + Self.pauses.wait(after: rejections))
+        rejections += 1
         wasLost = false
         wasMoved = true
     }
 
     /// Handles the answer that the room does not exist, as far as the server can tell.
     mutating func lost(by node: NodeID, now: Instant) {
-        step = .rejected(node, until: now.advanced(by: Self.pauseMax))
+        step = .rejected(node, until: now.advanced(by: Self.pauses.longest))
         wasLost = true
     }
 

@@ -8,7 +8,7 @@ enum Subscribers: RecordPart {
     static func isNeeded(by room: borrowing RoomState) -> Bool { false }
 
     static func encode(
-        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant
     ) {}
 
     static func decode(from reader: inout WireReader, into room: inout RoomState) throws(WireError)

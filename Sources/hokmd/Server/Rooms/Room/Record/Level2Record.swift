@@ -7,7 +7,7 @@ internal import PlayerProtocol
 /// It ends with a trailer about latecomers, which is left out if it is empty and ends the record.
 enum Level2Record {
     static func encode(
-        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds, isLast: Bool
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant, isLast: Bool
     ) {
         writer.count(Int(room.players.latestNumber))
         writer.fixed(room.players.creatorKey)
@@ -121,7 +121,7 @@ enum Level2Record {
 
 extension Player {
     fileprivate func encode(
-        _ number: PlayerNumber, into writer: inout WireWriter, now: Milliseconds
+        _ number: PlayerNumber, into writer: inout WireWriter, now: Instant
     ) {
         writer.count(Int(number))
         writer.fixed(key)
@@ -133,7 +133,7 @@ extension Player {
     }
 
     /// Reads what follows the player's number.
-    fileprivate init(from reader: inout WireReader, now: Milliseconds) throws(WireError) {
+    fileprivate init(from reader: inout WireReader, now: Instant) throws(WireError) {
         key = try reader.fixed()
         let flags = try reader.flags(count: 3)
         level = flags[0] ? 1 : 2

@@ -8,7 +8,7 @@ protocol RecordPart: SendableMetatype {
     /// False if the room has only the defaults that it gets from a record without this part.
     static func isNeeded(by room: borrowing RoomState) -> Bool
     static func encode(
-        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds)
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant)
     static func decode(from reader: inout WireReader, into room: inout RoomState) throws(WireError)
 }
 
@@ -29,7 +29,7 @@ struct RecordParts {
         return false
     }
 
-    func encode(_ room: RoomState, into writer: inout WireWriter, now: Milliseconds) {
+    func encode(_ room: RoomState, into writer: inout WireWriter, now: Instant) {
         for part in all where part.isNeeded(by: room) {
             writer.byte(part.tag)
             if format.hasLength(part.tag) {

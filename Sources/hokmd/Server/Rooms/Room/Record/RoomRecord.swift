@@ -17,10 +17,10 @@ extension Room {
     private static let heldBit: UInt8 = 0x80
 
     /// - Parameter now: the present time on the clock that the room uses.
-    func record(at now: Milliseconds, parts: RecordParts = .current) -> [UInt8] {
+    func record(at now: Instant, parts: RecordParts = .current) -> [UInt8] {
         var writer = WireWriter(reserving: 640)
         writer.byte(parts.format.rawValue)
-        writer.bytes(state.table.snapshot(at: now))
+        writer.bytes(state.table.snapshot(at: now.tableTime))
         var bits = expiry.wasBarelyPlayed ? Self.barelyPlayedBit : 0
         if state.restoration.wasRestored {
             bits |= Self.restoredBit
@@ -52,7 +52,7 @@ extension Room {
     ///
     /// - Parameter revision: the revision of the record.
     init(
-        record: [UInt8], revision: UInt64, settings: RoomSettings, now: Milliseconds,
+        record: [UInt8], revision: UInt64, settings: RoomSettings, now: Instant,
         parts: RecordParts = .current
     ) throws(SnapshotError) {
         var parts = parts
@@ -63,7 +63,7 @@ extension Room {
             parts.format = format
             snapshot = try reader.bytes(max: Table.snapshotBytesMax)
         } catch { throw .wire(error) }
-        let table = try Table(snapshot: snapshot, at: now)
+        let table = try Table(snapshot: snapshot, at: now.tableTime)
         do throws(WireError) {
             try self.init(
                 table, parts, from: &reader, revision: revision, settings: settings, now: now)
@@ -72,7 +72,7 @@ extension Room {
 
     private init(
         _ table: Table, _ parts: RecordParts, from reader: inout WireReader, revision: UInt64,
-        settings: RoomSettings, now: Milliseconds
+        settings: RoomSettings, now: Instant
     ) throws(WireError) {
         var places = InlineArray<4, Players.Place>(repeating: Players.Place())
         for index in places.indices {
@@ -102,7 +102,7 @@ extension Room {
         // A clock that contradicts the position would be due forever.
         state.updateClocks()
         state.restoration.tokensValidUntil =
-            now + Milliseconds(RoomSettings.tokenLifetimeSeconds) * 1_000
+            now + Duration.seconds(RoomSettings.tokenLifetimeSeconds)
         state.restoration.wasRestored = bits & Self.restoredBit != 0
         state.restoration.isDealtAnew = bits & Self.dealtAnewBit != 0
         state.restoration.heldUntil = bits & Self.heldBit != 0 ? now + Restoration.holdMax : nil
@@ -136,16 +136,16 @@ extension InputLog {
 
 extension WireWriter {
     /// Writes a duration or nil. A negative duration is written as zero.
-    mutating func time(_ time: Milliseconds?) {
-        varint(time.map { UInt64(max(0, $0)) + 1 } ?? 0)
+    mutating func time(_ time: Duration?) {
+        varint(time.map { UInt64(max(0, $0.wholeMilliseconds)) + 1 } ?? 0)
     }
 }
 
 extension WireReader {
     @_lifetime(self: copy self)
-    mutating func time() throws(WireError) -> Milliseconds? {
+    mutating func time() throws(WireError) -> Duration? {
         // Longer than any deadline of a room. A wrong time must not make the record unusable.
         let value = min(try varint(), 366 * 86_400_000)
-        return value == 0 ? nil : Milliseconds(value - 1)
+        return value == 0 ? nil : Duration.milliseconds(value - 1)
     }
 }

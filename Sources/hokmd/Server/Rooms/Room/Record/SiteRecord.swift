@@ -12,7 +12,7 @@ enum SiteRecord: RecordPart {
     static func isNeeded(by room: borrowing RoomState) -> Bool { room.site != nil }
 
     static func encode(
-        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant
     ) {
         guard let site = room.site else { return }
         let placed = site.placed
@@ -64,7 +64,7 @@ enum SiteRecord: RecordPart {
             site.unstored.append((try SiteEvent(from: &reader), room.audience.revision + 1))
         }
         let counts = [site.sheet?.places.count, site.placed?.order.seats.count]
-        guard counts.allSatisfy({ $0 ?? room.position.seatCount == room.position.seatCount }),
+        guard counts.allSatisfy({ $0 == nil || $0 == room.position.seatCount }),
             site.placed == nil || room.options.hasStandIn
         else { throw .badValue }
         room.site = site

@@ -9,7 +9,7 @@ enum SpectatorRecord: RecordPart {
     static func isNeeded(by room: borrowing RoomState) -> Bool { room.spectators.wasWatched }
 
     static func encode(
-        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant
     ) {
         for spectator in room.spectators.all {
             writer.text(spectator.appearance?.name ?? "")

@@ -9,7 +9,7 @@ enum StakeRecord: RecordPart {
     static func isNeeded(by room: borrowing RoomState) -> Bool { room.site != nil }
 
     static func encode(
-        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant
     ) {
         guard let site = room.site else { return }
         for user in site.users { writer.varint(user.issuedAt.map { $0 + 1 } ?? 0) }

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 
 /// What happens while players are offline or do not act.
@@ -14,11 +15,11 @@ enum Absences {
         case rematch
     }
 
-    static func nextTimeout(in room: borrowing RoomState) -> (at: Milliseconds, what: Timeout)? {
+    static func nextTimeout(in room: borrowing RoomState) -> (at: Instant, what: Timeout)? {
         var next = room.rematchAt.map { (at: $0, what: Timeout.rematch) }
         guard room.players.hasAbsent else { return next }
-        func consider(_ what: Timeout, at time: Milliseconds) {
-            if time < next?.at ?? .max { next = (time, what) }
+        func consider(_ what: Timeout, at time: Instant) {
+            if time < (next?.at ?? .never) { next = (time, what) }
         }
         for seat in Seat.all {
             if let since = room.players[seat]?.absentSince {

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import PlayerProtocol
 internal import RoomMessages
@@ -128,7 +129,7 @@ enum Arrivals {
         else { return welcome(arrival, to: seat, in: &room) }
         var answer = JoinedMessage(
             re: arrival.id, room: room.code, seat: seat, token: room.token(for: seat),
-            version: version, state: nil, remaining: room.table.remaining(at: room.now))
+            version: version, state: nil, remaining: room.table.remaining(at: room.now.tableTime))
         if arrival.level > 1 { answer.company = CompanyView(room.table, startsIn: nil) }
         answer.ordered = room.site?.placed?.id
         attach(arrival, to: seat, version: version, answer: answer.json(), in: &room)
@@ -226,8 +227,10 @@ enum Arrivals {
         var message = JoinedMessage(
             re: id, room: room.code, seat: seat, token: room.token(for: seat),
             version: room.table.version, state: room.table.view(for: Viewer(seat)),
-            remaining: room.table.remaining(at: room.now))
-        if level > 1 { message.company = CompanyView(room.table, startsIn: room.startsIn) }
+            remaining: room.table.remaining(at: room.now.tableTime))
+        if level > 1 {
+            message.company = CompanyView(room.table, startsIn: room.startsIn?.wholeMilliseconds)
+        }
         message.ordered = room.site?.placed?.id
         return message
     }
@@ -258,7 +261,7 @@ enum Arrivals {
     private static func send(
         _ missed: [PastCommit], to connection: Connection, in room: inout RoomState
     ) {
-        let running = RunningTurn(room.table, at: room.now)
+        let running = RunningTurn(room.table, at: room.now.tableTime)
         let number =
             connection.seat.flatMap { room.position.number(on: $0) }
             ?? room.spectators[connection.session]?.formerPlayer
@@ -272,7 +275,7 @@ enum Arrivals {
             guard
                 let message = EventFrame.json(
                     each.events, version: each.version, for: Viewer(seat), remaining: running,
-                    level: connection.level, startsIn: room.startsIn)
+                    level: connection.level, startsIn: room.startsIn?.wholeMilliseconds)
             else { continue }
             room.audience.send(message, version: each.version, to: [connection])
         }

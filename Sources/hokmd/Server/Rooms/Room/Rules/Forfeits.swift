@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Link
 internal import PlayerProtocol
@@ -20,7 +21,7 @@ enum Forfeits {
     /// Fewer than the cards of the shortest hand, so that a bot wins no hand alone.
     static let missedMovesMax = 5
     /// Longer than a balancer or the site's network is down on an ordinary day.
-    static let abandonedAfter: Milliseconds = 600_000
+    static let abandonedAfter = Duration.seconds(600)
 
     // MARK: Turns
 
@@ -39,7 +40,7 @@ enum Forfeits {
         guard let terms = room.terms, var attendance = room.site?.attendance else { return }
         if let maker, room.players[seat] != nil {
             if attendance.isOverdue, let end = attendance[seat].forfeitAt {
-                attendance[seat].overtime = terms.grace - max(0, end - room.now)
+                attendance[seat].overtime = terms.grace - max(.zero, end - room.now)
             }
             if maker == .timeout || maker == .bot { attendance[seat].missedMoves += 1 }
         }
@@ -72,9 +73,9 @@ enum Forfeits {
             attendance[seat].forfeitAt = runs ? end : nil
         }
         attendance.hadCountdown = attendance.hadCountdown || isCounting
-        if room.table.deadline == nil, !room.position.isPaused {
+        if room.table.turnEnd == nil, !room.position.isPaused {
             let time = TurnTimes.shortenedTurn(in: room) ?? TurnTimes.turnMax
-            attendance.turnEnd = attendance.turnEnd ?? room.now + Milliseconds(time)
+            attendance.turnEnd = attendance.turnEnd ?? room.now + Duration.milliseconds(time)
         }
         if attendance != room.site?.attendance { room.audience.markChanged() }
         room.site?.attendance = attendance
@@ -90,13 +91,13 @@ enum Forfeits {
         room.audience.announce(.forfeits(ends), now: room.now)
     }
 
-    static func nextForfeit(in room: borrowing RoomState) -> Milliseconds? {
+    static func nextForfeit(in room: borrowing RoomState) -> Instant? {
         guard isCounted(room) else { return nil }
         return Seat.all.compactMap { room.site?.attendance[$0].forfeitAt }.min()
     }
 
     static func handleTimeout(in room: inout RoomState) {
-        let late = Seat.all.filter { room.site?.attendance[$0].forfeitAt ?? .max <= room.now }
+        let late = Seat.all.filter { room.now.hasReached(room.site?.attendance[$0].forfeitAt) }
         forfeit(late, in: &room)
     }
 
@@ -137,7 +138,7 @@ enum Forfeits {
     }
 
     /// Clients without `extras` may not know the frame `forfeit`.
-    private static func warn(of seat: Seat, until end: Milliseconds, in room: inout RoomState) {
+    private static func warn(of seat: Seat, until end: Instant, in room: inout RoomState) {
         let name = room.position.seats[seat.index]?.name ?? ""
         let seconds = (end - room.now) / 1_000
         room.audience.markChanged()

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Link
 internal import PlayerProtocol
@@ -38,8 +39,8 @@ enum Orders {
         guard let order = room.site?.placed?.order else { return }
         // A user who reloads the page at this moment has come.
         let missing = order.userSeats.filter { seat in
-            room.players[seat].map { room.now - ($0.offlineSince ?? room.now) }
-                ?? .max >= RoomSettings.standInAfter
+            guard let player = room.players[seat] else { return true }
+            return player.offlineSince.map { room.now - $0 >= RoomSettings.standInAfter } ?? false
         }
         let hasUser = missing.count < order.userSeats.count
         guard !missing.isEmpty, order.onAbsence == .forfeit || !hasUser else {

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 
 /// How long a room waits for a player's move.
@@ -11,24 +12,24 @@ internal import Game
 /// own move restores the full time.
 enum TurnTimes {
     /// Twice the round trip of a bad mobile link. A table with short turns allows half a turn.
-    static let lagReserveMax: Milliseconds = 3_000
+    static let lagReserveMax = Duration.seconds(3)
     /// A whole hand restores the reserve.
-    static let lagRefund: Milliseconds = 250
+    static let lagRefund = Duration.milliseconds(250)
     /// The time for a turn at a table without a limit, if the match has a stake.
     static let turnMax = 600_000
     /// A player who is there can still move in this time.
     private static let shortTurn = 5_000
 
     /// When the room stops waiting for the move; nil if it never does, or nothing follows from that.
-    static func deadline(in room: borrowing RoomState) -> Milliseconds? {
+    static func deadline(in room: borrowing RoomState) -> Instant? {
         if room.site != nil, hasStake(room) {
             if room.site?.attendance.isOverdue == true { return nil }
-            if room.table.deadline == nil { return room.site?.attendance.turnEnd }
+            if room.table.turnEnd == nil { return room.site?.attendance.turnEnd }
         }
-        guard let shown = room.table.deadline else { return nil }
+        guard let shown = room.table.turnEnd else { return nil }
         guard let seat = room.table.turn?.seat, room.players[seat] != nil else { return shown }
-        let spent = room.timeUsages.isEmpty ? 0 : room.timeUsage(on: seat)?.lag ?? 0
-        return shown + max(0, fullReserve(in: room) - spent)
+        let spent = room.timeUsages.isEmpty ? .zero : room.timeUsage(on: seat)?.lag ?? .zero
+        return shown + max(.zero, fullReserve(in: room) - spent)
     }
 
     private static func hasStake(_ room: borrowing RoomState) -> Bool {
@@ -39,16 +40,16 @@ enum TurnTimes {
     ///
     /// - Parameter deadline: the one that the players saw for it.
     static func moved(
-        _ seat: Seat, _ maker: MatchJournal.Maker, deadline: Milliseconds?, in room: inout RoomState
+        _ seat: Seat, _ maker: MatchJournal.Maker, deadline: Instant?, in room: inout RoomState
     ) {
-        let isLate = room.now > deadline ?? .max
+        let isLate = room.now > (deadline ?? .never)
         guard isLate || maker == .timeout || !room.timeUsages.isEmpty else { return }
         guard maker != .bot, let old = room.timeUsage(on: seat) else { return }
         var usage = old
         if let deadline, isLate {
-            usage.lag = min(fullReserve(in: room), usage.lag + room.now - deadline)
+            usage.lag = min(fullReserve(in: room), usage.lag + (room.now - deadline))
         } else if maker == .player {
-            usage.lag = max(0, usage.lag - lagRefund)
+            usage.lag = max(.zero, usage.lag - lagRefund)
         }
         if maker == .player { usage.lapses = 0 }
         if maker == .timeout, room.hasStrangers { usage.lapses += 1 }
@@ -73,7 +74,7 @@ enum TurnTimes {
         return max(min(full, shortTurn), full >> lapses)
     }
 
-    private static func fullReserve(in room: borrowing RoomState) -> Milliseconds {
-        min(lagReserveMax, Milliseconds(room.table.identity.turnMilliseconds ?? 0) / 2)
+    private static func fullReserve(in room: borrowing RoomState) -> Duration {
+        min(lagReserveMax, .milliseconds((room.table.identity.turnMilliseconds ?? 0) / 2))
     }
 }

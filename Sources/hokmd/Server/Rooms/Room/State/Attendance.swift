@@ -7,9 +7,9 @@ struct Attendance: Equatable {
         /// The moves that a bot has made for the user in this match.
         var missedMoves = 0
         /// For how long the match has waited for the user beyond the time of a turn.
-        var overtime: Milliseconds = 0
+        var overtime: Duration = .zero
         /// When the user forfeits; nil unless the countdown runs.
-        var forfeitAt: Milliseconds?
+        var forfeitAt: Instant?
         var hasLeft = false
     }
 
@@ -17,7 +17,7 @@ struct Attendance: Equatable {
     /// Whether the time of the turn is over, and no bot may move for its user.
     var isOverdue = false
     /// When the turn ends, at a table without a time limit.
-    var turnEnd: Milliseconds?
+    var turnEnd: Instant?
     /// Whether a countdown has run, so that clients may show one.
     var hadCountdown = false
 
@@ -27,8 +27,7 @@ struct Attendance: Equatable {
     }
 
     /// Extends the times by a pause that ends now, but not beyond these limits.
-    mutating func postpone(by pause: Milliseconds, forfeitMax: Milliseconds, turnMax: Milliseconds)
-    {
+    mutating func postpone(by pause: Duration, forfeitMax: Instant, turnMax: Instant) {
         turnEnd = turnEnd.map { min($0 + pause, turnMax) }
         for seat in Seat.all {
             let latest = forfeitMax - self[seat].overtime
@@ -36,7 +35,7 @@ struct Attendance: Equatable {
         }
     }
 
-    func encode(into writer: inout WireWriter, now: Milliseconds) {
+    func encode(into writer: inout WireWriter, now: Instant) {
         writer.flags([isOverdue, hadCountdown] + users.map(\.hasLeft))
         writer.time(turnEnd.map { $0 - now })
         for user in users {
@@ -48,7 +47,7 @@ struct Attendance: Equatable {
 
     init() {}
 
-    init(from reader: inout WireReader, now: Milliseconds) throws(WireError) {
+    init(from reader: inout WireReader, now: Instant) throws(WireError) {
         let flags = try reader.flags(count: 2 + users.count)
         isOverdue = flags[0]
         hadCountdown = flags[1]
@@ -56,7 +55,7 @@ struct Attendance: Equatable {
         for index in users.indices {
             users[index] = User(
                 missedMoves: try reader.count(max: Int(Int32.max)),
-                overtime: try reader.time() ?? 0,
+                overtime: try reader.time() ?? .zero,
                 forfeitAt: try reader.time().map { now + $0 }, hasLeft: flags[2 + index])
         }
     }

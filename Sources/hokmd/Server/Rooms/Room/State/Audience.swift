@@ -23,7 +23,7 @@ struct Audience {
     private(set) var connections: [Connection] = []
     /// Players' sessions that lost their link to this server, the earliest first. Their gateway may
     /// attach them again, so the others are not told yet.
-    private(set) var awaited: [(session: SessionID, until: Milliseconds)] = []
+    private(set) var awaited: [(session: SessionID, until: Instant)] = []
     private(set) var outbox = Outbox()
     /// Counts the states that are sent to successors.
     private(set) var revision: UInt64
@@ -63,18 +63,18 @@ struct Audience {
     }
 
     /// Removes the sessions of a gateway whose link has ended, and waits for its players.
-    mutating func lose(_ gateway: GatewayID, now: Milliseconds) {
+    mutating func lose(_ gateway: GatewayID, now: Instant) {
         for lost in connections where lost.gateway == gateway && lost.seat != nil {
             beginAwaiting(lost.session, now: now)
         }
         connections.removeAll { $0.gateway == gateway }
     }
 
-    mutating func beginAwaiting(_ session: SessionID, now: Milliseconds) {
+    mutating func beginAwaiting(_ session: SessionID, now: Instant) {
         awaited.append((session, now + RoomSettings.absenceMax))
     }
 
-    mutating func restartAwaiting(now: Milliseconds) {
+    mutating func restartAwaiting(now: Instant) {
         for index in awaited.indices { awaited[index].until = now + RoomSettings.absenceMax }
     }
 
@@ -115,7 +115,7 @@ struct Audience {
     }
 
     /// Sends each session the events that it may see. The public events are encoded once a level.
-    mutating func broadcast(_ events: [Event], version: UInt64, startsIn: Milliseconds?) {
+    mutating func broadcast(_ events: [Event], version: UInt64, startsIn: Duration?) {
         let privateSeats = events.compactMap { $0.privateSeat }
         for level in 1...2 where connections.contains(where: { $0.level == level }) {
             // Usually no connection is removed, and then the array is not copied.
@@ -132,14 +132,15 @@ struct Audience {
             }
             guard !others.isEmpty,
                 let message = EventFrame.json(
-                    events, version: version, for: .spectator, level: level, startsIn: startsIn)
+                    events, version: version, for: .spectator, level: level,
+                    startsIn: startsIn?.wholeMilliseconds)
             else { continue }
             send(message, version: version, to: others)
         }
     }
 
     /// Sends a bulletin to the sessions that lack its present content.
-    mutating func announce(_ content: Bulletins.Content, now: Milliseconds) {
+    mutating func announce(_ content: Bulletins.Content, now: Instant) {
         let receivers = bulletins.update(content, for: connections)
         if !receivers.isEmpty { send(content.json(at: now), to: receivers) }
     }

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import PlayerProtocol
 internal import RoomMessages
@@ -12,9 +13,9 @@ struct Bulletins {
     enum Content: Equatable {
         case latecomers(Latecomers)
         case spectators(SpectatorList)
-        case countdown(botsAt: Milliseconds?)
+        case countdown(botsAt: Instant?)
         /// When each seat forfeits, if its countdown runs.
-        case forfeits([Milliseconds?])
+        case forfeits([Instant?])
         /// The number of each seat's player.
         case people([UInt64?])
 
@@ -28,15 +29,18 @@ struct Bulletins {
             }
         }
 
-        func json(at now: Milliseconds) -> [UInt8] {
+        func json(at now: Instant) -> [UInt8] {
             switch self {
             case .latecomers(let latecomers): latecomers.json()
             case .spectators(let list): list.json()
             case .people(let numbers): ServerMessage.people(numbers)
-            case .countdown(let time): ServerMessage.countdown(botsIn: time.map { $0 - now })
+            case .countdown(let time):
+                ServerMessage.countdown(botsIn: time.map { ($0 - now).wholeMilliseconds })
             case .forfeits(let ends):
                 ServerMessage.forfeit(
-                    zip(Seat.all, ends).compactMap { seat, end in end.map { (seat, $0 - now) } })
+                    zip(Seat.all, ends).compactMap { seat, end in
+                        end.map { (seat, ($0 - now).wholeMilliseconds) }
+                    })
             }
         }
     }

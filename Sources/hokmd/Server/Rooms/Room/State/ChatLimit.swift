@@ -15,11 +15,10 @@ struct ChatLimit {
     private var rates: [CellRate] = []
 
     /// Counts a line, unless it exceeds the limit.
-    mutating func allows(_ seat: Seat, now: Milliseconds) -> Bool {
-        let now = Instant.origin.advanced(by: .milliseconds(now))
+    mutating func allows(_ seat: Seat, now: Instant) -> Bool {
         if rates.isEmpty {
             rates = Seat.all.map { _ in
-                CellRate(interval: Self.interval, burst: Self.burst, now: now)
+                CellRate(interval: Self.interval, burst: Self.burst)
             }
         }
         return rates[seat.index].allows(at: now)

@@ -19,9 +19,9 @@ struct Player {
     /// Whether the lobby sent the player, to whom `Bots` has promised a full table.
     var awaitsBots = false
     /// When the connection was lost; nil while the player is online.
-    var offlineSince: Milliseconds?
+    var offlineSince: Instant?
     /// When the absence began, while a bot stands in and the seat is not open yet.
-    var absentSince: Milliseconds?
+    var absentSince: Instant?
 
     /// Events of one level do not continue the state of another.
     mutating func resume(level: Int, atVersion version: UInt64) {
@@ -194,7 +194,7 @@ struct Players {
     // MARK: Clocks
 
     /// Starts and stops the clocks of absence that follow from the position.
-    mutating func updateClocks(_ position: borrowing Position, now: Milliseconds) {
+    mutating func updateClocks(_ position: borrowing Position, now: Instant) {
         for index in places.indices {
             guard var player = places[index].player else { continue }
             // Limited as in the record, so that overdue timeouts have one order on every server.
@@ -209,7 +209,7 @@ struct Players {
     }
 
     /// Does not count a pause of the room that ends now: no player could return during it.
-    mutating func postpone(by pause: Milliseconds, at now: Milliseconds) {
+    mutating func postpone(by pause: Duration, at now: Instant) {
         for seat in Seat.all {
             guard let player = self[seat] else { continue }
             self[seat]?.offlineSince = player.offlineSince.map { min($0 + pause, now) }

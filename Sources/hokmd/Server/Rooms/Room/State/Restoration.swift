@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 
 /// What a room remembers of having been restored from the store.
@@ -5,7 +6,7 @@ struct Restoration {
 
     /// No token expires before this time. A room that comes from a record has tokens that were
     /// issued by another clock, and its servers may have been down.
-    var tokensValidUntil = Milliseconds.min
+    var tokensValidUntil = Instant.longAgo
     var wasRestored = false
     /// False after a takeover.
     var wasRestoredHere = false
@@ -14,7 +15,7 @@ struct Restoration {
     /// Whether this server has found the record outdated.
     var wasOutdated = false
     /// Until when the room's time stands still, unless a player returns first.
-    var heldUntil: Milliseconds?
+    var heldUntil: Instant?
     /// The version of the exact record, and the seats whose players have not had the state since. If the
     /// table had played on without the store, their later versions belong to another history.
     var fork: (version: UInt64, seats: Set<Seat>)?
@@ -22,7 +23,7 @@ struct Restoration {
     var informed: UInt8 = 0
 
     /// Longer than clients take to reconnect.
-    static let holdMax: Milliseconds = 60_000
+    static let holdMax = Duration.seconds(60)
     /// Far more versions than a room has between two records.
     static let versionStep: UInt64 = 1 << 20
     static let notice =

@@ -1,3 +1,4 @@
+internal import Core
 public import Game
 internal import PlayerProtocol
 internal import RoomMessages
@@ -21,7 +22,7 @@ struct RoomState {
     /// Set from an arrival or a change of the seats until `People` has used it, at the end of the same change.
     var arePeopleOutdated = false
     /// When the rematch starts at the latest; nil while no player is ready.
-    private(set) var rematchAt: Milliseconds?
+    private(set) var rematchAt: Instant?
     /// Set from a deal until `WaitingLine` has used it, at the end of the same change.
     var isDealFresh = false
     /// Set by a change that no restart may undo, until the room's `StoreGate` has seen it.
@@ -34,10 +35,10 @@ struct RoomState {
     /// Set by code that finds the impossible. The room then ends with this change.
     var brokenRule: StaticString?
     /// The time of the present change, and the keys for its tokens.
-    private(set) var now: Milliseconds
+    private(set) var now: Instant
     private(set) var tokens: TokenIssuer?
 
-    init(_ table: Table, rematchAt: Milliseconds? = nil, now: Milliseconds) {
+    init(_ table: Table, rematchAt: Instant? = nil, now: Instant) {
         code = table.identity.room
         instance = table.instance
         self.table = table
@@ -48,7 +49,7 @@ struct RoomState {
     var position: Position { _read { yield table.position } }
     var options: TableOptions { table.identity.options }
     /// The time until the rematch, while its countdown runs.
-    var startsIn: Milliseconds? { rematchAt.map { max(0, $0 - now) } }
+    var startsIn: Duration? { rematchAt.map { max(.zero, $0 - now) } }
 
     /// Seconds since 1970.
     var wallClock: UInt64 { tokens?.wallClock ?? 0 }
@@ -64,7 +65,7 @@ struct RoomState {
 
     // MARK: Time
 
-    mutating func begin(at now: Milliseconds, tokens: TokenIssuer) {
+    mutating func begin(at now: Instant, tokens: TokenIssuer) {
         self.now = now
         self.tokens = tokens
     }
@@ -75,15 +76,15 @@ struct RoomState {
         rematchAt = isCounting ? rematchAt ?? now + RoomSettings.rematchAfter : nil
     }
 
-    mutating func postpone(by pause: Milliseconds, at now: Milliseconds) {
-        table.postponeDeadline(by: pause, at: now)
+    mutating func postpone(by pause: Duration, at now: Instant) {
+        table.postponeDeadline(by: pause.wholeMilliseconds, at: now.tableTime)
         players.postpone(by: pause, at: now)
         rematchAt = rematchAt.map { min($0 + pause, now + RoomSettings.rematchAfter) }
         postponeCountdowns(by: pause, at: now)
     }
 
-    mutating func backdateDeadline(by time: Milliseconds) {
-        table.postponeDeadline(by: -time, at: now)
+    mutating func backdateDeadline(by time: Duration) {
+        table.postponeDeadline(by: -time.wholeMilliseconds, at: now.tableTime)
     }
 
     // MARK: After a restart
@@ -109,7 +110,7 @@ struct RoomState {
 
     /// Continues from an outdated state. Connected sessions start again, since no events lead there.
     mutating func dealAnew(skipping versions: UInt64) -> Bool {
-        guard table.restart(skipping: versions, at: now) else { return false }
+        guard table.restart(skipping: versions, at: now.tableTime) else { return false }
         restoration.wasOutdated = true
         restoration.isDealtAnew = position.isRunning
         bans.beginHand()
@@ -125,9 +126,10 @@ struct RoomState {
     }
 
     /// Gives the turn and the returning players their full time from now on.
-    mutating func restartClocks(at now: Milliseconds) {
+    mutating func restartClocks(at now: Instant) {
         table.postponeDeadline(
-            by: Milliseconds(table.identity.turnMilliseconds ?? 0) + Restoration.holdMax, at: now)
+            by: Int64(table.identity.turnMilliseconds ?? 0) + Restoration.holdMax.wholeMilliseconds,
+            at: now.tableTime)
         audience.restartAwaiting(now: now)
     }
 
@@ -142,8 +144,8 @@ struct RoomState {
         let hand = position.handNumber
         let hakem = position.hakem
         let wasPaused = !action.isMove && position.isPaused
-        let deadline = table.deadline
-        var events = try table.apply(action, by: seat, at: now)
+        let deadline = table.turnEnd
+        var events = try table.apply(action, by: seat, at: now.tableTime)
         if site != nil {
             let time = wallClock
             site?.sheet?.record(events, hakem: hakem)
@@ -159,7 +161,7 @@ struct RoomState {
                 TurnTimes.paused(in: &self)
             }
             if let limit = TurnTimes.shortenedTurn(in: self) {
-                table.shortenTurn(to: limit, in: &events, at: now)
+                table.shortenTurn(to: limit, in: &events, at: now.tableTime)
             }
         }
         audience.markChanged()

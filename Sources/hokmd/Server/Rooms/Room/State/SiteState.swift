@@ -19,7 +19,7 @@ struct SiteState {
         enum Kind: UInt8 { case join, forfeit, abandon }
 
         let kind: Kind
-        var end: Milliseconds
+        var end: Instant
     }
 
     struct User {
@@ -73,12 +73,12 @@ struct SiteState {
 struct StakeTerms {
     let forfeits: Bool
     /// The time of a countdown to a forfeit.
-    let grace: Milliseconds
+    let grace: Duration
 
     /// Whatever an order's `joinWithin` is.
-    fileprivate static let graceMax: Milliseconds = 120_000
+    fileprivate static let graceMax = Duration.seconds(120)
     /// That of an order with the default `joinWithin`.
-    fileprivate static let graceInPools: Milliseconds = 60_000
+    fileprivate static let graceInPools = Duration.seconds(60)
 }
 
 /// An order with what the cluster has added when it accepted it.
@@ -149,19 +149,20 @@ extension RoomState {
     }
 
     /// Extends the site's times by a pause that ends now, but not beyond their full length.
-    mutating func postponeCountdowns(by pause: Milliseconds, at now: Milliseconds) {
+    mutating func postponeCountdowns(by pause: Duration, at now: Instant) {
         guard let terms else { return }
         if let countdown = site?.countdown {
             let end = min(countdown.end + pause, now + duration(of: countdown.kind))
             site?.countdown?.end = end
         }
         site?.attendance.postpone(
-            by: pause, forfeitMax: now + terms.grace, turnMax: now + Milliseconds(TurnTimes.turnMax)
+            by: pause, forfeitMax: now + terms.grace,
+            turnMax: now + Duration.milliseconds(TurnTimes.turnMax)
         )
     }
 
-    private func duration(of kind: SiteState.Countdown.Kind) -> Milliseconds {
-        kind == .join ? site?.placed?.order.joinWithin ?? 0 : Forfeits.abandonedAfter
+    private func duration(of kind: SiteState.Countdown.Kind) -> Duration {
+        kind == .join ? site?.placed?.order.joinWithin ?? .zero : Forfeits.abandonedAfter
     }
 
     /// No client can send a key with this bit.

@@ -50,7 +50,7 @@ extension TableNotes: RecordPart {
     static func isNeeded(by room: borrowing RoomState) -> Bool { room.notes != nil }
 
     static func encode(
-        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant
     ) {
         guard let notes = room.notes else { return }
         writer.count(strengths.firstIndex(of: notes.strength) ?? 0)

@@ -9,7 +9,7 @@ struct TimeUsages {
         /// The turns that the player has let pass since the last own move.
         var lapses = 0
         /// How much of the reserve for lag is spent.
-        var lag: Milliseconds = 0
+        var lag: Duration = .zero
     }
 
     private var entries: [(seat: Seat, usage: Usage)] = []
@@ -42,14 +42,14 @@ extension TimeUsages: RecordPart {
     static let tag: UInt8 = 0x57
 
     static func isNeeded(by room: borrowing RoomState) -> Bool {
-        !room.timeUsages.isEmpty || room.table.deadline ?? .max < room.now
+        !room.timeUsages.isEmpty || (room.table.turnEnd ?? .never) < room.now
     }
 
     static func encode(
-        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant
     ) {
         // The table's snapshot has no deadline that has passed.
-        writer.time(room.table.deadline.map { min(now - $0, TurnTimes.lagReserveMax) })
+        writer.time(room.table.turnEnd.map { min(now - $0, TurnTimes.lagReserveMax) })
         writer.count(room.timeUsages.entries.count)
         for (seat, usage) in room.timeUsages.entries {
             writer.byte(seat.rawValue)
@@ -66,7 +66,7 @@ extension TimeUsages: RecordPart {
             let seat = try Seat(from: &reader)
             room.timeUsages[seat] = Usage(
                 key: try reader.fixed(), lapses: try reader.count(max: Int(Int32.max)),
-                lag: try reader.time() ?? 0)
+                lag: try reader.time() ?? .zero)
         }
     }
 }

@@ -255,7 +255,7 @@ var tests: [Target] = [
 ]
 
 // The further tests of the later tiers; see Tests/Swift/TestSupport/Tier.swift.
-if Context.environment["TEST_TIER"] ?? "test" != "test" {
+if Context.environment["TEST_TIER", default: "test"] != "test" {
     tests += [
         .tests("SimulationTests", ["CAllocations", "Simulation"]),
         .tests("ClusterSimulationTests", ["ClusterSimulation"]),

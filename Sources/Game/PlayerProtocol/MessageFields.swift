@@ -140,7 +140,7 @@ struct MessageFields {
         try scanner.enterObject()
         isInOptions = true
         while scanner.nextMember() {
-            if !scanner.null() { try read.readMember(&scanner, level: level) }
+            if !scanner.null() { try TableOption.read(from: &scanner, level: level, into: &read) }
         }
         isInOptions = false
         options = read
@@ -287,28 +287,5 @@ struct MessageFields {
             text.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "_-".contains($0)) })
         else { throw .wrong("visitor", "must have 16 to 64 letters, digits, _ and -") }
         return text
-    }
-}
-
-extension TableOptions {
-    /// Reads the member of `options` at which the scanner stands. Only a `create` of level 2 can
-    /// set `hosted` and `stand_in`.
-    fileprivate mutating func readMember(_ scanner: inout JSONScanner, level: Int) throws(JSONError)
-    {
-        if scanner.key(is: "target") { target = try scanner.int(in: Self.targetRange) }
-        if scanner.key(is: "turn_seconds") {
-            turnSeconds = try scanner.int(in: Self.turnSecondsRange)
-        }
-        if scanner.key(is: "bots_after") {
-            botsAfterSeconds = try scanner.int(in: Self.botsAfterSecondsRange)
-        }
-        if scanner.key(is: "public") { isPublic = try scanner.bool() }
-        if level > 1, scanner.key(is: "hosted") { isHosted = try scanner.bool() }
-        if level > 1, scanner.key(is: "stand_in") { hasStandIn = try scanner.bool() }
-        if scanner.key(is: "players") {
-            houseRules.players = try scanner.int(in: HouseRules.playersRange)
-        }
-        if scanner.key(is: "no_trump") { houseRules.allowsNoTrump = try scanner.bool() }
-        if scanner.key(is: "redeal") { houseRules.allowsRedeal = try scanner.bool() }
     }
 }

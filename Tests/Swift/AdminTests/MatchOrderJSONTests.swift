@@ -34,7 +34,8 @@ import Testing
         #expect(
             order.options.houseRules
                 == HouseRules(players: 3, allowsNoTrump: true, allowsRedeal: true))
-        #expect(order.joinWithin == 90_000 && order.onAbsence == .forfeit && order.allowsWatchers)
+        #expect(
+            order.joinWithin == .seconds(90) && order.onAbsence == .forfeit && order.allowsWatchers)
         #expect(order.ref == Array(#"{"stake":[50,"é"]}"#.utf8))
     }
 

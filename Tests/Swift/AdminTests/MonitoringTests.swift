@@ -24,7 +24,7 @@ import Testing
             of: ScalerReport(
                 isActing: true, acting: "s1", mode: .act, target: 2, instances: [], decisions: [],
                 raisedAlarms: [
-                    RaisedAlarm(alarm: .launchesFail, since: Moment(seconds: 0), text: "")
+                    RaisedAlarm(alarm: .scalerLaunchesFail, since: Moment(seconds: 0), text: "")
                 ], counters: ScalerCounters()), loads: 1, refusals: 0)
         + UsageCollectors.scaler(figures)
 
@@ -94,8 +94,8 @@ import Testing
     }
 }
 
-/// The manual and the alert rules know every alarm.
-@Suite struct AlarmManualTests {
+/// The alert rules report every alarm.
+@Suite struct AlertRuleTests {
     private static let root =
         Checkout.root
 
@@ -104,26 +104,23 @@ import Testing
         return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
     }
 
-    @Test func `every alarm has a row in the manual, with an alert of its severity`() throws {
-        let rows = try lines(of: "docs/alarms.md").filter { $0.hasPrefix("| `") }
-            .map { $0.split(separator: "|").map { $0.filter { $0 != "`" && $0 != " " } } }
-        #expect(rows.map { $0[0] }.sorted() == AlarmKind.allCases.map(\.rawValue).sorted())
+    @Test func `every alarm has an alert of its severity`() throws {
         let rules = try lines(of: "packaging/monitoring/alerts.yml")
-        for row in rows {
+        for alarm in AlarmDefinition.all {
             let start = try #require(
-                rules.firstIndex { $0.hasSuffix("- alert: \(row[4])") }, "\(row)")
+                rules.firstIndex { $0.hasSuffix("- alert: \(alarm.alert)") }, "\(alarm.kind)")
             let rule = rules[(start + 1)...].prefix { !$0.contains("- alert: ") }
-            #expect(AlarmKind(rawValue: row[0])?.severity.rawValue == row[1])
-            // `HokmdAlarm` takes the severity from the metric.
+            let isGeneral = alarm.alert == AlarmDefinition.generalAlert
+            // The general rule takes the severity from the metric.
             #expect(
-                row[4] == "HokmdAlarm" || rule.contains { $0.hasSuffix("{severity: \(row[1])}") },
-                "\(row)")
-            guard row[4] == "HokmdAlarm" || row[4].hasPrefix("HokmdScaler") else { continue }
-            let name = row[4] == "HokmdAlarm" ? row[0] : String(row[0].dropFirst("scaler_".count))
+                isGeneral || rule.contains { $0.hasSuffix("{severity: \(alarm.severity)}") },
+                "\(alarm.kind)")
+            guard isGeneral || alarm.alert.hasPrefix("HokmdScaler") else { continue }
+            let name = isGeneral ? alarm.kind.rawValue : alarm.kind.nameInScaler
             let isNamed = rule.contains { line in
                 line.split { "\"|".contains($0) }.contains { $0 == name }
             }
-            #expect(isNamed, "\(row[4]) does not name \(name)")
+            #expect(isNamed, "\(alarm.alert) does not name \(name)")
         }
     }
 }

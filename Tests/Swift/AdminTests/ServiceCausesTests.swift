@@ -1,3 +1,4 @@
+import Core
 import JSON
 import Link
 import Testing
@@ -9,14 +10,14 @@ import Testing
 @Suite struct ServiceCausesTests {
     /// The seconds with an alarm, if some of 100 resumes a second fail for a while.
     private func lockedOut(failing: Int, for seconds: Int) -> [Int] {
-        var (activity, tracker) = (RecentActivity(), AlarmTracker())
+        var (activity, tracker) = (RecentActivity(), AlarmTracker<Instant>())
         return (0..<150).filter { second in
             let failed = second < seconds ? failing : 0
             activity.add(
                 ActivityCounts([.resumesDone: 100 - failed, .resumesFailed: failed]),
                 uptime: .seconds(second), at: second)
             let causes = ServiceCauses(resumes: activity.resumes, now: 0).all
-            return tracker.update(causes, uptime: .seconds(second))
+            return tracker.update(causes, at: .origin + .seconds(second))
                 .contains { $0.name == "players_locked_out" && $0.severity == .critical }
         }
     }
@@ -49,19 +50,19 @@ import Testing
     @Test func `slow answers are an alarm after a minute, which names the server`() {
         #expect(ServiceCauses(slowest: ("s2", 0.2), now: 0).all == [])
         let causes = ServiceCauses(slowest: ("s2", 0.25), now: 0).all
-        var tracker = AlarmTracker()
-        #expect(tracker.update(causes, uptime: .zero) == [])
-        let alarm = tracker.update(causes, uptime: .seconds(60)).first
+        var tracker = AlarmTracker<Instant>()
+        #expect(tracker.update(causes, at: .origin + .zero) == [])
+        let alarm = tracker.update(causes, at: .origin + .seconds(60)).first
         #expect(alarm?.node == "s2" && alarm?.todo == AlarmKind.answersSlow.todo)
         #expect(alarm?.summary == "One move in a hundred on s2 takes 250 ms or longer.")
     }
 
     @Test func `a switched policy is an info with its author, age and end`() {
         let override = ClusterFigures.Override(policy: "p", by: "ops", since: 0, until: 7_200_000)
-        var tracker = AlarmTracker()
+        var tracker = AlarmTracker<Instant>()
         let text = "ops switched the policy to p, until 1970-01-01 02:00 UTC."
         #expect(
-            tracker.update(ServiceCauses(override: override, now: 9_000).all, uptime: .zero)
+            tracker.update(ServiceCauses(override: override, now: 9_000).all, at: .origin + .zero)
                 == [Alarm("policy_overridden", .info, text, ageSeconds: 9)])
     }
 

@@ -32,6 +32,25 @@ extension EndToEnd {
             return found
         }
 
+        private func adminPort(of name: String, asking node: ClusterNode) async throws -> Int {
+            let members = try JSONValue.parse(Array(try await node.page("/v1/members").utf8))
+            let server = members["members"]?.array?.first { $0["node"] == .string(name) }
+            return try #require(
+                server?["admin"]?.string?.split(separator: ":").last.flatMap { Int($0) })
+        }
+
+        /// Each action is recorded once, except the one that was pending during the takeover: both
+        /// scalers recorded it.
+        private func expectEachActionOnce(before killed: String, after survivor: String) throws {
+            let before = try actions(in: killed)
+            let after = try actions(in: survivor)
+            let all = Set(before.keys).union(after.keys)
+            #expect(all == Set((1...4).map { "launch:auto-\($0)" }))
+            #expect(Set(before.keys).intersection(after.keys) == ["launch:auto-3"])
+            #expect(before["launch:auto-3"] == after["launch:auto-3"])
+            #expect(after["launch:auto-4"]?.contains("auto-1") == true, "\(after)")
+        }
+
         @Test
         func `when the active scaler is killed in a launch, the other completes only that one`()
             async throws
@@ -78,10 +97,7 @@ extension EndToEnd {
                 try await other.wait("view installed", "serving=3")
                 #expect(servers.started.sorted() == ["auto-1", "auto-2", "auto-3"])
 
-                let members = try JSONValue.parse(Array(try await other.page("/v1/members").utf8))
-                let server = members["members"]?.array?.first { $0["node"] == "auto-2" }
-                let admin = try #require(
-                    server?["admin"]?.string?.split(separator: ":").last.flatMap { Int($0) })
+                let admin = try await adminPort(of: "auto-2", asking: other)
                 func told() async throws -> String? {
                     let scaling = try await RawConnection.get("/v1/scaling", port: admin).body
                     return try JSONValue.parse(Array(scaling.utf8))["acting"]?.string
@@ -103,15 +119,8 @@ extension EndToEnd {
                 // one.
                 #expect(try await told() == other.name)
 
-                // Each action is recorded once, except the one that was pending during the
-                // takeover: both scalers recorded it.
-                let before = try actions(in: "\(path)/\(active.name).log")
-                let after = try actions(in: "\(path)/\(other.name).log")
-                let all = Set(before.keys).union(after.keys)
-                #expect(all == Set((1...4).map { "launch:auto-\($0)" }))
-                #expect(Set(before.keys).intersection(after.keys) == ["launch:auto-3"])
-                #expect(before["launch:auto-3"] == after["launch:auto-3"])
-                #expect(after["launch:auto-4"]?.contains("auto-1") == true, "\(after)")
+                try expectEachActionOnce(
+                    before: "\(path)/\(active.name).log", after: "\(path)/\(other.name).log")
                 #expect(servers.calls.count { $0 == "launch auto-3 " } == 2)
                 #expect(servers.calls.count { $0 == "launch auto-4 " } == 1)
             }

@@ -1,165 +1,92 @@
-/// Which targets each target may import: the table in docs/architecture.md, in the same order.
-enum Layers {
-    struct Row: Sendable {
-        let target: String
-        /// The folder with its sources.
-        let path: String
-        /// The targets of this package that it may import.
-        let mayImport: Set<String>
-        /// Whether the target may do I/O, that is import NIO, the logger or the C library.
-        let isShell: Bool
+/// What the targets of the program may import. `Package.swift` says what each depends on; these rules keep
+/// that from growing back together (docs/architecture.md, "The source").
+struct Layers {
+    /// The longest chain of targets that import each other. A change at its start rebuilds all of them.
+    static let chainMax = 8
 
-        init(_ target: String, _ path: String, _ mayImport: Set<String>, isShell: Bool = false) {
-            self.target = target
-            self.path = path
-            self.mayImport = mayImport
-            self.isShell = isShell
+    /// These decide and do no I/O.
+    static let pure: Set<String> = [
+        "Core", "SVG", "Text", "JSON", "YAML", "Game", "Requests", "PlayerProtocol", "Keys",
+        "Policy", "Backtest", "Referee", "EmbeddedFiles", "StoreReplication", "Simulation",
+        "ClusterSimulation",
+    ]
+
+    /// What a target must not reach, not even through others.
+    static let walls: [String: Set<String>] = [
+        "Game": ["JSON", "Platform", "Gossip"],
+        "PlayerProtocol": ["Platform", "Gossip"],
+        "Policy": ["Platform", "Gossip", "Game"],
+        "Gossip": ["Game", "Sockets"],
+        "Sockets": ["Gossip", "Game"],
+        "Link": ["Game"],
+        "StoreReplication": ["StoreSQLite", "StorePostgres"],
+        "StoreRuntime": ["Game"],
+        "Scaler": ["Game", "StoreMessages"],
+        "Rooms": ["Gateway", "StoreReplication"],
+        "Gateway": ["Rooms", "StoreMessages"],
+        "Admin": ["Rooms", "Scaler"],
+        // These judge the game from outside, so they share no code with it.
+        "Referee": ["Game", "Core"],
+        "Load": ["Game", "Gossip"],
+    ]
+
+    private static let ioModules: Set<String> = [
+        "Dispatch", "Glibc", "Logging", "Musl", "NIO", "NIOCore", "NIOPosix", "NIOHTTP1",
+        "Platform", "ServiceLifecycle", "Synchronization", "SystemPackage", "UnixSignals",
+    ]
+    /// `Address` uses the C library to parse and print addresses, and simulations run on all cores.
+    private static let exceptions = ["Core": "Glibc", "Simulation": "Synchronization"]
+
+    private let targets: [String: Manifest.Target]
+    /// For each target, all targets of this package that it depends on, also through others.
+    private var reached: [String: Set<String>] = [:]
+    private var chains: [String: Int] = [:]
+
+    /// The manifest lists a target after all that it depends on.
+    init(_ manifest: Manifest) {
+        targets = Dictionary(manifest.targets.map { ($0.name, $0) }) { first, _ in first }
+        for target in manifest.targets {
+            let used = target.names.dropFirst().filter { reached[$0] != nil }
+            reached[target.name] = used.reduce(Set(used)) { $0.union(reached[$1] ?? []) }
+            let isC =
+                target.name.hasPrefix("C") && target.name.dropFirst().first?.isUppercase == true
+            chains[target.name] = (used.compactMap { chains[$0] }.max() ?? 0) + (isC ? 0 : 1)
         }
     }
 
-    static let rows = [
-        // `Address` uses the C library to parse and print addresses.
-        Row("Core", "Sources/Base/Core", ["CSodium", "Glibc"]),
-        Row("SVG", "Sources/Base/SVG", []),
-        Row("Text", "Sources/Base/Text", []),
-        Row("JSON", "Sources/Base/JSON", ["Text"]),
-        Row("YAML", "Sources/Base/YAML", ["CYAML", "Text"]),
-        // Judges matches in tests, simulations and under load, so it shares no code with the game.
-        Row("Referee", "Sources/hokmd/Load/Referee", ["JSON"]),
-        Row("Game", "Sources/Game/Game", ["Core", "CSodium"]),
-        // JSON, since each decision is recorded and can be repeated from its record.
-        Row("Policy", "Sources/Policy/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
-        Row("EmbeddedFiles", "Sources/hokmd/EmbeddedFiles", []),
-        Row("Platform", "Sources/Base/Platform", ["Core", "CKernel", "Text"], isShell: true),
-        Row("Gossip", "Sources/Gossip/Gossip", ["Core", "CSodium", "Platform"], isShell: true),
-        Row(
-            "Sockets", "Sources/hokmd/Net/Sockets",
-            ["Gossip", "Core", "CSodium", "COpenSSL", "CEpoll", "Platform"], isShell: true),
-        Row(
-            "HTTPClient", "Sources/hokmd/Net/HTTPClient", ["Core", "Platform", "Sockets"], isShell: true
-        ),
-        Row("Requests", "Sources/Game/Requests", ["Game", "Core"]),
-        Row(
-            "PlayerProtocol", "Sources/Game/PlayerProtocol",
-            ["Game", "Requests", "JSON", "Core", "CSodium"]),
-        Row(
-            "Link", "Sources/hokmd/Net/Link",
-            [
-                "Game", "Requests", "PlayerProtocol", "Gossip", "Core", "CSodium", "Sockets",
-                "Platform", "CLZ4",
-            ],
-            isShell: true),
-        Row(
-            "Store", "Sources/hokmd/Store/SQLite",
-            ["Gossip", "Platform", "CSodium", "CSQLite"], isShell: true),
-        Row(
-            "Delivery", "Sources/hokmd/Store/Delivery",
-            [
-                "Core", "Game", "Gossip", "Link", "JSON", "Platform", "HTTPClient", "CSodium",
-                "Sockets",
-            ], isShell: true),
-        Row(
-            "ClusterStore", "Sources/hokmd/Store/Replication",
-            ["Core", "Game", "Gossip", "Link", "Delivery"]),
-        Row(
-            "StoreFile", "Sources/hokmd/Store/StoreFile",
-            ["Core", "Game", "Gossip", "Link", "Delivery", "Platform", "Store", "ClusterStore"],
-            isShell: true),
-        Row(
-            "Import", "Sources/hokmd/Store/Import",
-            ["Core", "Game", "Gossip", "Link", "Delivery", "Platform", "Store", "ClusterStore"],
-            isShell: true),
-        Row(
-            "Postgres", "Sources/hokmd/Store/Postgres",
-            [
-                "Core", "Game", "Gossip", "JSON", "Link", "Delivery", "Platform", "Store",
-                "ClusterStore", "StoreFile",
-            ], isShell: true),
-        Row(
-            "Rooms", "Sources/hokmd/Server/Rooms",
-            [
-                "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
-                "CSodium",
-                "Delivery", "ClusterStore", "Requests",
-            ],
-            isShell: true),
-        Row(
-            "Gateway", "Sources/hokmd/Balancer/Gateway",
-            [
-                "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "Core", "JSON",
-                "CSodium", "COpenSSL",
-                "EmbeddedFiles", "CZlib", "Text", "Requests",
-            ],
-            isShell: true),
-        // Runs gossip and views on virtual time; nothing of the product imports it.
-        Row(
-            "Simulation", "Tools/simulate/Simulation",
-            ["Gossip", "Core", "CSodium", "Synchronization"]),
-        Row(
-            "Scaler", "Sources/hokmd/Scaler/Scaler",
-            [
-                "Policy", "Gossip", "Link", "Sockets", "Platform", "JSON", "Core", "YAML",
-                "EmbeddedFiles", "CSodium", "HTTPClient",
-            ],
-            isShell: true),
-        // Simulates rooms, gateways, players and scalers with the state machines of the targets
-        // above. The referee judges what the players receive.
-        Row(
-            "ClusterSimulation", "Tools/simulate/ClusterSimulation",
-            [
-                "Core",
-                "Simulation", "Game", "PlayerProtocol", "Gossip", "Link", "Rooms", "Gateway",
-                "Scaler", "Policy", "Referee", "JSON", "Delivery", "ClusterStore", "CSodium",
-            ]),
-        Row(
-            "Admin", "Sources/hokmd/Admin/Admin",
-            [
-                "Game", "Policy", "Gossip", "PlayerProtocol", "Link", "Sockets", "Platform",
-                "Rooms", "Gateway", "Scaler",
-                "Core", "JSON", "Text", "EmbeddedFiles", "CSodium", "YAML", "Delivery",
-            ], isShell: true),
-        // Plays from outside: it uses the protocol as any client does, and imports nothing of the
-        // nodes.
-        Row(
-            "Load", "Sources/hokmd/Load/Load",
-            ["Core", "CSodium", "HTTPClient", "JSON", "Platform", "Referee", "SVG", "Sockets"],
-            isShell: true),
-        Row(
-            "hokmd", "Sources/hokmd/Main",
-            [
-                "Core", "JSON", "YAML", "Game", "Policy", "Gossip", "PlayerProtocol", "Link",
-                "Sockets", "Platform",
-                "Rooms",
-                "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text", "Store", "Delivery",
-                "ClusterStore", "StoreFile", "Import", "Postgres", "HTTPClient",
-            ], isShell: true),
-    ]
+    func target(of path: String) -> Manifest.Target? {
+        targets.values.first { $0.path.map { path.hasPrefix($0 + "/") } == true }
+    }
 
-    /// Modules that only a shell may import, since they give access to I/O.
-    private static let ioModules: Set<String> = [
-        "Dispatch", "Glibc", "Logging", "Musl", "NIO", "NIOCore", "NIOPosix", "NIOHTTP1",
-        "ServiceLifecycle",
-        "Synchronization", "SystemPackage", "UnixSignals",
-    ]
+    var findingsInManifest: [Finding] {
+        targets.values.sorted { $0.line < $1.line }.flatMap { target in
+            var reasons = (Self.walls[target.name] ?? []).intersection(reached[target.name] ?? [])
+                .sorted().map { "\(target.name) may not depend on \($0)" }
+            guard let path = target.path, path.hasPrefix("Sources/") else { return [Finding]() }
+            if let chain = chains[target.name], chain > Self.chainMax {
+                reasons.append("\(target.name) ends a chain of \(chain) targets")
+            }
+            if let outer = self.target(of: path) {
+                reasons.append("\(target.name) lies inside \(outer.name)")
+            }
+            return reasons.map { Finding(path: "Package.swift", line: target.line, reason: $0) }
+        }
+    }
 
-    static func findings(in file: SourceFile) -> [Finding] {
-        // One target's folder may contain that of another.
-        let enclosing = rows.filter { file.path.hasPrefix($0.path + "/") }
-        guard let row = enclosing.max(by: { $0.path.count < $1.path.count }) else { return [] }
-        return imports(of: file).compactMap { module, line in
-            if rows.contains(where: { $0.target == module })
-                || module.hasPrefix("C") && isOurs(module)
-            {
-                guard !row.mayImport.contains(module) else { return nil }
+    /// The compiler finds every module that happens to be built, so it can't check this.
+    func findings(in file: SourceFile) -> [Finding] {
+        guard let name = target(of: file.path)?.name else { return [] }
+        return Self.imports(of: file).compactMap { module, line in
+            if targets[module] != nil, reached[name]?.contains(module) != true {
                 return Finding(
-                    path: file.path, line: line, reason: "\(row.target) may not import \(module)")
+                    path: file.path, line: line, reason: "\(name) does not depend on \(module)")
             }
-            guard !row.isShell, ioModules.contains(module), !row.mayImport.contains(module) else {
-                return nil
-            }
+            guard Self.pure.contains(name), Self.ioModules.contains(module),
+                Self.exceptions[name] != module
+            else { return nil }
             return Finding(
                 path: file.path, line: line,
-                reason: "\(row.target) decides and does no I/O, so it may not import \(module)")
+                reason: "\(name) decides and does no I/O, so it may not import \(module)")
         }
     }
 
@@ -178,27 +105,5 @@ enum Layers {
         }
     }
 
-    /// Checks the dependencies in `Package.swift` against the table above.
-    static func findings(inManifest manifest: Manifest) -> [Finding] {
-        manifest.targets.flatMap { target -> [Finding] in
-            guard let row = rows.first(where: { $0.target == target.name }) else { return [] }
-            return target.names.filter { name in
-                name != row.target && !row.mayImport.contains(name)
-                    && (rows.contains { $0.target == name } || isOurs(name))
-            }.map {
-                Finding(
-                    path: "Package.swift", line: target.line,
-                    reason: "\(row.target) may not depend on \($0)")
-            }
-        }
-    }
-
     private static let accessLevels: Set<Substring> = ["public", "package", "internal", "private"]
-
-    private static func isOurs(_ module: String) -> Bool {
-        [
-            "CSodium", "CLZ4", "COpenSSL", "CYAML", "CKernel",
-            "CZlib", "CEpoll", "CSQLite",
-        ].contains(module)
-    }
 }

@@ -5,6 +5,9 @@ struct Manifest {
         let line: Int
         /// Every word in quotation marks within the target's brackets.
         let names: [String]
+
+        /// The folder with its sources, if the manifest names it.
+        var path: String? { names.first { $0.contains("/") } }
     }
 
     let targets: [Target]

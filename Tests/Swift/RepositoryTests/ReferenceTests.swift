@@ -24,6 +24,21 @@ import Testing
         }
     }
 
+    @Test func `the map of the source has every target, and its folders exist`() throws {
+        let text = try #require(repository.text("Sources/README.md"))
+        let folders = text.matches(of: /`(Sources\/[\w\/]+)`/).map { String($0.output.1) }
+        for folder in folders {
+            #expect(!repository.paths(below: folder).isEmpty, "the map names \(folder)")
+        }
+        let manifest = Manifest(try #require(repository.text("Package.swift")))
+        for target in manifest.targets {
+            guard let path = target.path, path.hasPrefix("Sources/"),
+                !repository.sources(below: path).isEmpty
+            else { continue }
+            #expect(folders.contains(path), "the map lacks \(path)")
+        }
+    }
+
     @Test func `each mutation for the simulator matches one place`() throws {
         let text = try #require(repository.text("Tools/simulate/mutations.json"))
         for mutation in try #require(try JSONValue.parse(Array(text.utf8)).array) {

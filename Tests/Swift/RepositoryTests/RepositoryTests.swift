@@ -16,32 +16,33 @@ import Testing
         #expect(findings.isEmpty, "\(findings.map(\.description).joined(separator: "\n"))")
     }
 
-    @Test func `scripts, pages and headers are no longer than sources`() {
+    @Test func `scripts, pages and headers are short`() {
         let endings = [".js", ".css", ".html", ".py", ".sh", ".c", ".h"]
         let long = ["Sources", "Tests", "Tools", "packaging"].flatMap(repository.paths)
             .filter { path in endings.contains { path.hasSuffix($0) } }
             .filter { path in
-                (repository.text(path) ?? "").utf8.count { $0 == 0x0A } > Tidy.linesMax
+                (repository.text(path) ?? "").utf8.count { $0 == 0x0A } > Tidy.scriptLinesMax
             }
-        #expect(long.isEmpty, "above \(Tidy.linesMax) lines: \(long)")
+        #expect(long.isEmpty, "above \(Tidy.scriptLinesMax) lines: \(long)")
     }
 
     @Test func `targets import only what stands above them`() throws {
         let files = repository.sources(below: "Sources", "Tools")
-        let findings = files.flatMap(Layers.findings)
-        #expect(findings.isEmpty, "\(findings.map(\.description).joined(separator: "\n"))")
         let manifest = Manifest(try #require(repository.text("Package.swift")))
-        #expect(manifest.targets.contains { $0.name == "hokmd" })
-        let declared = Layers.findings(inManifest: manifest)
-        #expect(declared.isEmpty, "\(declared.map(\.description).joined(separator: "\n"))")
+        let names = Set(manifest.targets.map(\.name))
+        #expect(Layers.pure.union(Layers.walls.flatMap { $1.union([$0]) }).isSubset(of: names))
+        let layers = Layers(manifest)
+        let findings = layers.findingsInManifest + files.flatMap(layers.findings)
+        #expect(findings.isEmpty, "\(findings.map(\.description).joined(separator: "\n"))")
     }
 
-    @Test func `every folder of sources is a row of the design and every folder of tests is run`()
+    @Test func `every folder of sources is built and every folder of tests is run`()
         throws
     {
         let manifest = Manifest(try #require(repository.text("Package.swift")))
+        let layers = Layers(manifest)
         for path in repository.paths(below: "Sources") where path.hasSuffix(".swift") {
-            #expect(Layers.rows.contains { path.hasPrefix($0.path + "/") }, "\(path) is in no row")
+            #expect(layers.target(of: path) != nil, "\(path) belongs to no target")
         }
         for path in repository.paths(below: "Tests") where path.hasSuffix(".swift") {
             let folder = path.split(separator: "/")[2]

@@ -1,7 +1,10 @@
 /// Checks of single source files. Each rule is a pure function, so that a test can prove that it
 /// works.
 enum Tidy {
-    static let linesMax = 400
+    /// The lines between the braces of a function, an initializer or a computed property.
+    static let functionLinesMax = 70
+    /// Only Swift's functions are measured, so files in other languages have a limit of their own.
+    static let scriptLinesMax = 400
 
     /// A call or word that some files must not contain.
     struct Rule: Sendable {
@@ -35,6 +38,10 @@ enum Tidy {
             !$0.hasPrefix("Sources/Gossip/") && !$0.hasPrefix("Tools/simulate/Simulation/")
                 || $0.hasPrefix("Sources/Gossip/Gossip/Runtime/")
         },
+        Rule("Milliseconds", "only Game's API has it; use Instant, Duration or a stored time") {
+            $0.hasPrefix("Sources/") && !$0.hasPrefix("Sources/Game/")
+                && !$0.hasSuffix("/TableTime.swift")
+        },
         Rule("import Foundation", "it triples the binary; FoundationEssentials where needed") { _ in
             true
         },
@@ -46,7 +53,7 @@ enum Tidy {
 
     static func findings(in file: SourceFile) -> [Finding] {
         calls(in: file) + notes(in: file) + unwraps(in: file) + unsafety(in: file)
-            + length(of: file)
+            + longFunctions(in: file) + joinedStatements(in: file)
     }
 
     static func calls(in file: SourceFile) -> [Finding] {
@@ -104,11 +111,57 @@ enum Tidy {
         }
     }
 
-    static func length(of file: SourceFile) -> [Finding] {
-        // A file ends with a line feed, so the last of the parts is no line.
-        let count = file.lines.count - 1
-        guard count > linesMax else { return [] }
-        return [Finding(path: file.path, line: count, reason: "\(count) lines, above \(linesMax)")]
+    /// The formatter puts the closing brace of a declaration below its first word.
+    static func longFunctions(in file: SourceFile) -> [Finding] {
+        let indents = file.code.map { $0.utf8.prefix { $0 == UInt8(ascii: " ") }.count }
+        var findings: [Finding] = []
+        var open: [(line: Int, body: Int, indent: Int)] = []
+        for (index, line) in file.code.enumerated() {
+            guard let first = line.utf8.dropFirst(indents[index]).first else { continue }
+            if first == UInt8(ascii: "}"), let block = open.last, block.indent == indents[index] {
+                open.removeLast()
+                let count = index - block.body - 1
+                if count > functionLinesMax, isFunction(file.code[block.line]) {
+                    let reason = "a function of \(count) lines, above \(functionLinesMax)"
+                    findings.append(Finding(path: file.path, line: block.line + 1, reason: reason))
+                }
+            }
+            guard line.utf8.last == UInt8(ascii: "{") else { continue }
+            // A signature may take several lines. All but its last are indented further than its first.
+            var declaration = index
+            if "){-".utf8.contains(first) {
+                let outer = first == UInt8(ascii: "-") ? indents[index] - 4 : indents[index]
+                declaration =
+                    (0..<index).last {
+                        indents[$0] == outer && file.code[$0].dropFirst(outer).first != ")"
+                    } ?? index
+            }
+            open.append((declaration, index, indents[declaration]))
+        }
+        return findings
+    }
+
+    private static func isFunction(_ line: Substring) -> Bool {
+        ["func", "init", "subscript", "var"].contains { contains(line, word: $0) }
+    }
+
+    /// `(a, b) = (c, d)` and `return a = b`.
+    static func joinedStatements(in file: SourceFile) -> [Finding] {
+        guard isProduct(file.path) else { return [] }
+        return file.code.enumerated().compactMap { index, line in
+            guard line.utf8.contains(UInt8(ascii: "=")) else { return nil }
+            let words = line.split(separator: " ")
+            let returnsAssignment = words.indices.dropLast(2).contains {
+                words[$0] == "return" && ["=", "+=", "-="].contains(words[$0 + 2])
+            }
+            let assignsTuple = words.indices.dropFirst(2).dropLast().contains {
+                words[$0] == "=" && words[$0 - 1].last == ")" && words[$0 - 2].last == ","
+                    && !words[..<$0].contains { $0.last == ":" } && words[$0 + 1].first == "("
+                    && words[$0...].contains { $0.last == "," }
+            }
+            guard returnsAssignment || assignsTuple else { return nil }
+            return Finding(path: file.path, line: index + 1, reason: "write one statement a line")
+        }
     }
 
     private static func isComment(_ line: Substring) -> Bool {

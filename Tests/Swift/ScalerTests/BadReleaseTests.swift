@@ -44,7 +44,7 @@ import Testing
         #expect(launch.version == "1.0")
         #expect(fixture.takeActions() == ["launch:auto-4", "drain:auto-3", "terminate:auto-3"])
         #expect(effects.contains(.weigh(node: "auto-3", weight: 0)))
-        #expect(effects.contains(.alarm(.badRelease, isRaised: true)))
+        #expect(effects.contains(.alarm(.scalerBadRelease, isRaised: true)))
         let reasons = effects.compactMap { effect -> String? in
             guard case .audit(let action) = effect, action.id == .init(.rollBack, "2.0") else {
                 return nil

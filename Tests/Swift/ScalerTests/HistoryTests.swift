@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test func `a minute is the mean of those of its seconds that have reports`() {
-        var history = History()
+        var history = MinuteMeans()
         var ended: [MinuteRecord] = []
         for second in 0...120 {
             var given = metrics(players: second < 30 ? 100 : 200)
@@ -35,20 +35,13 @@ import Testing
         #expect(ended[1].metrics[.players].value(.sum) == nil)
     }
 
-    @Test func `an hour of seconds is kept, and no more`() {
-        var history = History()
-        for second in 0..<9_000 {
-            _ = history.observe(metrics(players: Double(second)), at: monday + .seconds(second))
+    @Test func `the latest second is the one observed last, also after the clock was set back`() {
+        var means = MinuteMeans()
+        for second in [9_000, 8_000] {
+            _ = means.observe(metrics(players: Double(second)), at: monday + .seconds(second))
         }
-        #expect(history.seconds.count == 3_600)
-        #expect(history.seconds.first?.at == monday + .seconds(5_400))
-        _ = history.observe(metrics(players: 1), at: monday + .seconds(8_000))
-        #expect(history.seconds.last?.at == monday + .seconds(8_000))
-        #expect(history.seconds.count == 2_601, "what is to come is not known yet")
-        for step in 1...5 {
-            _ = history.observe(metrics(players: 1), at: monday + .seconds(8_000 + step * 3_700))
-            #expect(history.seconds.count == 1)
-        }
+        #expect(means.latestSecond?.at == monday + .seconds(8_000))
+        #expect(means.latestSecond?.metrics[.players].value(.sum) == 8_000)
     }
 
     @Test func `a minute is equal after encoding and decoding`() {
@@ -100,17 +93,19 @@ import Testing
 
     @Test(.tier(.check))
     func `five weeks of minutes are kept, in a few megabytes`() throws {
-        var table = MinuteTable()
-        let weeks = Int64(35 * 1_440)
-        for minute in 0..<weeks + 1 {
-            table.append(record(monday.minute + minute, players: 1_234))
+        var table = DemandHistory()
+        var figures = PeriodFigures()
+        figures[.players] = 1_234
+        let weeks = Int64(36 * 1_440)
+        for minute in monday.minute...monday.minute + weeks {
+            table.add(figures, of: minute)
+            table.add(record(minute, players: 1_234))
         }
-        #expect(table.count == Int(weeks * 9 / 10) + 1, "the oldest go, many at once")
+        #expect(table.minutes.count == 35 * 1_440 + 1, "the oldest go, a day at once")
         let trace = try Trace(file: Array(table.csv.utf8))
         #expect(trace.samples.last?.at == monday + .seconds(60 * weeks))
         #expect(trace.samples.last?.value == 1_234)
-        // A minute takes four bytes for its time, for each metric and for the numbers of servers.
-        #expect(4 * (Metric.allCases.count + 2) * Int(weeks) < 4 << 20)
+        #expect(MemoryLayout<DemandHistory.Minute>.stride * Int(weeks) < 5 << 20)
     }
 }
 

@@ -51,7 +51,7 @@ import Testing
         #expect(fixture.outcomes.count > 6)
         #expect(
             fixture.outcomes.allSatisfy { $0.contains("is still a member") }, "\(fixture.outcomes)")
-        #expect(fixture.machine.report.alarms == [.terminationsFail])
+        #expect(fixture.machine.report.alarms == [.scalerTerminationsFail])
 
         fixture.outcomes = []
         for name in ["auto-3", "auto-4"] { fixture.change(name) { $0.state = .left } }

@@ -1,5 +1,6 @@
 import Core
 import Link
+import Monitoring
 import Policy
 import TestSupport
 import Testing
@@ -27,7 +28,7 @@ import Testing
             try ScalingPolicy(Array(text.utf8).span, file: "p", zone: { _ in nil }))
     }
 
-    private func text(of alarm: ScalerAlarm, _ fixture: ScalerFixture) -> String? {
+    private func text(of alarm: AlarmKind, _ fixture: ScalerFixture) -> String? {
         fixture.machine.report.raisedAlarms.first { $0.alarm == alarm }?.text
     }
 
@@ -44,12 +45,12 @@ import Testing
         #expect(
             fixture.machine.report.raisedAlarms == [
                 RaisedAlarm(
-                    alarm: .atMaximum, since: since,
+                    alarm: .scalerAtMaximum, since: since,
                     text: "9 servers are needed, and the policy allows 3.")
             ])
         fixture.players = 10
         fixture.run(59)
-        #expect(fixture.machine.report.alarms == [.atMaximum])
+        #expect(fixture.machine.report.alarms == [.scalerAtMaximum])
         fixture.run(30)
         #expect(fixture.machine.report.alarms == [])
     }
@@ -59,16 +60,16 @@ import Testing
         var fixture = try fixture(
             cost: "cost: {pricePerInstanceHour: 3600, budgetPerDay: 10, onBudget: \(reaction)}")
         fixture.run(8)
-        #expect(!fixture.machine.report.alarms.contains(.budgetSpent))
+        #expect(!fixture.machine.report.alarms.contains(.scalerBudgetSpent))
         fixture.run(8)
-        #expect(text(of: .budgetSpent, fixture) == "The day's budget of 10 is spent.")
+        #expect(text(of: .scalerBudgetSpent, fixture) == "The day's budget of 10 is spent.")
         #expect(
-            text(of: .budgetBelowMinimum, fixture)
+            text(of: .scalerBudgetBelowMinimum, fixture)
                 == "The policy's minimum costs 86400 a day, more than the budget of 10.")
         // The simulated clock started at midnight.
         fixture.now = monday + .seconds(86_400)
         fixture.run(5)
-        #expect(!fixture.machine.report.alarms.contains(.budgetSpent))
+        #expect(!fixture.machine.report.alarms.contains(.scalerBudgetSpent))
     }
 
     @Test func `a budget that is rationed is an alarm where it keeps servers away`() throws {
@@ -77,7 +78,7 @@ import Testing
         fixture.players = 100
         fixture.run(10)
         #expect(
-            text(of: .budgetSpent, fixture)
+            text(of: .scalerBudgetSpent, fixture)
                 == "What is left of the day's budget of 50 pays for 2 servers until midnight UTC, and "
                 + "3 are needed.")
         fixture.players = 10
@@ -92,7 +93,7 @@ import Testing
         fixture.players = 20
         fixture.run(200)
         #expect(
-            text(of: .playersCollapsed, fixture)
+            text(of: .scalerPlayersCollapsed, fixture)
                 == "No server goes, since the players dropped from 100 to 20 at once.")
         fixture.run(240)
         #expect(fixture.machine.report.alarms == [])
@@ -127,7 +128,7 @@ import Testing
         fixture.run(60)
         fixture.players = 0
         fixture.run(10)
-        #expect(fixture.machine.report.alarms == [.playersCollapsed])
+        #expect(fixture.machine.report.alarms == [.scalerPlayersCollapsed])
     }
 
     @Test func `the alarm of a collapse ends when the players are back`() throws {
@@ -136,7 +137,7 @@ import Testing
         fixture.run(90)
         fixture.players = 0
         fixture.run(900)
-        #expect(fixture.machine.report.alarms == [.playersCollapsed])
+        #expect(fixture.machine.report.alarms == [.scalerPlayersCollapsed])
         fixture.players = 90
         fixture.run(70)
         #expect(fixture.machine.report.alarms == [])
@@ -165,7 +166,7 @@ import Testing
         fixture.run(60)
         #expect(fixture.machine.report.alarms == [])
         fixture.run(20)
-        #expect(fixture.machine.report.alarms == [.metricsMissing])
+        #expect(fixture.machine.report.alarms == [.scalerMetricsMissing])
         fixture.silent = []
         fixture.run(2)
         #expect(fixture.machine.report.alarms == [])
@@ -195,7 +196,7 @@ import Testing
         fixture.becomesReady = false
         fixture.answer = .refused("no space left")
         fixture.run(200)
-        let text = text(of: .launchesFail, fixture)
+        let text = text(of: .scalerLaunchesFail, fixture)
         #expect(text?.hasSuffix("Reason of the last: no space left.") == true, "\(text ?? "-")")
     }
 
@@ -208,7 +209,7 @@ import Testing
         fixture.players = 60
         fixture.run(5)
         #expect(
-            text(of: .auditFails, fixture)
+            text(of: .scalerAuditFails, fixture)
                 == "The audit log cannot be written, so 1 action of the scaler waits.")
         fixture.players = 10
         fixture.run(60)
@@ -219,11 +220,11 @@ import Testing
         var fixture = try fixture()
         fixture.players = 400
         fixture.run(10)
-        #expect(fixture.machine.report.alarms == [.atMaximum])
+        #expect(fixture.machine.report.alarms == [.scalerAtMaximum])
         _ = fixture.takeEffects()
         fixture.cluster.seesMajority = false
         fixture.turn()
         #expect(fixture.machine.report.alarms == [])
-        #expect(fixture.takeEffects().contains(.alarm(.atMaximum, isRaised: false)))
+        #expect(fixture.takeEffects().contains(.alarm(.scalerAtMaximum, isRaised: false)))
     }
 }

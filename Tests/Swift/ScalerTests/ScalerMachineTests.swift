@@ -116,7 +116,7 @@ import Testing
         fixture.run(3)
         #expect(fixture.takeActions() == ["launch:auto-5", "launch:auto-6"], "after 4 s")
         fixture.run(20)
-        #expect(fixture.takeEffects().contains(.alarm(.launchesFail, isRaised: true)))
+        #expect(fixture.takeEffects().contains(.alarm(.scalerLaunchesFail, isRaised: true)))
         fixture.becomesReady = true
         fixture.run(20)
         #expect(fixture.machine.report.alarms == [] && fixture.machine.servers.ready == 2)
@@ -249,11 +249,12 @@ import Testing
         fixture.answersLists = false
         fixture.run(31)
         #expect(
-            fixture.takeActions() == [] && fixture.machine.report.alarms == [.provisionerSilent])
+            fixture.takeActions() == []
+                && fixture.machine.report.alarms == [.scalerProvisionerSilent])
         fixture.answersLists = true
         fixture.writesAudits = false
         fixture.run(40)
-        #expect(fixture.takeActions() == [] && fixture.machine.report.alarms == [.auditFails])
+        #expect(fixture.takeActions() == [] && fixture.machine.report.alarms == [.scalerAuditFails])
         fixture.writesAudits = true
         fixture.run(10)
         #expect(fixture.takeActions() == ["launch:auto-1", "launch:auto-2"])
@@ -291,7 +292,7 @@ import Testing
         fixture.serve("auto-9")
         fixture.run(3)
         #expect(fixture.phases == ["auto-4 launching", "auto-9 ready"])
-        #expect(fixture.machine.report.alarms == [.foreignInstances])
+        #expect(fixture.machine.report.alarms == [.scalerForeignInstances])
         #expect(fixture.takeActions() == [], "two are there or coming")
         fixture.run(20)
         #expect(fixture.takeActions() == ["terminate:auto-4", "launch:auto-10"])

@@ -147,7 +147,7 @@ final class StoreStage {
 
     private func see(_ entry: SiteEntry) {
         let former = seen.updateValue(entry.fingerprint, forKey: entry.key)
-        #expect(former ?? entry.fingerprint == entry.fingerprint, "\(entry.key) has two results")
+        #expect(former == nil || former == entry.fingerprint, "\(entry.key) has two results")
     }
 
     func run(for time: Duration) {

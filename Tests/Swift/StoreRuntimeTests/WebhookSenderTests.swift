@@ -160,7 +160,8 @@ import Testing
         }
         #expect(
             try await sender().post("a")
-                == .failed(reason: "the site answered 429", retryAfter: wait))
+                == .failed(
+                    reason: "the site answered 429", retryAfter: wait.map { .milliseconds($0) }))
     }
 
     @Test func `each secret signs, and the last valid file stays`() async throws {

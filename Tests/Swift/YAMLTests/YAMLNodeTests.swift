@@ -136,6 +136,6 @@ import YAML
     @Test func `text from the file cannot drive the terminal that shows the error`() {
         let long = String(repeating: "k", count: 1000)
         #expect(problem("\"\\e[2J\": 1\n\"\\e[2J\": 2")?.contains("'\\u{1b}[2J'") == true)
-        #expect(problem("\(long): 1\n\(long): 2")?.utf8.count ?? .max < 120)
+        #expect((problem("\(long): 1\n\(long): 2")?.utf8.count ?? .max) < 120)
     }
 }

@@ -1,3 +1,4 @@
+import Core
 import Platform
 import Testing
 
@@ -10,10 +11,10 @@ import Testing
 @Suite struct ResultAlarmTests {
     private var store = StoreTotals(folder: "/state", bytesMax: 1 << 20)
 
-    private func alarms(waitedFor: Int64 = 0) -> [Alarm] {
-        var tracker = AlarmTracker()
-        let causes = ResultCauses(name: "a1", store: store, waitedFor: waitedFor).all
-        return tracker.update(causes, uptime: .zero)
+    private func alarms(waitedFor: Int = 0) -> [Alarm] {
+        var tracker = AlarmTracker<Instant>()
+        let causes = ResultCauses(name: "a1", store: store, waitedFor: .milliseconds(waitedFor)).all
+        return tracker.update(causes, at: .origin)
     }
 
     @Test mutating func `the sender names the age of the oldest event, and the last failure`() {

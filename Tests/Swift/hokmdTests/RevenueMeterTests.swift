@@ -95,7 +95,8 @@ private final class SharedFile: StoreReading {
             let position = StorePosition(
                 lineage: 1, view: 1, number: (base?.number ?? 0) + 1, stamp: 1)
             let rows = entries.map {
-                StoreRow.entry($0.key, StoredEntry($0, storedAt: 0, due: nil))
+                StoreRow.entry(
+                    $0.key, StoredEntry($0, storedAt: StoreTime(milliseconds: 0), due: nil))
             }
             try file.write(
                 [StoreBatch(base: base, position: position, rows: rows)], keepsLog: false)

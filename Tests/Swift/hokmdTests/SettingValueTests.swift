@@ -32,8 +32,10 @@ import Testing
     }
 
     @Test func `a range of times has whole milliseconds`() throws {
-        #expect(try DurationRange(text: "1500us..1.4s").milliseconds == 1...1400)
-        #expect(try DurationRange(text: "0").milliseconds == 0...0)
+        #expect(
+            try DurationRange(text: "1500us..1.4s")
+                == DurationRange(.microseconds(1_500), .milliseconds(1_400)))
+        #expect(try DurationRange(text: "0") == DurationRange(.zero, .zero))
     }
 
     @Test(arguments: ["", "..", "1s..", "..1s", "1s..2s..3s", "1..2", "2s..1s", "1s-2s"])

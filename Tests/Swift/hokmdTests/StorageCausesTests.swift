@@ -84,7 +84,7 @@ import Testing
             StorageCauses(snapshot: snapshot, rooms: rooms).all.first
         ).alarm
         let sent = Alarm(own.name, own.severity, own.text)
-        let shown = AlarmTracker.Cause(sent, on: "s1").alarm
+        let shown = AlarmCause(sent, on: "s1").alarm
         #expect(shown.name == "lease_over" && shown.todo == own.todo)
         #expect(shown.summary == own.summary.map { "s1: \($0)" })
     }

@@ -56,9 +56,9 @@ import Testing
             StoreCauses(snapshot: cluster(replicas: "ab", failed: failed), status: status).ofNode?
                 .alarm.summary
         }
-        (status.stalledFor, status.awaited) = (20, [NodeID(name: "b")])
+        (status.stalledFor, status.awaited) = (.milliseconds(20), [NodeID(name: "b")])
         #expect(summary() == nil)
-        status.stalledFor = 5_000
+        status.stalledFor = .seconds(5)
         #expect(summary() == "The store waits for b: slow or failing disk, or no link.")
         #expect(summary(failed: "b") == nil)
         status.awaited = [NodeID(name: "c")]

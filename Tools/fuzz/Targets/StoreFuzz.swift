@@ -18,9 +18,9 @@ enum StoreFuzz {
     private static func relay(_ bytes: [UInt8]) {
         let peer = ServerInstance(id: NodeID(rawValue: 2), instance: 1)
         var node = StoreNode(ServerInstance(id: NodeID(rawValue: 1), instance: 1), stamp: 1)
-        node.linkUp(.local, to: peer, now: 0)
+        node.linkUp(.local, to: peer, now: .origin)
         node.receive(
-            FrameBatch(view: 0, frames: [.relayed(peer: peer.id, bytes)]), on: .local, now: 0)
+            FrameBatch(view: 0, frames: [.relayed(peer: peer.id, bytes)]), on: .local, now: .origin)
     }
 
     private static func roundTrip<Frame: BatchedFrame>(_: Frame.Type, _ bytes: [UInt8]) {

@@ -55,22 +55,7 @@ struct ScenarioCommand {
         let range = first..<first + seeds
         switch scenario {
         case .kill, .killMachine, .killLink:
-            var total = Kill(nodes: 3, trials: 0, seed: first)
-            for seed in range {
-                let kill = Kill(
-                    nodes: count, trials: 20, seed: seed, isMachineUp: scenario != .killMachine,
-                    links: scenario == .killLink)
-                total.suspected.add(kill.suspected)
-                total.failed.add(kill.failed)
-                total.view.add(kill.view)
-                total.falseDeaths += kill.falseDeaths
-                total.violation = total.violation ?? kill.violation
-            }
-            report("nodes=\(count) until=suspected", total.suspected.line, nil)
-            report("nodes=\(count) until=failed", total.failed.line, nil)
-            report(
-                "nodes=\(count) until=view", "\(total.view.line) false_deaths=\(total.falseDeaths)",
-                total.violation)
+            measureKills(scenario, nodes: count)
         case .start:
             for loss in [0, 0.3] {
                 var statistics = Measurements()
@@ -102,23 +87,7 @@ struct ScenarioCommand {
                 endurance(Endurance.pauses(nodes: count, rounds: 50, seed: seed), count, seed)
             }
         case .split:
-            let lengths = hours.map { [Duration.seconds($0 * 3_600)] }
-            for length in lengths ?? [.seconds(30), .seconds(3_600)] {
-                var detected = Measurements()
-                var healed = Measurements()
-                var agreed = Measurements()
-                for seed in range {
-                    let split = Split(nodes: count, length: length, seed: seed)
-                    detected.add(split.detected ?? .seconds(60))
-                    healed.add(split.healed ?? .seconds(120))
-                    agreed.add(split.agreed ?? .seconds(180))
-                    if let violation = split.violation { report("", "", violation) }
-                }
-                let what = "nodes=\(count) length=\(length)"
-                report("\(what) until=detected", detected.line, nil)
-                report("\(what) until=healed", healed.line, nil)
-                report("\(what) until=one_view", agreed.line, nil)
-            }
+            measureSplits(nodes: count)
         case .regions:
             for time in roundTrip.map({ [$0] }) ?? [.milliseconds(100), .milliseconds(250)] {
                 for copies in NodeLocation.Copies.allCases {
@@ -143,6 +112,45 @@ struct ScenarioCommand {
                 processor_ms_a_minute=\(Int(traffic.processor * 1_000)) \
                 \(heap.joined(separator: " "))
                 """, nil)
+        }
+    }
+
+    private mutating func measureKills(_ scenario: Scenario, nodes count: Int) {
+        var total = Kill(nodes: 3, trials: 0, seed: first)
+        for seed in first..<first + seeds {
+            let kill = Kill(
+                nodes: count, trials: 20, seed: seed, isMachineUp: scenario != .killMachine,
+                links: scenario == .killLink)
+            total.suspected.add(kill.suspected)
+            total.failed.add(kill.failed)
+            total.view.add(kill.view)
+            total.falseDeaths += kill.falseDeaths
+            total.violation = total.violation ?? kill.violation
+        }
+        report("nodes=\(count) until=suspected", total.suspected.line, nil)
+        report("nodes=\(count) until=failed", total.failed.line, nil)
+        report(
+            "nodes=\(count) until=view", "\(total.view.line) false_deaths=\(total.falseDeaths)",
+            total.violation)
+    }
+
+    private mutating func measureSplits(nodes count: Int) {
+        let lengths = hours.map { [Duration.seconds($0 * 3_600)] }
+        for length in lengths ?? [.seconds(30), .seconds(3_600)] {
+            var detected = Measurements()
+            var healed = Measurements()
+            var agreed = Measurements()
+            for seed in first..<first + seeds {
+                let split = Split(nodes: count, length: length, seed: seed)
+                detected.add(split.detected ?? .seconds(60))
+                healed.add(split.healed ?? .seconds(120))
+                agreed.add(split.agreed ?? .seconds(180))
+                if let violation = split.violation { report("", "", violation) }
+            }
+            let what = "nodes=\(count) length=\(length)"
+            report("\(what) until=detected", detected.line, nil)
+            report("\(what) until=healed", healed.line, nil)
+            report("\(what) until=one_view", agreed.line, nil)
         }
     }
 

@@ -1,6 +1,6 @@
 /// A point in real time, in milliseconds since 1970-01-01 UTC without leap seconds. The scaler uses
 /// real time because schedules and daily patterns depend on it.
-package struct Moment: Hashable, Comparable, Sendable {
+package struct Moment: InstantProtocol {
     package var milliseconds: Int64
 
     package init(milliseconds: Int64) {
@@ -17,6 +17,9 @@ package struct Moment: Hashable, Comparable, Sendable {
     package static func < (one: Moment, other: Moment) -> Bool {
         one.milliseconds < other.milliseconds
     }
+
+    package func advanced(by duration: Duration) -> Moment { self + duration }
+    package func duration(to other: Moment) -> Duration { other - self }
 
     package static func - (later: Moment, earlier: Moment) -> Duration {
         .milliseconds(later.milliseconds - earlier.milliseconds)

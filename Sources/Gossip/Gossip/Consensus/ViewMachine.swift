@@ -3,7 +3,8 @@ public import Core
 /// One node's part in the agreement on views: it learns views, votes on them and proposes them.
 ///
 /// The voters of view n decide view n + 1 by single-decree Paxos. The nodes that found the cluster
-/// decide the first view. `ViewRules` has what must be true of a view.
+/// decide the first view. `ViewRules` has what must be true of a view. Two things lie outside Paxos and
+/// have their own types: `Recovery` after the loss of a majority, and requested `StoreChanges`.
 ///
 /// The machine does no I/O. `handle` takes an event and returns the effects for the shell to carry
 /// out. The shell must send a `tick` at `nextDeadline`.
@@ -38,43 +39,43 @@ public struct ViewMachine: Sendable {
         var deadline = Instant.never
     }
 
-    let configuration: Configuration
-    let disk: UInt64
-    var evidence: Evidence
-    var effects: [ViewEffect] = []
+    private let configuration: Configuration
+    private let disk: UInt64
+    private(set) var evidence: Evidence
+    private var effects: [ViewEffect] = []
     /// When the next `tick` is due.
     public private(set) var nextDeadline = Instant.never
 
     // Learning
     /// The newest view that this node knows. It may not be on disk yet.
-    var view: View?
+    private(set) var view: View?
     /// The view that is in force on this node.
-    public internal(set) var installed: View?
-    var search: ClusterSearch
-    var viewGossip = ViewGossip()
-    var writes = PendingWrites()
+    public private(set) var installed: View?
+    private var search: ClusterSearch
+    private var viewGossip = ViewGossip()
+    private(set) var writes = PendingWrites()
 
     // Voting
-    var voter: Voter
-    var confirmations = ViewConfirmations(areAwaited: false)
+    private var voter: Voter
+    private var confirmations = ViewConfirmations(areAwaited: false)
     /// Whether this node may become or remain a voter.
-    var isOffering = true
-    public internal(set) var seesMajority = false
+    private var isOffering = true
+    public private(set) var seesMajority = false
 
     // Proposing
-    var plan = CachedPlan()
-    var schedule = ProposalSchedule()
-    var proposer: Proposer?
+    private(set) var plan = CachedPlan()
+    private var schedule = ProposalSchedule()
+    private(set) var proposer: Proposer?
 
-    var recovery: RecoveryState
-    var storeChanges = PendingStoreChanges()
+    private(set) var recovery: Recovery
+    private var storeChanges = StoreChanges()
 
     /// - Parameter stored: the record from the state directory. If there was no readable record, a
     ///   new one with a random disk id.
     public init(_ configuration: Configuration, stored: Promises, now: Instant) {
         self.configuration = configuration
         disk = stored.disk
-        recovery = RecoveryState(stalledSince: now)
+        recovery = Recovery(now: now)
         let singleNode =
             configuration.hasSeeds ? SingleNodeState(stored, of: configuration.id) : nil
         search = ClusterSearch(singleNode: singleNode, duration: configuration.timing.clusterSearch)
@@ -125,11 +126,13 @@ public struct ViewMachine: Sendable {
 
     /// After its disk has failed, the node sends nothing that would bind it, and follows the other
     /// nodes' views like a node without a state directory.
-    var isVotingDisabled: Bool { writes.hasFailed }
-    var voterID: VoterID { VoterID(node: configuration.id, disk: disk) }
+    private var isVotingDisabled: Bool { writes.hasFailed }
+    private var voterID: VoterID { VoterID(node: configuration.id, disk: disk) }
     var number: UInt64 { view?.number ?? 0 }
     var lineage: UInt64 { view?.lineage ?? UInt64(configuration.founders) }
-    var timing: ViewTiming { configuration.timing }
+    private var timing: ViewTiming { configuration.timing }
+
+    // MARK: Events
 
     public mutating func handle(
         _ event: ViewEvent, now: Instant, using generator: inout some RandomNumberGenerator
@@ -141,6 +144,26 @@ public struct ViewMachine: Sendable {
             writes.resetClock()
             nextDeadline = now
         }
+        guard apply(event, now: now, using: &generator) else { return [] }
+        guard !recovery.isFenced else {
+            nextDeadline = .never
+            return effects
+        }
+        if now >= search.deadline { resumeSingleNodeCluster(now: now) }
+        if now >= writes.installDeadline, let view { install(view) }
+        runDueActions(now: now, using: &generator)
+        writes.startClock(now: now)
+        nextDeadline = min(
+            plan.deadline, schedule.deadline, proposer?.resendDeadline ?? .never,
+            viewGossip.deadline, confirmations.deadline,
+            writes.installDeadline, search.deadline, recovery.deadline, storeChanges.deadline)
+        return effects
+    }
+
+    /// Returns false for an event that changes nothing. That is the most frequent one.
+    private mutating func apply(
+        _ event: ViewEvent, now: Instant, using generator: inout some RandomNumberGenerator
+    ) -> Bool {
         switch event {
         case .start:
             viewGossip.deadline = now
@@ -160,7 +183,7 @@ public struct ViewMachine: Sendable {
             }
         case .confirmAlive(let id):
             evidence.confirmAlive(id, now: now)
-            if evidence.isPresent(id) { return [] }
+            if evidence.isPresent(id) { return false }
             plan.isStale = true
         case .refused(let id):
             evidence.refused(id, now: now)
@@ -180,7 +203,8 @@ public struct ViewMachine: Sendable {
         case .recover(let lost):
             startRecovery(without: lost, now: now, using: &generator)
         case .replicas(let request):
-            submit(request, now: now)
+            guard let node = standpoint(now: now) else { break }
+            report(storeChanges.request(request, at: node))
         case .fence(let request):
             for id in electors { reply(.fence(request), id, now, &generator) }
         case .message(let message, let source):
@@ -199,19 +223,7 @@ public struct ViewMachine: Sendable {
         case .persistFailed:
             disableVoting()
         }
-        guard !recovery.isFenced else {
-            nextDeadline = .never
-            return effects
-        }
-        if now >= search.deadline { resumeSingleNodeCluster(now: now) }
-        if now >= writes.installDeadline, let view { install(view) }
-        runDueActions(now: now, using: &generator)
-        writes.startClock(now: now)
-        nextDeadline = min(
-            plan.deadline, schedule.deadline, proposer?.resendDeadline ?? .never,
-            viewGossip.deadline, confirmations.deadline,
-            writes.installDeadline, search.deadline, recovery.deadline, storeChanges.deadline)
-        return effects
+        return true
     }
 
     /// Carries out everything that is due at `now`.
@@ -275,14 +287,18 @@ public struct ViewMachine: Sendable {
         }
     }
 
-    mutating func send(_ body: ViewMessage.Body, to target: NodeID) {
+    private mutating func send(_ body: ViewMessage.Body, to target: NodeID) {
         effects.append(.send(ViewMessage(lineage: lineage, body), to: target))
+    }
+
+    private mutating func sendToOthers(_ body: ViewMessage.Body, among ids: [NodeID]) {
+        for id in ids where id != configuration.id { send(body, to: id) }
     }
 
     // MARK: Writing to disk
 
     /// Writes the current state to disk, and carries out `action` once it is there.
-    mutating func write(then action: PendingWrites.Action) {
+    private mutating func write(then action: PendingWrites.Action) {
         guard !isVotingDisabled else {
             if case .install(let view) = action { install(view) }
             return
@@ -298,7 +314,7 @@ public struct ViewMachine: Sendable {
 
     /// As above, but carries out `action` at once if the same record is on disk already. This
     /// happens when an answer is repeated.
-    mutating func write(
+    private mutating func write(
         then action: PendingWrites.Action, now: Instant,
         using generator: inout some RandomNumberGenerator
     ) {
@@ -332,20 +348,596 @@ public struct ViewMachine: Sendable {
         if !isVotingDisabled { effects.append(.votingDisabled) }
         for entry in writes.fail() { write(then: entry.action) }
     }
-}
 
-/// Decides when a node sends its view number to other nodes, which reply if they have a newer view.
-struct ViewGossip: Sendable {
-    /// When the number is sent to a random member next.
-    var deadline = Instant.never
-    private var lastRequest: (number: UInt64, at: Instant) = (0, .origin)
+    // MARK: Learning agreed views and passing them on
 
-    /// Allows one request per `interval` for each view number.
-    mutating func mayRequest(_ number: UInt64, interval: Duration, now: Instant) -> Bool {
-        guard number > lastRequest.number || now >= lastRequest.at.advanced(by: interval) else {
+    /// Adopts an agreed view if it is newer and belongs to the same cluster.
+    private mutating func learn(_ newer: View, now: Instant) {
+        guard ViewRules.mayReplace(view, by: newer) else { return }
+        adopt(newer, now: now)
+    }
+
+    /// Replaces the current view by `newer` without checking number or lineage.
+    private mutating func adopt(_ newer: View, now: Instant) {
+        // Only the view that removes this node from the voters must be confirmed: the voters that
+        // decide a later view have that one on disk. Before the first view, all founders are
+        // voters.
+        let wasVoter = isVoter || view == nil && configuration.founders > 0
+        if view == nil { evidence.recordFounding(now: now) }
+        search.end()
+        view = newer
+        confirmations = ViewConfirmations(areAwaited: wasVoter && !isVoter)
+        voter = Voter(number: newer.number + 1)
+        proposer = nil
+        recovery.viewLearned(now: now)
+        if let answer = storeChanges.end(with: newer, evidence: evidence) {
+            effects.append(.recovery(answer))
+        }
+        schedule.restart(now: now)
+        expectServers(now: now)
+        // It is useless to wait for a disk that takes longer than the limit.
+        let wait = writes.writeTime > timing.diskWaitMax ? .zero : timing.diskWaitMax
+        writes.installDeadline = min(writes.installDeadline, now.advanced(by: wait))
+        write(then: .install(newer))
+    }
+
+    /// Puts a view in force. This normally happens once the view is on disk, so that no crash takes
+    /// the node back to an older one. After `ViewTiming.diskWaitMax` it happens without the disk,
+    /// since rooms wait for the slowest node.
+    private mutating func install(_ view: View) {
+        if view.number == number { writes.installDeadline = .never }
+        guard view.number > (installed?.number ?? 0) else { return }
+        installed = view
+        effects.append(.install(view))
+    }
+
+    private mutating func expectServers(now: Instant) {
+        evidence.expect(view?.nodes ?? [], now: now)
+        if let view { evidence.departed.observe(view, wait: timing.departure, now: now) }
+        plan.isStale = true
+    }
+
+    /// Continues the stored single-node cluster.
+    ///
+    /// This happens when no other cluster's view arrived in time. It also happens when another node
+    /// has a view of the same cluster: view numbers that were decided already must not be decided
+    /// again.
+    private mutating func resumeSingleNodeCluster(now: Instant) {
+        guard let singleNode = search.singleNode else { return }
+        search.end()
+        view = singleNode.view
+        voter = singleNode.voter
+        writes.storedNumber = singleNode.view.number
+        install(singleNode.view)
+        expectServers(now: now)
+    }
+
+    /// Founds the cluster again if it can't ever choose a view without the ended servers, and no
+    /// other member is present. This applies to a cluster of this node and launched servers only:
+    /// in a view that release 0.1.0 stored, launched servers can be the majority of the voters.
+    ///
+    /// The new view gets a lineage of its own. If another node still has a later view of the old
+    /// cluster, the two clusters stay separate, and no room runs in both.
+    private mutating func refound(
+        without ended: Set<NodeID>, now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        guard let view, !isVotingDisabled, configuration.founders == 1,
+            evidence.presentIDs == [configuration.id], !view.voters.isQuorum({ $0 == voterID }),
+            view.voters.members.allSatisfy({ $0 == voterID || ended.contains($0.node) })
+        else { return }
+        let planned = ViewPlan(evidence: evidence, now: now).next(after: view) ?? view
+        effects.append(.refounded(after: view.number))
+        adopt(
+            View(
+                number: view.number + 1,
+                lineage: .random(in: GossipLimits.lineageMin...(.max), using: &generator),
+                servers: planned.servers, voters: Voters([voterID]), store: planned.store),
+            now: now)
+    }
+
+    /// Sends the number of this node's view to a random member. The receiver takes it as
+    /// confirmation that this node has the view on disk.
+    private mutating func gossip(
+        now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        viewGossip.deadline = now.advanced(by: view == nil ? timing.gossipJoining : timing.gossip)
+        reportEndedServers()
+        guard !isVotingDisabled else { return }
+        let others = evidence.presentIDs.filter { $0 != configuration.id }
+        if let target = others.randomElement(using: &generator) {
+            send(.have(writes.storedNumber), to: target)
+        }
+    }
+
+    /// While this node is draining, sends the view that removed its vote to the voters of that
+    /// view, until a quorum has it on disk.
+    private mutating func passOnLastView(now: Instant) {
+        confirmations.deadline = .never
+        guard confirmations.areAwaited, let view else { return }
+        let unconfirmed = view.voters.members.map(\.node).filter { !confirmations.hasConfirmed($0) }
+        guard !view.voters.isQuorum({ confirmations.hasConfirmed($0.node) }) else {
+            confirmations.areAwaited = false
+            return
+        }
+        guard evidence.member(configuration.id)?.metadata.state == .draining else { return }
+        requestConfirmation(unconfirmed, now: now)
+        confirmations.deadline = confirmations.nextRequest
+    }
+
+    /// Sends the current view to these nodes. Each of them replies once it has the view on disk.
+    private mutating func requestConfirmation(_ ids: [NodeID], now: Instant) {
+        guard let view, confirmations.startRequest(timing: timing, now: now) else { return }
+        sendToOthers(.chosen(view), among: ids)
+    }
+
+    // MARK: Planning and proposing the next view
+
+    /// All nodes that may receive requests about the next view.
+    private var electors: [NodeID] {
+        view.map { $0.voters.members.map(\.node) } ?? evidence.presentIDs
+    }
+
+    private mutating func makePlan(
+        now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        plan.isStale = false
+        let planning = ViewPlan(evidence: evidence, now: now)
+        updateOffer(now: now)
+        guard let view else {
+            let isEnough = evidence.present.count >= configuration.founders
+            plan.view =
+                configuration.founders > 0 && isEnough && search.singleNode == nil
+                ? planning.founding(
+                    lineage: .random(in: GossipLimits.lineageMin...(.max), using: &generator))
+                : nil
+            plan.deadline = .never
+            return
+        }
+        if let own = evidence.member(configuration.id), let listed = view.instance(of: own.id),
+            listed > own.incarnation.instance
+        {
+            effects.append(.adoptNewerInstance(listed))
+        }
+        plan.deadline = planning.deadline(for: view)
+        plan.change = storeChanges.toPropose.flatMap {
+            ReplicaPlan(view: view, evidence: evidence, now: now).permits($0) ? $0 : nil
+        }
+        plan.view =
+            isVoter && !isVotingDisabled ? planning.next(after: view, with: plan.change) : nil
+        if let planned = plan.view, !mayPropose(planned.voters, after: view.voters) {
+            plan.view = keepingVoters(of: planned, after: view)
+        }
+        // A server that this node proposed to remove is present again, so the proposal is
+        // withdrawn. In the second phase it has to continue, because other voters may have accepted
+        // it already. The same applies to a recovery of the store that has timed out.
+        if let proposer, case .preparing(let intended, _, _) = proposer.phase,
+            proposer.change != nil && plan.change == nil
+                || !ViewRules.voterAgrees(
+                    to: intended, after: view, with: proposer.change, evidence: evidence, now: now)
+        {
+            giveUp(now: now, using: &generator)
+        }
+    }
+
+    /// Whether this node may propose a change of the voters.
+    ///
+    /// A plan that was made without a quorum is out of date when it is chosen, because some of the
+    /// missing voters have returned by then.
+    ///
+    /// After one voter has failed, another may have failed unnoticed. If that one got the casting
+    /// vote, the others would be no quorum. So only the voter that gets it proposes this step.
+    private func mayPropose(_ next: Voters, after voters: Voters) -> Bool {
+        let stop = PlannedStop(evidence: evidence)
+        guard voters.isQuorum(stop.canVote) else { return false }
+        guard let casting = next.casting, casting != voters.casting, casting != configuration.id
+        else { return true }
+        return voters.members.allSatisfy {
+            stop.canVote($0) || evidence.member($0.node)?.status == .left
+        }
+    }
+
+    /// The plan with the voters of `view`. Nil if nothing else changes or was requested.
+    private func keepingVoters(of plan: View, after view: View) -> View? {
+        guard plan.servers != view.servers || plan.store != view.store || self.plan.change != nil
+        else { return nil }
+        return View(
+            number: plan.number, lineage: plan.lineage, servers: plan.servers,
+            voters: view.voters, store: plan.store)
+    }
+
+    private mutating func propose(
+        now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        schedule.deadline = .never
+        guard let planned = plan.view, !isVotingDisabled, proposer == nil else {
+            if plan.view == nil { schedule.cancel() }
+            return
+        }
+        let due = schedule.dueTime(delay: delay(of: planned), now: now)
+        // Another proposer waits for this node's disk. The end of the write is the next event.
+        guard !writes.holdsAnswer(about: planned.number) else { return }
+        guard now >= due, !writes.isFull else {
+            schedule.deadline = max(due, now.advanced(by: .milliseconds(1)))
+            return
+        }
+        guard let proposed = confirmedPart(planned, now: now) else {
+            schedule.deadline = confirmations.nextRequest
+            return
+        }
+        let round = schedule.nextRound(after: voter.promised)
+        let electorate =
+            view.map { Electorate.voters($0.voters) } ?? .founders(count: configuration.founders)
+        proposer = Proposer(
+            ballot: Ballot(round: round, proposer: configuration.id),
+            electorate: electorate, view: proposed, change: plan.change)
+        sendRequestToAll(now: now, using: &generator)
+    }
+
+    /// The part of the plan that can be proposed now. A new voter that has not confirmed the
+    /// current view yet is left out. Returns nil if nothing else would change.
+    private mutating func confirmedPart(_ plan: View, now: Instant) -> View? {
+        guard let view, let newcomer = unconfirmedVoter(of: plan, now: now) else { return plan }
+        requestConfirmation([newcomer], now: now)
+        return keepingVoters(of: plan, after: view)
+    }
+
+    /// The node that would become a voter by this plan, if it has not confirmed recently that it is
+    /// running and has the current view.
+    private mutating func unconfirmedVoter(of plan: View, now: Instant) -> NodeID? {
+        guard let view else { return nil }
+        let newcomer = plan.voters.members.first { !view.voters.contains($0) }
+        guard let newcomer, newcomer.node != configuration.id else { return nil }
+        return confirmations.hasConfirmedRecently(newcomer.node, within: timing.silence, now: now)
+            ? nil : newcomer.node
+    }
+
+    /// How long this node waits before it proposes: the present voter with the lowest id goes
+    /// first.
+    private func delay(of plan: View) -> Duration {
+        let rank = electors.count { evidence.isPresent($0) && $0 < configuration.id }
+        // Both lists are in ascending order of id.
+        var planned = plan.servers[...]
+        let removes =
+            view?.servers.contains { server in
+                planned = planned.drop { $0.id < server.id }
+                return planned.first?.id != server.id
+            } ?? (configuration.founders == 1)
+        // While the set of voters is being changed step by step, the loss of a single voter may
+        // prevent every further change. So these views are proposed without delay.
+        let isUrgent = removes || view.map { $0.voters != plan.voters } ?? false
+        // Commits wait for a change of the replicas.
+        let isAwaited =
+            self.plan.change != nil
+            || view.map { $0.store?.replicas != plan.store?.replicas } ?? false
+        return timing.stagger * rank + (isUrgent || isAwaited ? .zero : timing.batching)
+    }
+
+    /// Sends the current request to these voters. While a cluster is being founded, the list of
+    /// voters grows as more nodes join.
+    private mutating func sendRequest(
+        to voters: [NodeID], now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        guard let request = proposer?.request else { return }
+        let deadline = now.advanced(by: timing.resend)
+        proposer?.resendDeadline = deadline
+        for id in voters {
+            if id == configuration.id {
+                deliver(request, from: id, now: now, using: &generator)
+            } else {
+                send(request, to: id)
+            }
+        }
+    }
+
+    /// The other voters receive the request first. The fastest quorum may then not have to wait for
+    /// this node's own disk.
+    private mutating func sendRequestToAll(
+        now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        let others = electors.filter { $0 != configuration.id }
+        sendRequest(to: others + [configuration.id], now: now, using: &generator)
+    }
+
+    /// Repeats the current request to a voter that had an older view and so could not answer it.
+    private mutating func resendRequest(_ voter: NodeID) {
+        guard let proposer, electors.contains(voter), !proposer.answered.contains(voter) else {
+            return
+        }
+        send(proposer.request, to: voter)
+    }
+
+    /// Continues after an answer to this node's proposal.
+    private mutating func conclude(
+        _ outcome: Proposer.Outcome?, now: Instant,
+        using generator: inout some RandomNumberGenerator
+    ) {
+        switch outcome {
+        case nil, .waiting:
+            break
+        case .promised:
+            sendRequestToAll(now: now, using: &generator)
+        case .chosen(let chosen):
+            learn(chosen, now: now)
+            sendToOthers(.chosen(chosen), among: evidence.presentIDs)
+        case .lost:
+            giveUp(now: now, using: &generator)
+        case .rejected:
+            giveUp(now: now, using: &generator)
+            schedule.recordRejection(timing: timing, now: now)
+        }
+    }
+
+    private mutating func giveUp(
+        now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        proposer = nil
+        schedule.backOff(timing: timing, now: now, using: &generator)
+    }
+
+    // MARK: Voting
+
+    /// Handles a Paxos message from another node, or from this node to itself.
+    private mutating func deliver(
+        _ body: ViewMessage.Body, from source: NodeID, now: Instant,
+        using generator: inout some RandomNumberGenerator
+    ) {
+        switch body {
+        case .have, .chosen:
+            return
+        case .recover(let lineage, let former, let absent):
+            let agrees =
+                if let node = standpoint(now: now) {
+                    recovery.agree(to: lineage, after: former, absent: absent, at: node) == nil
+                } else { false }
+            send(.recoveryAnswer(lineage: lineage, agrees: agrees), to: source)
+        case .recoveryAnswer(let lineage, let agrees):
+            report(recovery.recordAnswer(to: lineage, agrees: agrees, from: source, now: now))
+        case .change(let change):
+            receive(change, from: source, now: now)
+        case .ended(let servers):
+            evidence.departed.recordEnded(servers)
+            plan.isStale = true
+        case .fence(let request):
+            guard request.view == number else { return }
+            evidence.fenceRequest = request
+            plan.isStale = true
+        case .prepare(let ballot, let intended):
+            guard mayVote(intended.number, from: source) else { return }
+            prepare(ballot, intended, from: source, now: now, using: &generator)
+        case .prepareChange(let ballot, let intended, let change):
+            guard mayVote(intended.number, from: source) else { return }
+            prepare(ballot, intended, with: change, from: source, now: now, using: &generator)
+        case .accept(let ballot, let proposed):
+            guard mayVote(proposed.number, from: source) else { return }
+            accept(ballot, proposed, from: source, now: now, using: &generator)
+        case .promise(let number, let ballot, let accepted):
+            guard answersProposal(number, ballot, from: source) else { return }
+            conclude(proposer?.promise(accepted, from: source), now: now, using: &generator)
+        case .accepted(let number, let ballot):
+            guard answersProposal(number, ballot, from: source) else { return }
+            conclude(proposer?.acceptance(from: source), now: now, using: &generator)
+        case .outbid(let number, let ballot, let higher):
+            guard answersProposal(number, ballot, from: source) else { return }
+            schedule.observe(higher)
+            conclude(.lost, now: now, using: &generator)
+        case .disagree(let number, let ballot):
+            guard answersProposal(number, ballot, from: source) else { return }
+            effects.append(.opposed(number: number, by: source))
+            let electors = electors
+            let outcome = proposer?.disagreement(from: source, of: electors)
+            if outcome == .waiting {
+                proposer?.resendSooner(timing: configuration.timing, now: now)
+            }
+            conclude(outcome, now: now, using: &generator)
+        }
+    }
+
+    /// Whether this node may vote on a view of the proposed number. If one of the two nodes has an
+    /// older view, this method also sends or requests the newer one.
+    private mutating func mayVote(_ proposed: UInt64, from source: NodeID) -> Bool {
+        if let view, proposed <= number {
+            send(.chosen(view), to: source)
             return false
         }
-        lastRequest = (number, now)
-        return true
+        if proposed > number + 1 {
+            send(.have(writes.storedNumber), to: source)
+            return false
+        }
+        guard !isVotingDisabled, search.singleNode == nil, !writes.isFull
+        else { return false }
+        guard let view else { return configuration.founders > 0 }
+        return view.voters.contains(voterID) && view.voters.contains(source)
+    }
+
+    private func answersProposal(_ proposed: UInt64, _ ballot: Ballot, from source: NodeID) -> Bool
+    {
+        proposed == number + 1 && proposer?.ballot == ballot
+            && (view?.voters.contains(source) ?? true)
+    }
+
+    private mutating func prepare(
+        _ ballot: Ballot, _ intended: View, with change: StoreChange? = nil, from source: NodeID,
+        now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        let agrees =
+            source == configuration.id
+            || (view.map {
+                ViewRules.voterAgrees(
+                    to: intended, after: $0, with: change, evidence: evidence, now: now)
+            } ?? true)
+        switch voter.prepare(ballot, agrees: agrees) {
+        case .promise(let accepted):
+            yield(to: source, now: now)
+            write(
+                then: .send(
+                    .promise(number: voter.number, ballot, accepted: accepted), to: source),
+                now: now, using: &generator)
+        case .outbid(let higher):
+            reply(.outbid(number: voter.number, ballot, by: higher), source, now, &generator)
+        case .disagree:
+            reply(.disagree(number: voter.number, ballot), source, now, &generator)
+        case .accepted:
+            break
+        }
+    }
+
+    private mutating func accept(
+        _ ballot: Ballot, _ proposed: View, from source: NodeID, now: Instant,
+        using generator: inout some RandomNumberGenerator
+    ) {
+        switch voter.accept(ballot, proposed) {
+        case .accepted:
+            yield(to: source, now: now)
+            write(
+                then: .send(.accepted(number: voter.number, ballot), to: source),
+                now: now, using: &generator)
+        case .outbid(let higher):
+            reply(.outbid(number: voter.number, ballot, by: higher), source, now, &generator)
+        case .promise, .disagree:
+            break
+        }
+    }
+
+    /// Delays this node's own proposals, so that another proposer has time to finish. The other
+    /// voters' disks may be as slow as this one.
+    private mutating func yield(to source: NodeID, now: Instant) {
+        schedule.observe(voter.promised)
+        if source != configuration.id {
+            schedule.postpone(until: now.advanced(by: timing.stagger + writes.writeTime))
+        }
+    }
+
+    private mutating func reply(
+        _ body: ViewMessage.Body, _ target: NodeID, _ now: Instant,
+        _ generator: inout some RandomNumberGenerator
+    ) {
+        if target == configuration.id {
+            deliver(body, from: target, now: now, using: &generator)
+        } else {
+            send(body, to: target)
+        }
+    }
+
+    /// A server that a scaler launched decides itself whether it offers its vote, instead of leaving
+    /// that to the voters. So all nodes see the same candidates, even if they run different versions.
+    private mutating func updateOffer(now: Instant) {
+        guard configuration.isLaunched, let view else { return }
+        let isNeeded = VoterSelection(evidence: evidence, now: now).needsLaunchedVoter(
+            configuration.id, in: view)
+        guard isNeeded != isOffering else { return }
+        isOffering = isNeeded
+        effects.append(.offer(disk: offeredDisk))
+    }
+
+    private mutating func updateMajority(now: Instant) {
+        let sees = standpoint(now: now).map { $0.view.voters.isQuorum($0.isReachable) } ?? false
+        guard sees != seesMajority else { return }
+        seesMajority = sees
+        recovery.majorityChanged(now: now)
+        effects.append(.majority(sees))
+    }
+
+    // MARK: Recovery
+
+    /// Nil before the first view.
+    private func standpoint(now: Instant) -> Standpoint? {
+        guard let view else { return nil }
+        return Standpoint(
+            configuration: configuration, voterID: voterID, view: view, evidence: evidence,
+            seesMajority: seesMajority, canVote: !isVotingDisabled, now: now)
+    }
+
+    /// Answers the operator who has ordered a recovery.
+    private mutating func report(_ refusal: RecoveryRefusal?) {
+        if let refusal { effects.append(.recovery(.failure(refusal))) }
+    }
+
+    /// With a majority of the voters, only the store can need a recovery.
+    private mutating func startRecovery(
+        without lost: Set<NodeID>, now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        guard let node = standpoint(now: now) else { return report(.noCluster) }
+        let lineage = Lineage.next(after: node.view.lineage, using: &generator)
+        if seesMajority, node.view.store != nil {
+            report(storeChanges.recover(without: lost, at: node))
+        } else {
+            report(recovery.start(lineage, without: lost, at: node))
+        }
+    }
+
+    private mutating func advanceRecovery(now: Instant) {
+        guard recovery.requested != nil, let node = standpoint(now: now) else { return }
+        switch recovery.advance(at: node) {
+        case nil:
+            break
+        case .ask(let survivors, let request):
+            sendToOthers(request, among: survivors)
+        case .fail(let refusal):
+            report(refusal)
+        case .complete(let recovered):
+            follow(recovered, now: now)
+            sendToOthers(.chosen(recovered), among: evidence.presentIDs)
+            effects.append(.recovery(.success(recovered)))
+        }
+    }
+
+    /// Handles a message of another lineage than that of this node's view.
+    private mutating func receiveForeign(_ message: ViewMessage, from source: NodeID, now: Instant)
+    {
+        if Lineage.supersedes(message.lineage, lineage) {
+            guard case .chosen(let recovered) = message.body, recovered.lineage == message.lineage
+            else { return send(.have(writes.storedNumber), to: source) }
+            follow(recovered, now: now)
+        } else if Lineage.supersedes(lineage, message.lineage) {
+            sendView(to: source, ifSuperseding: message.lineage)
+        } else {
+            effects.append(.foreign(lineage: message.lineage, at: source))
+        }
+    }
+
+    private mutating func sendView(to id: NodeID, ifSuperseding other: UInt64) {
+        guard let view, Lineage.supersedes(view.lineage, other), id != configuration.id else {
+            return
+        }
+        send(.chosen(view), to: id)
+    }
+
+    /// Continues in a recovered cluster, or ends the process if this node has not agreed to it.
+    private mutating func follow(_ recovered: View, now: Instant) {
+        guard recovery.admit(recovered, after: number) else {
+            return effects.append(.fenced(Promises(disk: disk, view: recovered)))
+        }
+        effects.append(.recovered(after: number))
+        adopt(recovered, now: now)
+    }
+
+    // MARK: Changes of the store
+
+    private mutating func receive(_ change: StoreChange, from source: NodeID, now: Instant) {
+        guard let node = standpoint(now: now), node.view.store != nil else { return }
+        if change.view < number { return send(.chosen(node.view), to: source) }
+        if change.view > number { return send(.have(writes.storedNumber), to: source) }
+        if storeChanges.receive(change, from: source, at: node) { plan.isStale = true }
+    }
+
+    private mutating func advanceStoreChanges(now: Instant) {
+        if storeChanges.expire(now: now) { plan.isStale = true }
+        switch storeChanges.advance(timing: configuration.timing, now: now) {
+        case nil:
+            break
+        case .giveUp:
+            report(.unanswered(by: electors))
+        case .ask(let change):
+            sendToOthers(.change(change), among: electors)
+            if isVoter { receive(change, from: configuration.id, now: now) }
+        }
+    }
+
+    /// Sends the voters the departed servers that an operator or a provisioner has declared ended.
+    /// A scaler need not be a voter, and a voter may have missed the broadcast of a dismissal.
+    private mutating func reportEndedServers() {
+        guard let departed = view?.store?.departed else { return }
+        let ended = departed.filter { evidence.isDismissed($0.node, instance: $0.instance) }
+        if !ended.isEmpty { sendToOthers(.ended(ended), among: electors) }
     }
 }

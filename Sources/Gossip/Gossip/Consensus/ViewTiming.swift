@@ -1,3 +1,5 @@
+internal import Core
+
 /// The durations that `ViewMachine` uses.
 public struct ViewTiming: Sendable {
     /// How long a member must have been silent before a view removes it, however gossip found that

@@ -15,16 +15,16 @@ public import Keys
 /// state, and all of them work on one `MembershipState`.
 public struct SWIM: Sendable {
     /// The simulator's checks read this after every step, since a getter may copy the machine.
-    package internal(set) var node: MembershipState
-    var opener: PacketOpener
-    var packetWriter: PacketWriter
-    var detector: FailureDetector
-    var relays = ProbeRelays()
-    var refuter = Refuter()
-    var tableSync: TableSync
-    var nameConflict = NameConflict()
-    var keyManager = KeyManager()
-    var leaving: LeaveAnnouncement?
+    package private(set) var node: MembershipState
+    private(set) var opener: PacketOpener
+    private var packetWriter: PacketWriter
+    private(set) var detector: FailureDetector
+    private var relays = ProbeRelays()
+    private var claims = MemberClaims()
+    private var tableSync: TableSync
+    private(set) var nameConflict = NameConflict()
+    private var keyManager = KeyManager()
+    private var leaving: LeaveAnnouncement?
     /// When `advance` must be called next, unless another input comes first.
     public private(set) var nextDeadline = Instant.never
 
@@ -87,7 +87,7 @@ public struct SWIM: Sendable {
         }
         detector.stepProbes(node: &node)
         if now >= detector.nextPeriod {
-            refuter.continueRevival(node: &node)
+            claims.refuter.continueRevival(node: &node)
             detector.startPeriod(node: &node)
         }
         detector.isolation.updateIsolation(node: &node)
@@ -225,7 +225,7 @@ public struct SWIM: Sendable {
         begin(now)
         defer { end() }
         guard let member = node.table[id]?.member, member.status == .failed else { return }
-        applyLeft(id, member.incarnation)
+        claims.applyLeft(id, member.incarnation, detector: &detector, node: &node)
     }
 
     /// Announces to every present member that this node leaves, and repeats it until each has
@@ -240,7 +240,7 @@ public struct SWIM: Sendable {
             entry.member.status = .left
         }
         detector.cancelProbes()
-        refuter.cancelRevival()
+        claims.refuter.cancelRevival()
         node.spread(.member(node.id))
         leaving = LeaveAnnouncement(now: now, node: &node)
         leaving?.step(node: &node)
@@ -304,7 +304,7 @@ public struct SWIM: Sendable {
     // MARK: Before and after every input
 
     /// Sets the current time, and detects that the process was suspended for a while.
-    mutating func begin(_ time: Instant) {
+    private mutating func begin(_ time: Instant) {
         guard time > node.now else { return }
         // Several inputs may come before the timers run, and must not count one pause again.
         let late = max(nextDeadline, node.now).duration(to: time)
@@ -316,7 +316,7 @@ public struct SWIM: Sendable {
     }
 
     /// Computes `nextDeadline`.
-    mutating func end() {
+    private mutating func end() {
         var next = min(node.news.nextRound, node.join.nextAttempt)
         next = min(next, relays.deadline, keyManager.deadline)
         if let leaving {
@@ -325,39 +325,393 @@ public struct SWIM: Sendable {
             nextDeadline = min(next, tableSync.deadline, detector.deadline(node: &node))
         }
     }
-}
 
-/// The settings that `SWIM` gets at its start.
-public struct SWIMConfiguration: Sendable {
-    /// Unique in the cluster, at most `GossipLimits.nameBytesMax` bytes.
-    public var name: String
-    /// The cluster's name. Packets of other clusters are rejected even if they use the same key.
-    public var cluster: String
-    /// The address at which other nodes reach this one.
-    public var address: Address
-    /// This instance of the node: the wall-clock time of its start in microseconds.
-    public var instance: UInt64
-    public var metadata: Metadata
-    public var keyring: Keyring
-    public var timing = Timing()
+    // MARK: Datagrams
 
-    public init(
-        name: String, cluster: String, address: Address, instance: UInt64,
-        metadata: Metadata = Metadata(), keyring: Keyring
+    /// Handles a datagram. It may contain anything.
+    public mutating func receive(_ packet: RawSpan, from address: Address, now: Instant) {
+        begin(now)
+        defer { end() }
+        switch opener.open(
+            packet, from: address, isStream: false, max: GossipLimits.packetBytesMax,
+            detector: &detector, node: &node)
+        {
+        case .dropped:
+            return
+        case .source(let source):
+            process(source)
+        case .unproven(let source, let challenge):
+            // The challenge must not be larger than the packet that it answers, so that forged
+            // sender addresses can't amplify traffic. It has 17 bytes and a varint.
+            guard case .challenge(_, _, let instance) = challenge,
+                source.byteCount >= PacketHeader.overheadBytes + 17 + (instance == 0 ? 1 : 10)
+            else { return }
+            node.enqueue(
+                OutgoingPacket(
+                    to: address, message: challenge, keyID: source.keyID, carriesNews: false))
+        }
+    }
+
+    /// Handles the messages of an opened datagram one after the other.
+    private mutating func process(_ source: PacketSource) {
+        let plain = opener.plain
+        var reader = WireReader(plain.span.bytes)
+        do throws(WireError) {
+            while reader.remaining > 0 {
+                let message = try Message(from: &reader)
+                handle(message, from: source)
+            }
+        } catch {
+            node.counters.packetsUndecodable += 1
+        }
+        keyManager.sendKeysIfPrimaryDiffers(source, node: &node)
+    }
+
+    private mutating func handle(_ message: Message, from source: PacketSource) {
+        if case .challenge(let cookie, let sequence, let knownInstance) = message {
+            handleChallenge(
+                cookie: cookie, sequence: sequence, knownInstance: knownInstance, from: source)
+            return
+        }
+        guard source.isProven else { return }
+        switch message {
+        case .ping(let token, let target, _, let introduces):
+            guard target == nil || target == node.id else { return }
+            answerPing(token, introduces: introduces, source: source)
+        case .ack(let token, let hash):
+            handleAck(token, hash: hash, from: source)
+        case .pingRequest(let token, let target):
+            relays.startRelay(token, target: target, for: source, node: &node)
+        case .relayedAck(let token):
+            handleRelayed(token, isAck: true, from: source)
+        case .nack(let token):
+            handleRelayed(token, isAck: false, from: source)
+        case .record(let member):
+            claims.apply(member, from: source.id, detector: &detector, node: &node)
+        case .suspect(let id, let incarnation, let accuser):
+            claims.applySuspect(
+                id, incarnation, by: accuser, from: source.id, detector: &detector, node: &node)
+        case .failed(let id, let incarnation, let accuser):
+            claims.applyFailed(id, incarnation, by: accuser, detector: &detector, node: &node)
+        case .left(let id, let incarnation):
+            claims.applyLeft(id, incarnation, detector: &detector, node: &node)
+        case .leave(let token, let incarnation):
+            // Without a record, this node could learn of the member later, and have it fail.
+            guard node.table[source.id] != nil else { return }
+            claims.applyLeft(source.id, incarnation, detector: &detector, node: &node)
+            node.enqueue(
+                OutgoingPacket(
+                    to: source.address, message: .leaveAck(token: token), keyID: source.keyID,
+                    carriesNews: false))
+        case .leaveAck(let token):
+            leaving?.handleAck(token, from: source.id, node: &node)
+        case .announcement(let announcement):
+            guard announcement.origin != node.id, let key = node.announcements.add(announcement)
+            else {
+                return
+            }
+            node.spread(.announcement(key))
+            node.emit(.announcement(announcement.bytes, from: announcement.origin))
+        case .message(let bytes):
+            node.emit(.message(bytes, from: source.id))
+        case .digest(let buckets):
+            tableSync.answerDigest(buckets, source: source, node: &node)
+        case .entries(let bitmap, let entries):
+            tableSync.compare(entries, bitmap: bitmap, source: source, node: &node)
+        case .pull(let ids):
+            tableSync.answerPull(ids, source: source, node: &node)
+        case .tableExchangeNeeded:
+            guard node.isTrusted(source) else { return }
+            node.requestTable(from: source.address, target: source.id)
+        case .keys(let keys, let generation):
+            keyManager.handleKeys(keys, generation: generation, from: source, node: &node)
+        case .nameInUse(let address):
+            if nameConflict.isNameLost(by: source, packet: opener.plain, node: &node) {
+                node.emit(.nameTaken(by: address))
+            }
+        case .challenge, .proof, .table, .keyOrder, .keyAnswer:
+            break
+        }
+    }
+
+    /// Sends an ack. It contains further messages only if the sender's address is trusted, so that
+    /// forged addresses can't amplify traffic.
+    private mutating func answerPing(_ token: UInt64, introduces: Bool, source: PacketSource) {
+        // If the packet is not sealed with this node's primary key, the sender may not have that
+        // key. It must not add this node as a member, since it could not open its packets.
+        let isTrusted =
+            node.isTrusted(source)
+            && (node.join.hasJoined || source.keyID == node.keyring.primary.id)
+        var packet = OutgoingPacket(
+            to: source.address, recipient: source.id,
+            message: .ack(token: token, hash: node.table.hash), keyID: source.keyID)
+        if introduces, isTrusted { packet.second = .record(node.own) }
+        packet.carriesNews = isTrusted
+        node.enqueue(packet)
+    }
+
+    private mutating func handleAck(_ token: UInt64, hash: UInt64, from source: PacketSource) {
+        guard let ping = node.outgoing.pings.close(token, from: source.address) else { return }
+        guard ping.target == nil || ping.target == source.id else { return }
+        // The token was sent only to that address, so the sender can receive packets there.
+        node.peers.update(source.id) { $0.proven = source.address }
+        recordAck(from: source.id)
+        if let position = node.table.position(of: source.id) {
+            let sample = ping.at.duration(to: node.now)
+            node.table.annotate(position) { $0.roundTrip.add(sample) }
+        }
+        detector.concludeAlive(source.id)
+        if case .relay(let token) = ping.purpose { relays.forwardAck(token, node: &node) }
+        node.requestWholeRecord(of: source)
+        tableSync.compareHash(hash, with: source, node: &node)
+    }
+
+    private mutating func handleRelayed(_ token: UInt64, isAck: Bool, from source: PacketSource) {
+        guard let target = detector.target(ofProbe: token) else { return }
+        recordAck(from: source.id)
+        if isAck {
+            detector.concludeAlive(target)
+        } else {
+            detector.recordNack(token)
+        }
+    }
+
+    /// Records that a member answered, so other members receive this node's packets.
+    private mutating func recordAck(from id: NodeID) {
+        detector.isolation.recordAck(node: &node)
+        nameConflict.recordAck()
+        claims.refuter.countForRevival(id, node: &node)
+    }
+
+    /// Handles a challenge by a node that does not know this instance. This node answers only if it
+    /// sent the packet that the challenge refers to.
+    private mutating func handleChallenge(
+        cookie: UInt64, sequence: UInt64, knownInstance: UInt64, from source: PacketSource
     ) {
-        precondition(name.utf8.count <= GossipLimits.nameBytesMax, "a name has at most 63 bytes")
-        self.name = name
-        self.cluster = cluster
-        self.address = address
-        self.instance = instance
-        self.metadata = metadata
-        self.keyring = keyring
+        guard let ping = node.outgoing.pings.close(sequence: sequence, from: source.address) else {
+            return
+        }
+        guard knownInstance >= node.table.ownIncarnation.instance else {
+            node.outgoing.cookies.add(cookie, from: source.address, now: node.now)
+            // An ack of the original ping may still arrive, so the new ping has the same purpose.
+            var again = node.ping(
+                source.address, target: ping.target, introduces: ping.target == nil,
+                for: ping.purpose)
+            again.cookie = cookie
+            again.keyID = source.keyID
+            again.carriesNews = source.keyID == node.keyring.primary.id
+            if again.carriesNews { again.second = .record(node.own) }
+            node.enqueue(again)
+            return
+        }
+        // This node's clock was set back. It chooses an instance later than the one that the
+        // cluster remembers.
+        node.adoptInstance(after: knownInstance)
+        node.contact(source.address, target: ping.target)
+    }
+
+    // MARK: Streams that this node opens
+
+    /// Ends a request that failed or received no answer in time.
+    ///
+    /// - Parameter isRefused: whether the other machine reported that no process listens on the
+    ///   port.
+    public mutating func requestFailed(_ id: UInt32, isRefused: Bool, now: Instant) {
+        begin(now)
+        defer { end() }
+        guard let request = node.outgoing.removeRequest(id) else { return }
+        conclude(request, isAlive: false, isRefused: isRefused)
+    }
+
+    public mutating func receive(reply: RawSpan, to id: UInt32, now: Instant) {
+        begin(now)
+        defer { end() }
+        guard let request = node.outgoing.requests.first(where: { $0.id == id }) else { return }
+        let opened = opener.open(
+            reply, from: request.to, isStream: true, max: GossipLimits.frameBytesMax,
+            detector: &detector, node: &node)
+        node.outgoing.requests.removeAll { $0.id == id }
+        guard case .source(let source) = opened else {
+            conclude(request, isAlive: false, isRefused: false)
+            return
+        }
+        let plain = opener.plain
+        var reader = WireReader(plain.span.bytes)
+        do throws(WireError) {
+            let first = try Message(from: &reader)
+            if case .challenge(let cookie, _, let known) = first {
+                answerChallenge(of: request, cookie: cookie, knownInstance: known)
+                return
+            }
+            guard case .ack(request.token, let hash) = first, source.isProven,
+                request.target == nil || request.target == source.id
+            else {
+                conclude(request, isAlive: false, isRefused: false)
+                return
+            }
+            node.peers.update(source.id) { $0.proven = request.to }
+            recordAck(from: source.id)
+            conclude(request, isAlive: true, isRefused: false)
+            while reader.remaining > 0 {
+                handleReplyPart(try Message(from: &reader), inReplyTo: request, from: source)
+            }
+            if request.kind == .table {
+                node.concludeJoin()
+            } else {
+                tableSync.compareHash(hash, with: source, node: &node)
+            }
+        } catch {
+            node.counters.packetsUndecodable += 1
+        }
+    }
+
+    private mutating func handleReplyPart(
+        _ message: Message, inReplyTo request: StreamRequest, from source: PacketSource
+    ) {
+        switch message {
+        case .table(let members) where request.kind == .table:
+            for member in members {
+                claims.apply(member, from: source.id, detector: &detector, node: &node)
+            }
+        case .keyAnswer(request.token, let answer):
+            keyManager.handleAnswer(answer, from: source.id, node: &node)
+        case .keys(let keys, let generation):
+            keyManager.adopt(keys, generation: generation, node: &node)
+        case .suspect(node.id, let incarnation, let accuser):
+            claims.applySuspect(
+                node.id, incarnation, by: accuser, from: source.id, detector: &detector, node: &node
+            )
+        case .failed(node.id, let incarnation, let accuser):
+            claims.applyFailed(node.id, incarnation, by: accuser, detector: &detector, node: &node)
+        case .table, .keyAnswer, .suspect, .failed:
+            break  // The message belongs to another request, or is about another member.
+        case .ping, .ack, .pingRequest, .relayedAck, .nack, .record, .left, .challenge, .proof,
+            .leave, .leaveAck, .announcement, .message, .digest, .entries, .pull,
+            .tableExchangeNeeded, .keyOrder, .nameInUse:
+            break
+        }
+    }
+
+    private mutating func conclude(_ request: StreamRequest, isAlive: Bool, isRefused: Bool) {
+        switch request.kind {
+        case .probe(let token):
+            detector.concludeStreamProbe(token, isAlive: isAlive, isRefused: isRefused, node: &node)
+        // These are repeated with the next regular retry.
+        case .table, .message, .keyOrder:
+            break
+        }
+    }
+
+    /// Handles a challenge by a node that does not know this instance: repeats the request once,
+    /// with the cookie.
+    private mutating func answerChallenge(
+        of request: StreamRequest, cookie: UInt64, knownInstance: UInt64
+    ) {
+        guard !request.isRetry else { return }
+        if knownInstance >= node.table.ownIncarnation.instance {
+            node.adoptInstance(after: knownInstance)
+        }
+        node.request(request.to, target: request.target, request.kind, cookie: cookie)
+    }
+
+    // MARK: Streams that other nodes open
+
+    /// Handles a request that arrived by stream. Returns true if `reply` contains the answer to
+    /// send. If it returns false, the stream must be closed without an answer.
+    public mutating func receive(
+        request: RawSpan, from address: Address, now: Instant, into reply: inout [UInt8]
+    ) -> Bool {
+        begin(now)
+        defer { end() }
+        // The cookie is tied to the host without a port, because the sender returns it on a new
+        // stream from another port.
+        let host = Address(high: address.high, low: address.low, port: 0)
+        switch opener.open(
+            request, from: host, isStream: true, max: GossipLimits.frameBytesMax,
+            detector: &detector, node: &node)
+        {
+        case .dropped:
+            return false
+        case .unproven(let source, let challenge):
+            return packetWriter.sealReply(
+                CollectionOfOne(challenge), to: source, into: &reply, node: &node)
+        case .source(let source):
+            guard source.isProven else { return false }
+            return answerRequest(from: source, into: &reply)
+        }
+    }
+
+    private mutating func answerRequest(from source: PacketSource, into reply: inout [UInt8])
+        -> Bool
+    {
+        let plain = opener.plain
+        var reader = WireReader(plain.span.bytes)
+        do throws(WireError) {
+            var first = try Message(from: &reader)
+            if case .proof = first { first = try Message(from: &reader) }
+            guard case .ping(let token, let target, _, _) = first,
+                target == nil || target == node.id
+            else { return false }
+            var replies: [Message] = []
+            while reader.remaining > 0 {
+                if let answer = answer(to: try Message(from: &reader), source) {
+                    replies.append(answer)
+                }
+            }
+            replies.insert(.ack(token: token, hash: node.table.hash), at: 0)
+            if let part = accusation(against: source.id) { replies.append(part) }
+            return packetWriter.sealReply(replies, to: source, into: &reply, node: &node)
+        } catch {
+            node.counters.packetsUndecodable += 1
+            return false
+        }
+    }
+
+    private mutating func answer(to message: Message, _ source: PacketSource) -> Message? {
+        switch message {
+        case .record(let member):
+            claims.apply(member, from: source.id, detector: &detector, node: &node)
+            return nil
+        case .table(let members):
+            for member in members {
+                claims.apply(member, from: source.id, detector: &detector, node: &node)
+            }
+            return .table(node.table.entries.map(\.member))
+        case .message(let bytes):
+            node.emit(.message(bytes, from: source.id))
+            return nil
+        case .keyOrder(let token, let order):
+            return .keyAnswer(token: token, keyManager.carryOut(order, node: &node))
+        case .ping, .ack, .pingRequest, .relayedAck, .nack, .suspect, .failed, .left, .challenge,
+            .proof, .leave, .leaveAck, .announcement, .digest, .entries, .pull,
+            .tableExchangeNeeded, .keys, .keyAnswer, .nameInUse:
+            return nil
+        }
+    }
+
+    private func accusation(against id: NodeID) -> Message? {
+        guard let member = node.table[id]?.member else { return nil }
+        switch member.status {
+        case .alive, .left: return nil
+        case .suspect: return .suspect(id, member.incarnation, by: node.id)
+        case .failed: return .failed(id, member.incarnation, by: node.id)
+        }
     }
 }
 
-/// What the simulator and the fuzzer check after each step. These methods change nothing. They are
-/// `mutating` so that the compiler does not copy the machine.
+/// For tests, the simulator and the fuzzer. The checks change nothing. They are `mutating` so that the
+/// compiler does not copy the machine.
 extension SWIM {
+    /// Lets a test reach a state at once that would take many packets.
+    mutating func arrange(
+        at time: Instant? = nil,
+        _ body: (inout MemberClaims, inout FailureDetector, inout MembershipState) -> Void
+    ) {
+        begin(time ?? now)
+        defer { end() }
+        body(&claims, &detector, &node)
+    }
+
     package mutating func hasToSend() -> Bool { !node.outgoing.packets.isEmpty }
 
     package mutating func hasOverflowed() -> Bool {

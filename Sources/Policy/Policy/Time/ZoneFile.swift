@@ -87,7 +87,8 @@ private enum ZoneFile {
             for index in 0..<timeCount {
                 let type = Int(bytes[indexes + index])
                 let at = number(bytes, at: start + index * timeBytes, byteCount: timeBytes)
-                guard type<typeCount, at>(transitions.last?.at ?? .min) else { return nil }
+                let previous = transitions.last?.at ?? .min
+                guard type < typeCount, previous < at else { return nil }
                 transitions.append(Zone.Transition(at: at, offset: Int(offsets[type])))
             }
             return (transitions, Int(offsets[0]))

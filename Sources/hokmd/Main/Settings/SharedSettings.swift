@@ -91,9 +91,7 @@ struct SharedSettings: Sendable {
     }
 
     /// Names the first option in which nodes differ, with all others that divide them alike.
-    static func disagreement(among nodes: [(name: String, digests: [UInt32])]) -> AlarmTracker
-        .Cause?
-    {
+    static func disagreement(among nodes: [(name: String, digests: [UInt32])]) -> AlarmCause? {
         let conflicts = compared.enumerated().compactMap { index, option -> (String, [[String]])? in
             let users = nodes.filter { index < $0.digests.count && $0.digests[index] != 0 }
             let groups = Dictionary(grouping: users) { $0.digests[index] }.values

@@ -44,6 +44,7 @@ final class FileBackend: StoreBackend {
     func close() { file.close() }
 
     func retireFile(unlessOf lineage: UInt64) -> Bool {
+        // After a failure the file stays as it is, and the caller waits and asks again.
         (try? file.retire(unlessOf: lineage)) ?? false
     }
 

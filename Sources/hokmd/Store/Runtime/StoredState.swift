@@ -31,7 +31,13 @@ package struct StoredState: Sendable {
     }
 
     package func putStoreAside(log: Logger) {
-        guard hasStoreFile, (try? DatabaseFiles(path: storePath).putAside()) != nil else { return }
-        log.info("file put aside", metadata: ["file": "\(storePath)"])
+        guard hasStoreFile else { return }
+        do {
+            try DatabaseFiles(path: storePath).putAside()
+            log.info("file put aside", metadata: ["file": "\(storePath)"])
+        } catch {
+            log.warning(
+                "file not put aside", metadata: ["file": "\(storePath)", "reason": "\(error)"])
+        }
     }
 }

@@ -64,7 +64,7 @@ import Testing
             ("\u{7}\u{200B} ", nil), ("", nil),
         ] as [(String, String?)])
     func `a token's name is cleaned and cut`(claim: String, name: String?) {
-        #expect(SessionMachine.playerName(claim) == name)
+        #expect(SessionIdentity.playerName(claim) == name)
     }
 
     @Test mutating func `a user whose name the word filter lists plays under a neutral one`() {

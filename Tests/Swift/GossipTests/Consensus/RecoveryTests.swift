@@ -101,7 +101,7 @@ import Testing
         var nodes = Nodes.afterLoss()
         nodes.reachable = [1]
         #expect(nodes.recover() == nil)
-        let lineage = try #require(nodes.machines[0].recovery.attempt?.lineage)
+        let lineage = try #require(nodes.machines[0].recovery.requested)
         nodes.pass(.seconds(60))
         let answer = ViewMessage(lineage: 1 << 40, .recoveryAnswer(lineage: lineage, agrees: true))
         nodes.handle(.message(answer, from: nodes.ids[1]), at: 0)

@@ -37,8 +37,13 @@ struct ViewCluster {
     private let ids: [NodeID]
     private var deliveries: [Delivery] = []
     var random: Randomness
+    /// Nil if messages and writes take no time, and no message is repeated or lost by chance.
+    var delayMax: Duration? = .milliseconds(80)
     var lossPercent = 10
-    var delayMax = Duration.milliseconds(80)
+    var isLost: (_ from: Int, _ to: Int) -> Bool = { _, _ in false }
+    var hungDisks: Set<Int> = []
+    /// Called with each effect, and the node that has it.
+    var observe: (ViewEffect, Int) -> Void = { _, _ in }
     let mistake: Mistake
     /// The first document seen of each number.
     private(set) var documents: [UInt64: View] = [:]
@@ -57,6 +62,20 @@ struct ViewCluster {
         }
         for index in 0..<count { begin(index) }
     }
+
+    /// Nodes on a perfect network. The caller starts them, and tells them of each other.
+    init(_ machines: [(configuration: ViewMachine.Configuration, stored: Promises)]) {
+        random = Randomness(seed: 1)
+        mistake = .none
+        delayMax = nil
+        ids = machines.map(\.configuration.id)
+        nodes = machines.map {
+            Node(machine: ViewMachine($0, stored: $1, now: .origin), disk: $1)
+        }
+    }
+
+    func view(at index: Int) -> View? { nodes[index].machine.view }
+    func setUp(_ isUp: Bool, at index: Int) { nodes[index].isUp = isUp }
 
     var numbers: [UInt64] { nodes.map { $0.machine.number } }
     var upNumbers: [UInt64] { nodes.filter(\.isUp).map { $0.machine.number } }
@@ -141,36 +160,55 @@ struct ViewCluster {
             for delivery in deliveries { next = min(next, delivery.at) }
             now = max(now, next)
             guard next < end else { return }
-            let due = deliveries.filter { $0.at <= now }
-            deliveries.removeAll { $0.at <= now }
-            for delivery in due where nodes[delivery.to].isUp {
-                if let targetInstance = delivery.targetInstance,
-                    targetInstance != nodes[delivery.to].instance
-                {
-                    continue
-                }
-                handle(delivery.event, at: delivery.to)
-            }
+            deliverDue()
             for index in nodes.indices where nodes[index].isUp {
-                if nodes[index].machine.nextDeadline <= now { handle(.tick, at: index) }
+                if nodes[index].machine.nextDeadline <= now { submit([(.tick, index)]) }
             }
+        }
+    }
+
+    /// Hands events to nodes, and then delivers all that takes no time.
+    mutating func submit(_ events: [(event: ViewEvent, index: Int)]) {
+        for (event, index) in events { handle(event, at: index) }
+        while deliveries.contains(where: { $0.at <= now }) { deliverDue() }
+    }
+
+    private mutating func deliverDue() {
+        let due = deliveries.filter { $0.at <= now }
+        deliveries.removeAll { $0.at <= now }
+        for delivery in due where nodes[delivery.to].isUp {
+            let instance = nodes[delivery.to].instance
+            guard delivery.targetInstance == nil || delivery.targetInstance == instance else {
+                continue
+            }
+            handle(delivery.event, at: delivery.to)
         }
     }
 
     private mutating func handle(_ event: ViewEvent, at index: Int) {
         for effect in nodes[index].machine.handle(event, now: now, using: &random) {
+            observe(effect, index)
             switch effect {
             case .persist(let promises, let token):
+                guard !hungDisks.contains(index) else { continue }
                 if mistake != .promiseNotWrittenDown || promises.view != nodes[index].disk.view {
                     nodes[index].disk = promises
                 }
                 schedule(.persisted(token: token), to: index, targetInstance: nodes[index].instance)
             case .send(let message, let target):
-                guard let other = ids.firstIndex(of: target) else { continue }
+                guard let other = ids.firstIndex(of: target), !isLost(index, other) else {
+                    continue
+                }
+                guard delayMax != nil else {
+                    let bytes = message.encode()
+                    let received = try! ViewMessage(decoding: bytes.span.bytes)
+                    schedule(.message(received, from: ids[index]), to: other, targetInstance: nil)
+                    continue
+                }
                 for _ in 0..<Int.random(in: 1...2, using: &random)
                 where Int.random(in: 0..<100, using: &random) >= lossPercent {
                     schedule(
-                        .message(message, from: Self.id(index)), to: other, targetInstance: nil)
+                        .message(message, from: ids[index]), to: other, targetInstance: nil)
                 }
             case .install(let view): check(view, at: index)
             case .majority, .foreign, .opposed, .adoptNewerInstance, .votingDisabled, .offer,
@@ -181,7 +219,7 @@ struct ViewCluster {
     }
 
     private mutating func schedule(_ event: ViewEvent, to index: Int, targetInstance: UInt64?) {
-        let delay = random.duration(in: .microseconds(50)...delayMax)
+        let delay = delayMax.map { random.duration(in: .microseconds(50)...$0) } ?? .zero
         deliveries.append(
             Delivery(
                 at: now.advanced(by: delay), to: index, event: event, targetInstance: targetInstance

@@ -51,7 +51,6 @@ import Testing
         machine.apply(member("n1", .alive), from: NodeID(name: "n1"))
         machine.apply(member("n2", .suspect), from: NodeID(name: "n1"))
         machine.apply(member("n3", .failed), from: NodeID(name: "n1"))
-        machine.end()
         #expect(machine.nextDeadline >= now)
         machine.advance(to: now.advanced(by: .milliseconds(5)))
         let deadline = try #require(machine.table[NodeID(name: "n2")]?.suspicion?.deadline)
@@ -372,7 +371,8 @@ import Testing
             let configuration = SWIMConfiguration(
                 name: "n0", cluster: "c", address: Network.address(0), instance: 5, keyring: ring)
             var machine = SWIM(configuration, generator: Randomness(seed: 1), now: start)
-            machine.keyManager.adopt([keys[theirs].bytes], generation: 4, node: &machine.node)
+            let manager = KeyManager()
+            machine.arrange { manager.adopt([keys[theirs].bytes], generation: 4, node: &$2) }
             let winner = keys[mine].id > keys[theirs].id ? mine : theirs
             #expect(machine.keyring.primary == keys[winner])
             #expect(machine.keyring.key(keys[mine].id) != nil)

@@ -28,7 +28,7 @@ import Testing
         var network = Network(seed: 1)
         for index in 0..<2 { network.start(index) }
         network.run(for: .seconds(2))
-        network.nodes[0].machine.node.table.remove(NodeID(name: "n1"))
+        network.nodes[0].machine.arrange { $2.table.remove(NodeID(name: "n1")) }
         network.nodes[1].machine.leave(now: network.now)
         network.run(for: Timing().leaveRetry / 2)
         #expect(!network.nodes[1].events.contains(.leaveDone(missing: [])))

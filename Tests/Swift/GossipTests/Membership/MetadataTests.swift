@@ -36,7 +36,7 @@ import Testing
         for index in 0..<2 { network.start(index, machine: "m\(index)") }
         network.run(for: .seconds(10))
         let node = network.nodes[0]
-        node.machine.node.table.annotate(1) { $0.member.metadata.machine = "" }
+        node.machine.arrange { $2.table.annotate(1) { $0.member.metadata.machine = "" } }
         var short = node.machine.table.entries[1].member
         network.run(for: .seconds(2))
         #expect(node.machine.table.entries[1].member == network.nodes[1].machine.own)

@@ -166,3 +166,20 @@ struct Network {
         }
     }
 }
+
+/// Claims about members, as if they had come in a packet.
+extension SWIM {
+    mutating func apply(_ record: Member, from source: NodeID) {
+        arrange { $0.apply(record, from: source, detector: &$1, node: &$2) }
+    }
+
+    mutating func applySuspect(_ id: NodeID, _ incarnation: Incarnation, by accuser: NodeID) {
+        arrange {
+            $0.applySuspect(id, incarnation, by: accuser, from: accuser, detector: &$1, node: &$2)
+        }
+    }
+
+    mutating func applyFailed(_ id: NodeID, _ incarnation: Incarnation, by accuser: NodeID) {
+        arrange { $0.applyFailed(id, incarnation, by: accuser, detector: &$1, node: &$2) }
+    }
+}

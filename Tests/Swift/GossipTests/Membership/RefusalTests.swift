@@ -112,9 +112,7 @@ import Testing
 
     private func accuse(_ machine: inout SWIM, _ incarnation: Incarnation) {
         for accuser in ["n1", "n2"] {
-            machine.applySuspect(
-                NodeID(name: "n4"), incarnation, by: NodeID(name: accuser),
-                from: NodeID(name: accuser))
+            machine.applySuspect(NodeID(name: "n4"), incarnation, by: NodeID(name: accuser))
         }
     }
 
@@ -166,10 +164,10 @@ import Testing
             let position = try #require(machine.table.position(of: member.id))
             #expect(machine.node.refusal(at: position) == now)
             if isHeard {
-                machine.detector.discardRefusal(position, node: &machine.node)
+                machine.arrange { $1.discardRefusal(position, node: &$2) }
             } else {
                 now = now.advanced(by: .seconds(1))
-                machine.begin(now)
+                machine.arrange(at: now) { _, _, _ in }
             }
             #expect(machine.node.refusal(at: position) == nil)
             accuse(&machine, member.incarnation)

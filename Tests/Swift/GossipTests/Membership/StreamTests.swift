@@ -28,7 +28,7 @@ import Testing
     @Test func `a cookie that one stream brought is good on the next, from another port`() throws {
         var asker = try machine("a", port: 1)
         var asked = try machine("b", port: 2)
-        asker.node.requestTable(from: asked.own.address, target: asked.own.id)
+        asker.arrange { $2.requestTable(from: asked.own.address, target: asked.own.id) }
         var reply: [UInt8] = []
         for port in [40_001, 40_002] as [UInt16] {
             let request = try #require(nextRequest(of: &asker))
@@ -78,7 +78,7 @@ import Testing
     @Test func `a cookie is no good from another host`() throws {
         var asker = try machine("a", port: 1)
         var asked = try machine("b", port: 2)
-        asker.node.requestTable(from: asked.own.address, target: asked.own.id)
+        asker.arrange { $2.requestTable(from: asked.own.address, target: asked.own.id) }
         var reply: [UInt8] = []
         for host in [0x7F00_0001, 0x0A00_0001] as [UInt32] {
             let request = try #require(nextRequest(of: &asker))

@@ -57,7 +57,7 @@ import Testing
     @Test(arguments: [[5, 6, 7], [5, 8], [8, 6, 7]])
     func `a request leads to one view at once, even if only one voter receives it`(list: [Int]) {
         let nodes = StoreNodes()
-        nodes.isLost = { $0 == 5 && $1 != 0 }
+        nodes.network.isLost = { $0 == 5 && $1 != 0 }
         nodes.request(list)
         #expect(nodes.view.number == 10 && nodes.replicas == list)
         nodes.pass(.seconds(3))
@@ -66,9 +66,9 @@ import Testing
 
     @Test func `a lost request is repeated`() {
         let nodes = StoreNodes()
-        nodes.isLost = { _, _ in true }
+        nodes.network.isLost = { _, _ in true }
         nodes.request([5], minimum: 1)
-        nodes.isLost = { _, _ in false }
+        nodes.network.isLost = { _, _ in false }
         nodes.pass(.milliseconds(25))
         #expect(nodes.replicas == [5] && nodes.store.minimum == 1)
     }
@@ -87,7 +87,7 @@ import Testing
     @Test(arguments: [0, 1])
     func `a voter's hung disk delays a request by at most the stagger`(primary: Int) {
         let nodes = StoreNodes(replicas: [primary, 6, 7])
-        nodes.hungDisks = [0]
+        nodes.network.hungDisks = [0]
         for number: UInt64 in 10...13 {
             nodes.request([primary, 6], at: primary)
             nodes.pass(ViewTiming().stagger)

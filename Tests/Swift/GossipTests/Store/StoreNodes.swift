@@ -3,17 +3,13 @@ import Testing
 
 @testable import Gossip
 
-/// The view machines of a cluster with a store. Messages and writes take no time.
+/// A cluster with a store, on a `ViewCluster` whose messages and writes take no time.
 ///
 /// Nodes 0 to 4 are the voters, in the order in which they propose. Nodes 5 to 8 have no vote.
 final class StoreNodes {
     var members: [Member]
     var effects = [[ViewEffect]](repeating: [], count: 9)
-    var hungDisks: Set<Int> = []
-    var isLost: (_ from: Int, _ to: Int) -> Bool = { _, _ in false }
-    private var machines: [ViewMachine] = []
-    private var now = Instant.origin
-    private var random = Randomness(seed: 1)
+    var network = ViewCluster([])
 
     /// - Parameters:
     ///   - replicas: nil lets the nodes found their cluster.
@@ -40,17 +36,17 @@ final class StoreNodes {
                 voters: Voters(members[..<5].map { VoterID(node: $0.id, disk: $0.metadata.disk) }),
                 store: phase == nil ? nil : store)
         }
-        machines = members.map {
-            ViewMachine(
-                .init(id: $0.id, founders: 9), stored: Promises(disk: $0.metadata.disk, view: view),
-                now: now)
-        }
+        network = ViewCluster(
+            members.map {
+                (.init(id: $0.id, founders: 9), Promises(disk: $0.metadata.disk, view: view))
+            })
+        network.observe = { [unowned self] in effects[$1].append($0) }
         for index in running { handle(.start, at: index) }
         change(running) { _ in }
         pass(.seconds(4))
     }
 
-    var view: View { machines[0].view! }
+    var view: View { network.view(at: 0)! }
     var store: StoreView { view.store! }
     var replicas: [Int] { store.replicas.map { index(of: $0.node) } }
     var states: [StoreView.Replica.State] { store.replicas.map(\.state) }
@@ -66,8 +62,12 @@ final class StoreNodes {
     }
 
     func change(_ subjects: [Int], _ body: (inout Member) -> Void) {
-        for subject in subjects { body(&members[subject]) }
-        deliver(
+        for subject in subjects {
+            body(&members[subject])
+            network.setUp(members[subject].status.isPresent, at: subject)
+        }
+        let now = network.now
+        network.submit(
             subjects.flatMap { subject in
                 running.map { (.member(members[subject], receivedAt: now), $0) }
             })
@@ -104,33 +104,9 @@ final class StoreNodes {
         return nil
     }
 
-    func pass(_ time: Duration) {
-        let end = now.advanced(by: time)
-        while let next = running.map({ machines[$0].nextDeadline }).min(), next <= end {
-            now = max(now, next)
-            for index in running where machines[index].nextDeadline <= now {
-                handle(.tick, at: index)
-            }
-        }
-        now = end
-    }
+    /// Includes what is due at the end of the time.
+    func pass(_ time: Duration) { network.run(for: time + .nanoseconds(1)) }
 
-    func handle(_ event: ViewEvent, at index: Int) { deliver([(event, index)]) }
+    func handle(_ event: ViewEvent, at index: Int) { network.submit([(event, index)]) }
 
-    private func deliver(_ events: [(ViewEvent, Int)]) {
-        var queue = events[...]
-        while let (event, source) = queue.popFirst() {
-            for effect in machines[source].handle(event, now: now, using: &random) {
-                effects[source].append(effect)
-                if case .persist(_, let token) = effect, !hungDisks.contains(source) {
-                    queue.append((.persisted(token: token), source))
-                }
-                guard case .send(let message, let id) = effect else { continue }
-                let (target, bytes) = (index(of: id), message.encode())
-                guard members[target].status.isPresent, !isLost(source, target) else { continue }
-                let received = try! ViewMessage(decoding: bytes.span.bytes)
-                queue.append((.message(received, from: members[source].id), target))
-            }
-        }
-    }
 }

@@ -78,11 +78,11 @@ import Testing
     @Test(arguments: [MatchOrder.Absence.bot, .forfeit])
     func `a missed turn halves the next one, until the user moves`(absence: MatchOrder.Absence) {
         stage.startOrdered(.ofFour { ($0.onAbsence, $0.options.turnSeconds) = (absence, 40) })
-        var limits: [Duration] = []
+        var limits: [Int64] = []
         for isMissed in [true, true, false, false] {
             playUntilTurn(of: 1)
             let left = Duration.milliseconds(stage.table?.remaining(at: stage.now.tableTime) ?? 0)
-            limits.append((left + 500) / 1_000)
+            limits.append((left.wholeMilliseconds + 500) / 1_000)
             if isMissed {
                 stage.wait(left + 1 + (limits.count == 1 ? TurnTimes.lagReserveMax : 0))
             } else {

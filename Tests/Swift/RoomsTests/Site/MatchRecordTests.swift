@@ -56,7 +56,7 @@ import Testing
         }
         let result = try #require(stage.results.first)
         #expect(try MatchRecord(of: result)?.moveCount == moves)
-        #expect(result["record"]?.string?.count ?? .max < 2_000)
+        #expect((result["record"]?.string?.count ?? .max) < 2_000)
         #expect(try file().array?.count == 1 + (result["hands"]?.array?.count ?? 0))
     }
 

@@ -23,7 +23,7 @@ import Testing
         if fault == .crash { fixture.scaler.kill("auto-4") }
         try fixture.run(until: .rolledBack)
         #expect(fixture.status?.text.hasPrefix("2.0 was rolled back: \(fault.rawValue)") == true)
-        #expect(fixture.scaler.machine.report.alarms == [.badRelease])
+        #expect(fixture.scaler.machine.report.alarms == [.scalerBadRelease])
         fixture.run(15)
         #expect(fixture.servers == ["1.0 active": 3])
         #expect(fixture.scaler.provisioned.keys.sorted() == ["auto-1", "auto-2", "auto-3"])
@@ -135,7 +135,7 @@ import Testing
         for name in ["auto-4", "auto-5"] { fixture.scaler.kill(name) }
         fixture.run(30)
         #expect(fixture.status?.isPaused == true && fixture.servers == ["1.0 active": 3])
-        #expect(fixture.scaler.machine.report.alarms == [.badRelease])
+        #expect(fixture.scaler.machine.report.alarms == [.scalerBadRelease])
         fixture.order("resume")
         try fixture.run(until: .completed)
     }

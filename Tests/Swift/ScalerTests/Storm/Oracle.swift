@@ -177,7 +177,9 @@ struct Oracle {
             now)
         let rollouts = node.machine.state.rollouts
         expect(rollouts.active == nil, node.machine.report.rollout?.text ?? "", now)
-        expect(serving.allSatisfy { $0.role ?? .active == .active }, "a server kept its role", now)
+        expect(
+            serving.allSatisfy { $0.role == nil || $0.role == .active }, "a server kept its role",
+            now)
         if let version = rollouts.version, !scalersChange {
             let versions = Set(serving.map(\.version))
             expect(versions == [version], "\(versions) serve instead of \(version)", now)
@@ -185,7 +187,9 @@ struct Oracle {
         let bad = node.machine.state.versions.records.filter { $0.standing == .bad }.map(\.version)
         expect(!serving.contains { bad.contains($0.version) }, "a bad version serves", now)
         expect(
-            node.machine.report.alarms.allSatisfy { $0 == .foreignInstances || $0 == .badRelease },
+            node.machine.report.alarms.allSatisfy {
+                $0 == .scalerForeignInstances || $0 == .scalerBadRelease
+            },
             "alarms \(node.machine.report.alarms)", now)
     }
 }

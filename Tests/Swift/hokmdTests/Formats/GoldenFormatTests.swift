@@ -152,8 +152,9 @@ import Testing
         }
         var (newest, hasHouseRules) = (UInt64(0), false)
         for (_, revision, bytes) in records {
-            let room = try Room(record: bytes, revision: revision, settings: RoomSettings(), now: 0)
-            let again = room.record(at: 0)
+            let room = try Room(
+                record: bytes, revision: revision, settings: RoomSettings(), now: .origin)
+            let again = room.record(at: .origin)
             #expect(again == bytes)
             newest = max(newest, room.state.table.version)
             if !room.state.options.houseRules.isStandard { hasHouseRules = true }

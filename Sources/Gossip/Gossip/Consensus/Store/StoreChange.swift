@@ -16,28 +16,3 @@ public enum StoreChange: Equatable, Sendable {
         }
     }
 }
-
-/// The changes of the store that wait for the next view at one node.
-struct PendingStoreChanges: Sendable {
-    /// A change that this node repeats to the voters.
-    struct Outgoing: Sendable {
-        let change: StoreChange
-        var nextRequest: Instant
-        /// When the node gives up.
-        let end: Instant
-        var repeats = 0
-    }
-
-    var outgoing: Outgoing?
-    /// The change that this node proposes as a voter.
-    var received: (change: StoreChange, until: Instant)?
-
-    /// The nodes that an operator has declared lost at this node, while that recovery runs.
-    var lost: Set<NodeID>? {
-        if case .recovery(_, let lost) = outgoing?.change { lost } else { nil }
-    }
-
-    var deadline: Instant {
-        min(outgoing?.nextRequest ?? .never, outgoing?.end ?? .never, received?.until ?? .never)
-    }
-}

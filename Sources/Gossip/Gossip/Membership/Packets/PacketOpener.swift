@@ -152,24 +152,31 @@ struct PacketOpener: Sendable {
             source.isProven = true
             return nil
         default:
-            if source.instance < known { node.counters.packetsFormerInstance += 1 }
-            node.counters.packetsUnproven += 1
-            guard challengeBudget.spend(now: node.now) else {
-                node.counters.challengesRefused += 1
-                return .dropped
-            }
-            node.counters.challengesSent += 1
-            let cookie = challenge.cookie(
-                for: source.id, instance: source.instance, at: source.address, now: node.now)
-            // The sender must not choose a later instance if another live member has its name. It
-            // will be notified of that member instead.
-            let isBehind = source.instance < known && node.holder(of: source, at: claimed) == nil
-            return .unproven(
-                source,
-                .challenge(
-                    cookie: cookie, sequence: source.sequence,
-                    knownInstance: isBehind ? known : 0))
+            return makeChallenge(for: source, known: known, claimed: claimed, node: &node)
         }
+    }
+
+    /// Asks the sender of a packet to prove its instance, if the budget allows that.
+    private mutating func makeChallenge(
+        for source: PacketSource, known: UInt64, claimed: Address?, node: inout MembershipState
+    ) -> OpenedPacket {
+        if source.instance < known { node.counters.packetsFormerInstance += 1 }
+        node.counters.packetsUnproven += 1
+        guard challengeBudget.spend(now: node.now) else {
+            node.counters.challengesRefused += 1
+            return .dropped
+        }
+        node.counters.challengesSent += 1
+        let cookie = challenge.cookie(
+            for: source.id, instance: source.instance, at: source.address, now: node.now)
+        // The sender must not choose a later instance if another live member has its name. It
+        // will be notified of that member instead.
+        let isBehind = source.instance < known && node.holder(of: source, at: claimed) == nil
+        return .unproven(
+            source,
+            .challenge(
+                cookie: cookie, sequence: source.sequence,
+                knownInstance: isBehind ? known : 0))
     }
 
     private func isExpected(_ token: UInt64, from source: PacketSource, node: inout MembershipState)

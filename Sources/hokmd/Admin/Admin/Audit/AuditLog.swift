@@ -68,6 +68,7 @@ package final class AuditLog: AuditSink {
     package func reopenIfNeeded() {
         thread.submit { outcome in
             guard outcome == .active, self.writer.withLock({ $0.isBehind }) else { return }
+            // `append` counts and logs a failure, and the next call tries again.
             try? self.append(nil, syncs: true)
         }
     }

@@ -1,6 +1,7 @@
 internal import Core
 internal import Link
 internal import Logging
+internal import Platform
 internal import Synchronization
 
 /// Carries out operators' actions and records each one in the audit log, first the request and then

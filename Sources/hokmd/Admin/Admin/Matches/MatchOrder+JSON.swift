@@ -25,7 +25,7 @@ extension MatchOrder {
             canonical = try Self.canonicalText(&scanner)
         } catch { throw .invalid("the body: \(error.explained(in: json).sentence)") }
         let body = OrderField(path: "", value: value)
-        try body.allow("seats", "options", "join_within", "on_absence", "watchers", "ref")
+        try body.allow(["seats", "options", "join_within", "on_absence", "watchers", "ref"])
         self.init(
             seats: try Self.seats(body["seats"]), digest: max(1, ShortHash.number(of: canonical)))
         try readOptions(body["options"])
@@ -53,7 +53,7 @@ extension MatchOrder {
         var seats: [Place] = []
         for (index, value) in values.enumerated() {
             let seat = OrderField(path: "seats[\(index)]", value: value)
-            try seat.allow("user", "bot")
+            try seat.allow(["user", "bot"])
             let user = try seat["user"].read(
                 "a text of 1 to \(SignedUser.textBytesMax) bytes", \.userID)
             switch (user, try seat["bot"].choice() as BotStrength?) {
@@ -73,17 +73,17 @@ extension MatchOrder {
     private mutating func readOptions(_ field: OrderField) throws(AdminRequestError) {
         // PHP writes an empty object as `[]`.
         if !field.value.isNull, field.value != [] {
-            try field.allow("target", "turn_seconds", "players", "no_trump", "redeal")
+            try field.allow(TableOption.namesOfSites)
         }
-        options.target = try field["target"].number(in: TableOptions.targetRange) ?? options.target
-        options.turnSeconds =
-            try field["turn_seconds"].number(in: TableOptions.turnSecondsRange)
-            ?? options.turnSeconds
-        guard [nil, seats.count].contains(try field["players"].number(in: HouseRules.playersRange))
-        else { throw field["players"].mustBe("the number of seats, \(seats.count)") }
-        options.houseRules = HouseRules(
-            players: seats.count, allowsNoTrump: try field["no_trump"].flag(),
-            allowsRedeal: try field["redeal"].flag())
+        options.houseRules.players = seats.count
+        try TableOption.readFromSite(into: &options) { name, range throws(AdminRequestError) in
+            try field[name].number(in: range)
+        } flag: { name throws(AdminRequestError) in
+            try field[name].flag()
+        }
+        guard options.houseRules.players == seats.count else {
+            throw field["players"].mustBe("the number of seats, \(seats.count)")
+        }
     }
 
     private static func ref(in body: borrowing JSONScanner) throws(JSONError) -> [UInt8] {
@@ -131,7 +131,7 @@ private struct OrderField {
     func mustBe(_ expected: String) -> AdminRequestError { .invalid("\(path) must be \(expected)") }
 
     /// Throws unless the value is an object that has only these members, and none twice.
-    func allow(_ keys: String...) throws(AdminRequestError) {
+    func allow(_ keys: [String]) throws(AdminRequestError) {
         guard let members = value.members else { throw mustBe("an object") }
         var seen: Set<String> = []
         for key in members.map(\.key) {

@@ -1,6 +1,6 @@
 /// The alarms of this version. The raw values are the names that programs and alert rules use.
 ///
-/// `docs/alarms.md` explains to operators what each one means and when it ends.
+/// Each has a row in `AlarmDefinition`, from which the manual's tables and the alert rule are written.
 package enum AlarmKind: String, CaseIterable, Sendable {
     // Alarms of the cluster. Each node detects them itself.
     case isolated
@@ -67,47 +67,23 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     /// The answer time above which `answersSlow` has a cause. Players begin to notice it.
     package static let slowAnswerSeconds = 0.2
 
-    package var severity: Alarm.Severity {
-        switch self {
-        case .isolated, .nameTaken, .refused, .unlinked, .noCluster, .noQuorum, .noServers,
-            .roomsPaused, .auditNotWritable, .storeNotWritable, .roomsNotRestored, .leaseOver,
-            .keyFileNotWritten, .scalerLaunchesFail, .scalerProvisionerSilent, .scalerAuditFails,
-            .scalerPlayersCollapsed, .noScaler, .scalerAtMaximum, .playersLockedOut, .serverErrors,
-            .webhookFailing, .webhookWithoutSender, .resultsWaiting, .invariantBroken, .noBalancers,
-            .certificateExpired:
-            .critical
-        case .answersSlow, .nodeFailed, .votingDisabled, .foundedApart, .roomsUnreplicated,
-            .policyRefused, .incompatibleVersion, .diskSlow, .storeDiscarded, .roomsNotStored,
-            .scalerNotSaved, .scalerTerminationsFail, .scalerDrainSlow, .scalerBadRelease,
-            .scalerForeignInstances, .scalerBudgetSpent, .scalerBudgetBelowMinimum,
-            .scalerFlapping, .scalerMetricsMissing, .webhookSecretRefused, .resultsTooLarge,
-            .authKeysRefused, .brandRefused, .serversNotSpread, .migrationSlow, .settingsDiffer,
-            .certificateExpires, .restartNeeded:
-            .warning
-        case .serverReplaced, .policyOverridden, .singleLocation: .info
+    /// The alarms that the scaler's state machine raises.
+    package static let ofScaler = allCases.filter { $0.definition.logged != nil }
+
+    private static let definitions = Dictionary(
+        uniqueKeysWithValues: AlarmDefinition.all.map { ($0.kind, $0) })
+
+    package var definition: AlarmDefinition {
+        guard let definition = Self.definitions[self] else {
+            preconditionFailure("every alarm has a definition")
         }
+        return definition
     }
 
-    /// How long the cause must last before the alarm is raised.
-    package var raisedAfter: Duration {
-        switch self {
-        // An upgrade restarts the scaler, and another one takes over within seconds.
-        case .noScaler: .seconds(30)
-        // A failover causes both for a few seconds.
-        case .playersLockedOut, .answersSlow: .seconds(60)
-        // A server has links to all others within a second of its start.
-        case .unlinked: .seconds(5)
-        // A restart causes these for a few seconds.
-        case .roomsNotStored, .roomsNotRestored, .resultsWaiting, .webhookWithoutSender,
-            .settingsDiffer:
-            .seconds(10)
-        // The site may restart too. By then several attempts have failed.
-        case .webhookFailing: .seconds(30)
-        // Servers start one by one, and a machine may be rebooting.
-        case .serversNotSpread, .singleLocation: .seconds(300)
-        // Copying a full results-size takes about a minute.
-        case .migrationSlow: .seconds(120)
-        default: .zero
-        }
-    }
+    package var severity: Alarm.Severity { definition.severity }
+    package var raisedAfter: Duration { definition.raisedAfter }
+    package var todo: String { definition.todo }
+
+    /// The name in the scaler's own metric and log, such as `launches_fail`.
+    package var nameInScaler: String { String(rawValue.trimmingPrefix("scaler_")) }
 }

@@ -57,7 +57,7 @@ package struct BrokenLinkCauses {
             .map { String($0.text.dropLast()) }
     }
 
-    package var all: [AlarmTracker.Cause] {
+    package var all: [AlarmCause] {
         guard let first = faults.first else { return [] }
         var sentences = faults.prefix(Self.namesMax).map(\.text)
         if faults.count > Self.namesMax { sentences.append("More links are broken.") }
@@ -65,7 +65,7 @@ package struct BrokenLinkCauses {
         let unlisted = ends.filter { $0.modes.contains(.server) && view?.server($0.id) == nil }
         let idle = Set(unlisted.map(\.name)).sorted()
         if !idle.isEmpty { sentences.append("No rooms run on \(Fault.list(idle)).") }
-        var cause = AlarmTracker.Cause.advising(
+        var cause = AlarmCause.advising(
             .unlinked, sentences.joined(separator: " "), todo: first.todo,
             about: Array(Set(faults.map(\.server.name))))
         cause.raisedAfter = Self.raisedAfter

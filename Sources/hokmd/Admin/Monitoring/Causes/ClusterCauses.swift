@@ -30,20 +30,20 @@ package struct ClusterCauses {
         self.hadBalancer = hadBalancer
     }
 
-    package var all: [AlarmTracker.Cause] {
+    package var all: [AlarmCause] {
         membership + FailedNodes(snapshot: snapshot, replaced: replaced).causes + disks + rooms
             + versions
     }
 
-    private var versions: [AlarmTracker.Cause] {
+    private var versions: [AlarmCause] {
         guard let first = snapshot.versionConflicts.first else { return [] }
         let nodes = snapshot.versionConflicts.map(\.node)
         let summary = "This node cannot work with \(nodes.joined(separator: ", ")): \(first)."
         return [.advising(.incompatibleVersion, summary, about: nodes)]
     }
 
-    private var membership: [AlarmTracker.Cause] {
-        var causes: [AlarmTracker.Cause] = []
+    private var membership: [AlarmCause] {
+        var causes: [AlarmCause] = []
         if snapshot.isIsolated {
             causes.append(
                 .advising(.isolated, "No other node answers this one.", about: [snapshot.own.name]))
@@ -71,7 +71,7 @@ package struct ClusterCauses {
         return causes
     }
 
-    private var noQuorum: AlarmTracker.Cause {
+    private var noQuorum: AlarmCause {
         let voters = snapshot.view?.voters.members ?? []
         // A node that is back with another disk is another voter.
         let missing = voters.filter { voter in
@@ -90,15 +90,15 @@ package struct ClusterCauses {
         let durable = missing.filter { !$0.isVolatile }
         let wanted = durable.count >= needed ? durable : missing
         let todo = "Bring back \(needed < wanted.count ? "\(needed) of " : "")\(names(wanted))."
-        return .advising(.noQuorum, summary, todo: "\(todo) \(AlarmKind.recoveryAdvice)")
+        return .advising(.noQuorum, summary, todo: "\(todo) \(AlarmDefinition.recoveryAdvice)")
     }
 
     private func names(_ voters: [VoterID]) -> String {
         voters.map { snapshot.name(of: $0.node) }.sorted().joined(separator: ", ")
     }
 
-    private var disks: [AlarmTracker.Cause] {
-        var causes: [AlarmTracker.Cause] = []
+    private var disks: [AlarmCause] {
+        var causes: [AlarmCause] = []
         // Excludes servers that a scaler launched: they vote only when they are needed.
         let withoutDisk = snapshot.present.filter { $0.metadata.disk == 0 && !$0.isLaunched }.map(
             \.name)
@@ -128,8 +128,8 @@ package struct ClusterCauses {
         return causes
     }
 
-    private var rooms: [AlarmTracker.Cause] {
-        var causes: [AlarmTracker.Cause] = []
+    private var rooms: [AlarmCause] {
+        var causes: [AlarmCause] = []
         // A single node is the operator's choice, and its disk has every move.
         let isSingle = hasStore && snapshot.members.count { $0.status != .left } == 1
         if load.unreplicatedRooms > 0, !isSingle {

@@ -9,7 +9,7 @@ struct FailedNodes {
     /// Failed servers whose places the scaler has filled.
     let replaced: Set<NodeID>
 
-    var causes: [AlarmTracker.Cause] {
+    var causes: [AlarmCause] {
         let failed = snapshot.members.filter { $0.status == .failed }
         return [
             missing(failed.filter { !replaced.contains($0.id) }),
@@ -17,7 +17,7 @@ struct FailedNodes {
         ].compactMap { $0 }
     }
 
-    private func missing(_ failed: [ClusterMember]) -> AlarmTracker.Cause? {
+    private func missing(_ failed: [ClusterMember]) -> AlarmCause? {
         guard let zone = failed.first?.zone else { return nil }
         let started = failed.filter { !$0.isLaunched }.map(\.name)
         let launched = failed.filter(\.isLaunched).map(\.name)
@@ -46,7 +46,7 @@ struct FailedNodes {
             about: started + launched)
     }
 
-    private func notice(_ names: [String]) -> AlarmTracker.Cause? {
+    private func notice(_ names: [String]) -> AlarmCause? {
         guard !names.isEmpty else { return nil }
         return .advising(
             .serverReplaced,

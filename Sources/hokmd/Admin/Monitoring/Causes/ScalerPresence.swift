@@ -16,7 +16,7 @@ package struct ScalerPresence {
     /// A cluster needs a scaler if a member runs one, or ran one until it failed, or if there are
     /// servers that a scaler launched. A cluster whose servers were all started by people needs
     /// none.
-    var lack: AlarmTracker.Cause? {
+    var lack: AlarmCause? {
         guard acting == nil else { return nil }
         let scalers = snapshot.members.filter { $0.modes.contains(.scaler) && $0.status != .left }
         let present = scalers.filter { $0.status.isPresent && !snapshot.isOfOtherCluster($0) }

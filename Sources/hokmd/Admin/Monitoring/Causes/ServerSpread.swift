@@ -14,7 +14,7 @@ package struct ServerSpread {
         self.machine = machine
     }
 
-    package var cause: AlarmTracker.Cause? {
+    package var cause: AlarmCause? {
         let nodes = snapshot.participants
         let servers = nodes.filter { snapshot.view?.server($0.id)?.state == .serving }
         // A single server has the alarm `rooms_unreplicated`.

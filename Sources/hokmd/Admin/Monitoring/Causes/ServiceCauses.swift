@@ -29,11 +29,11 @@ package struct ServiceCauses {
     /// Fewer errors in a minute are no rate, even if a quiet cluster had no other requests.
     private static let serverErrorsMin = 10
 
-    package var all: [AlarmTracker.Cause] {
+    package var all: [AlarmCause] {
         [lockedOut, serverErrors, slow, overridden].compactMap { $0 }
     }
 
-    private var serverErrors: AlarmTracker.Cause? {
+    private var serverErrors: AlarmCause? {
         let errors = lastMinute[.serverErrors]
         guard errors >= Self.serverErrorsMin,
             Double(errors) > Double(lastMinute.requests) * Self.failedShareMax
@@ -44,7 +44,7 @@ package struct ServiceCauses {
                 + "\(lastMinute.requests) requests in the last minute.")
     }
 
-    private var lockedOut: AlarmTracker.Cause? {
+    private var lockedOut: AlarmCause? {
         let total = resumes.done + resumes.failed
         guard Double(resumes.failed) > Double(total) * Self.failedShareMax else { return nil }
         return .advising(
@@ -53,7 +53,7 @@ package struct ServiceCauses {
                 + "in the last 30 s.")
     }
 
-    private var slow: AlarmTracker.Cause? {
+    private var slow: AlarmCause? {
         guard let slowest, slowest.seconds > AlarmKind.slowAnswerSeconds else { return nil }
         return .advising(
             .answersSlow,
@@ -61,11 +61,11 @@ package struct ServiceCauses {
                 + "or longer.", about: [slowest.node])
     }
 
-    private var overridden: AlarmTracker.Cause? {
+    private var overridden: AlarmCause? {
         guard let override else { return nil }
         let end = override.until.map { RFC3339.text(nanoseconds: $0 * 1_000_000).prefix(16) }
             .map { "\($0.prefix(10)) \($0.suffix(5)) UTC" }
-        return AlarmTracker.Cause(
+        return AlarmCause(
             .policyOverridden,
             "\(override.by ?? "An operator") switched the policy to \(override.policy), until "
                 + "\(end ?? "the policy file changes").",

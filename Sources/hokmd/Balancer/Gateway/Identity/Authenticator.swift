@@ -165,20 +165,15 @@ public final class Authenticator: Sendable {
         }
         var settings = PoolSettings()
         let options = try member(hokm["options"], \.asObject)
-        let known = ["target", "turn_seconds", "players", "no_trump", "redeal"]
+        let known = TableOption.namesOfSites
         guard options?.members?.allSatisfy({ known.contains($0.key) }) ?? true else {
             throw .claims
         }
-        settings.options.target =
-            try integer(options?["target"], in: TableOptions.targetRange) ?? settings.options.target
-        settings.options.turnSeconds =
-            try integer(options?["turn_seconds"], in: TableOptions.turnSecondsRange)
-            ?? settings.options.turnSeconds
-        settings.options.houseRules = HouseRules(
-            players: try integer(options?["players"], in: HouseRules.playersRange)
-                ?? Seat.all.count,
-            allowsNoTrump: try member(options?["no_trump"], \.bool) ?? false,
-            allowsRedeal: try member(options?["redeal"], \.bool) ?? false)
+        try TableOption.readFromSite(into: &settings.options) { name, range throws(AuthRefusal) in
+            try integer(options?[name], in: range)
+        } flag: { name throws(AuthRefusal) in
+            try member(options?[name], \.bool)
+        }
         settings.forfeits =
             try member(hokm["on_absence"]) { ["bot": false, "forfeit": true][$0.string ?? ""] }
             ?? false

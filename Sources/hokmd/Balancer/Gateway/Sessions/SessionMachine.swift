@@ -2,14 +2,16 @@ public import Core
 internal import Game
 internal import Gossip
 public import PlayerProtocol
+internal import Requests
 public import RoomMessages
 
 /// Keeps one player's session with a room, independent of the server that runs the room.
 ///
 /// It answers messages that need no room and forwards all others in order. It stores each input
 /// until the room acknowledges it, and sends it again when another server takes the room over. This
-/// is how a player's socket survives the death of a server; `SessionMachine+Failover.swift` has the
-/// steps.
+/// is how a player's socket survives the death of a server: when the link to the room's server is
+/// lost or a new view names another owner, `rerouted` sends a rejoin request to the new owner, followed
+/// by all inputs without an acknowledgement. The socket stays open meanwhile, for at most `hold`.
 ///
 /// The type does no I/O. It appends effects to an array that the caller owns and clears.
 public struct SessionMachine {
@@ -17,19 +19,16 @@ public struct SessionMachine {
     /// Opens and issues seat tokens with the cluster's current keys.
     var tokens: SeatTokens
     /// How long the socket is kept open while the room is unreachable.
-    let hold: Duration
-    var state: SessionState
-    /// What the client sent about itself with its latest request for a place.
-    var profile = ClientProfile()
-    /// The name in the token of `profile.user`, if it has one.
-    var signedName: String?
+    private let hold: Duration
+    private(set) var state: SessionState
+    private var identity: SessionIdentity
     private var rate: RateLimit
-    var reading = ReadGate()
+    private var reading = ReadGate()
 
     /// How long a client without a seat may be silent before it is disconnected.
-    static let idleMax = Duration.seconds(10)
+    private static let idleMax = Duration.seconds(10)
     /// How long a room may be unreachable before the player is told that the game is waiting.
-    static let waitingAfter = Duration.seconds(1)
+    private static let waitingAfter = Duration.seconds(1)
 
     public init(
         id: SessionID, tokens: SeatTokens, hold: Duration = .seconds(30), now: Instant
@@ -38,6 +37,7 @@ public struct SessionMachine {
         self.tokens = tokens
         self.hold = hold
         rate = RateLimit()
+        identity = SessionIdentity(session: id)
         state = .fresh(until: now.advanced(by: Self.idleMax))
     }
 
@@ -91,7 +91,10 @@ public struct SessionMachine {
                 return refuse(message.id, .rateLimited, effects: &effects)
             }
             do throws(AuthRefusal) {
-                if readsAuth { try identify(&message, by: authenticator, wallClock: wallClock) }
+                if readsAuth {
+                    try identity.identify(
+                        &message, in: state, by: authenticator, wallClock: wallClock)
+                }
             } catch {
                 effects.append(
                     .send(
@@ -146,12 +149,12 @@ public struct SessionMachine {
         state = .closed
     }
 
-    func refuse(_ id: Int64?, _ code: ErrorCode, effects: inout [SessionEffect]) {
+    private func refuse(_ id: Int64?, _ code: ErrorCode, effects: inout [SessionEffect]) {
         effects.append(.send(ServerMessage.error(re: id, code)))
     }
 
     /// Ends a request for a place in a room with an error. The client may send another.
-    mutating func refusePlace(
+    private mutating func refusePlace(
         _ id: Int64?, _ code: ErrorCode, now: Instant, effects: inout [SessionEffect]
     ) {
         state = .fresh(until: now.advanced(by: Self.idleMax))
@@ -160,7 +163,7 @@ public struct SessionMachine {
         refuse(id, code, effects: &effects)
     }
 
-    mutating func close(_ code: CloseCode, effects: inout [SessionEffect]) {
+    private mutating func close(_ code: CloseCode, effects: inout [SessionEffect]) {
         withdraw(effects: &effects)
         state = .closed
         effects.append(.close(code))
@@ -181,21 +184,539 @@ public struct SessionMachine {
         case .fresh, .closed: return
         }
     }
-}
 
-/// Pauses and resumes the reading of a client's socket, with one effect for each change.
-struct ReadGate {
-    private var isPaused = false
+    // MARK: The player's messages
 
-    mutating func pause(effects: inout [SessionEffect]) {
-        guard !isPaused else { return }
-        isPaused = true
-        effects.append(.pauseReading)
+    private mutating func handle(
+        _ message: inout PlayerMessage, now: Instant, wallClock: Int64, router: inout Router,
+        using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect],
+        screen: (PlayerMessage.Body, SignedUser?) -> ErrorCode?
+    ) {
+        switch (message.body, state) {
+        case (.ping, _), (.visit, _), (.input, _), (_, .fresh): break
+        default: return refuse(message.id, .alreadyJoined, effects: &effects)
+        }
+        let refusal = identity.screen(&message, by: screen)
+        if let refusal { return refuse(message.id, refusal, effects: &effects) }
+        switch message.body {
+        case .visit:
+            if let id = message.id { effects.append(.send(ServerMessage.ok(re: id, version: 0))) }
+        case .ping:
+            effects.append(.send(ServerMessage.pong(re: message.id, time: wallClock)))
+        case .input(let input):
+            submit(input, id: message.id, effects: &effects)
+        case .create, .join, .quick, .resume, .watch:
+            identity.profile = message.profile
+            requestSeat(message, now: now, router: &router, using: &generator, effects: &effects)
+        }
     }
 
-    mutating func resume(effects: inout [SessionEffect]) {
-        guard isPaused else { return }
-        isPaused = false
-        effects.append(.resumeReading)
+    /// Handles a request for a seat, or for a place as a spectator.
+    private mutating func requestSeat(
+        _ message: PlayerMessage, now: Instant, router: inout Router,
+        using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect]
+    ) {
+        let room: RoomCode
+        let attach: Attach
+        let isRefusing = router.gate.isClosed(at: now)
+        switch message.body {
+        case .create where isRefusing, .quick where isRefusing, .watch where isRefusing:
+            effects += [.measure(.placeAsked), .countOverload]
+            return refusePlace(message.id, .overloaded, now: now, effects: &effects)
+        case .create(let name, let options):
+            room = router.placeNewRoom(using: &generator)
+            attach = .create(name: name, options)
+        case .join(let code, let name, let seat):
+            room = code
+            attach = .join(name: name, seat)
+        case .watch(let code):
+            room = code
+            attach = .watch
+        case .resume(let token, let version):
+            guard let claim = tokens.open(token) else {
+                // This node may have yet to receive the key of a valid token. The answer
+                // `unavailable` keeps the client from discarding the token.
+                return refusePlace(
+                    message.id, tokens.mayOpenLater(token) ? .unavailable : .badToken, now: now,
+                    effects: &effects)
+            }
+            router.gate.recordReturn(to: claim.room, now: now)
+            room = claim.room
+            attach = .resume(claim, version: version)
+        case .quick(let name):
+            let settings = identity.profile.user?.poolSettings ?? PoolSettings()
+            guard settings.options.houseRules.isStandard || identity.profile.level > 1 else {
+                return refuse(message.id, .needsLevel2, effects: &effects)
+            }
+            effects.append(.measure(.placeAsked))
+            return seek(
+                name, .owed(id: message.id), now: now, router: router, effects: &effects)
+        case .ping, .visit, .input:
+            preconditionFailure("this message is no request for a seat")
+        }
+        // Not before the token is checked: any client can make up one that gets `unavailable`.
+        effects.append(.measure(.placeAsked))
+        self.attach(
+            to: room, attach, .owed(id: message.id), now: now, router: router, effects: &effects)
+    }
+
+    /// Handles an input for the player's room. It is stored until the room acknowledges it.
+    private mutating func submit(
+        _ input: RoomInput, id: Int64?, effects: inout [SessionEffect]
+    ) {
+        switch state {
+        case .joined(var joined):
+            state = .closed  // Drops this reference, so that the change copies no array.
+            joined.membership.submit(
+                input, id: id, to: joined.node, reading: &reading, effects: &effects)
+            state = .joined(joined)
+        case .rejoining(var rejoining):
+            state = .closed
+            rejoining.membership.submit(
+                input, id: id, to: rejoining.attempt.asked, reading: &reading,
+                effects: &effects)
+            state = .rejoining(rejoining)
+        case .attaching(var attaching):
+            state = .closed
+            _ = attaching.pending.add(input, id: id)
+            if attaching.pending.isFull { reading.pause(effects: &effects) }
+            state = .attaching(attaching)
+        case .queued where input == .leave:
+            leaveQueue(id, effects: &effects)
+        case .fresh, .queued: refuse(id, .notJoined, effects: &effects)
+        case .closed: return
+        }
+    }
+
+    /// Tells the room that the client does not answer, so that a bot can stand in.
+    mutating func clientIsSilent(effects: inout [SessionEffect]) {
+        guard case .joined(let joined) = state, joined.membership.pending.inputs.isEmpty else {
+            return
+        }
+        submit(.table(.silent), id: nil, effects: &effects)
+    }
+
+    private mutating func leaveQueue(_ id: Int64?, effects: inout [SessionEffect]) {
+        if let id { effects.append(.send(ServerMessage.ok(re: id, version: 0))) }
+        close(.left, effects: &effects)
+    }
+
+    // MARK: The servers' frames
+
+    /// Handles a frame from a room or the lobby.
+    ///
+    /// Only frames from the server that was asked last count. That server may have a later state
+    /// than the others, and it sends everything again that the player needs.
+    public mutating func received(
+        _ frame: RoomFrame, from node: NodeID, now: Instant, router: inout Router,
+        using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect]
+    ) {
+        switch state {
+        case .joined(var joined) where joined.node == node:
+            state = .closed  // Drops this reference, so that the change copies no array.
+            let isInRoom = joined.membership.forward(frame, reading: &reading, effects: &effects)
+            state = .joined(joined)
+            if !isInRoom { leaveRoom(frame, joined, now: now, router: router, effects: &effects) }
+        case .attaching(let attaching) where attaching.attempt.asked == node:
+            handleAnswer(
+                frame, attaching, node, now: now, router: &router, using: &generator,
+                effects: &effects)
+        case .rejoining(let rejoining) where rejoining.attempt.asked == node:
+            handleAnswer(frame, rejoining, node, now: now, router: router, effects: &effects)
+        case .queued(let queued) where queued.attempt.asked == node:
+            handleAnswer(frame, queued, node, now: now, router: router, effects: &effects)
+        case .fresh, .attaching, .queued, .joined, .rejoining, .closed:
+            return
+        }
+    }
+
+    private mutating func leaveRoom(
+        _ frame: RoomFrame, _ joined: SessionState.Joined, now: Instant, router: Router,
+        effects: inout [SessionEffect]
+    ) {
+        if case .close(_, let code) = frame { return close(code, effects: &effects) }
+        var attempt = ConnectAttempt(since: now)
+        if case .lost = frame {
+            attempt.lost(by: joined.node, now: now)
+        } else {
+            attempt.moved(by: joined.node, now: now)
+        }
+        rejoin(joined.membership, attempt, router, now: now, effects: &effects)
+    }
+
+    private mutating func handleAnswer(
+        _ frame: RoomFrame, _ attaching: AttachRequest, _ node: NodeID, now: Instant,
+        router: inout Router, using generator: inout some RandomNumberGenerator,
+        effects: inout [SessionEffect]
+    ) {
+        var attaching = attaching
+        switch frame {
+        case .attached(_, let attached, let message):
+            // The same server may still answer for an earlier room, whose seat was withdrawn.
+            guard attached.room == attaching.room else { return }
+            effects.append(.countAnswer(refusal: nil))
+            if attached.level > 1 { effects.append(.watchPresence) }
+            if let message { effects.append(.send(message)) }
+            let membership = RoomMembership(attached, session: id, pending: attaching.pending)
+            membership.sendPendingInputs(to: node, reading: &reading, effects: &effects)
+            state = .joined(SessionState.Joined(membership: membership, node: node))
+        case .refused(_, let code):
+            guard code == .overloaded, case .create = attaching.attach else {
+                return refused(code, attaching, now: now, router: router, effects: &effects)
+            }
+            // Load reports can be a second old, so a server may be full although its report shows
+            // free seats. Each other server is asked once.
+            attaching.full.insert(node)
+            guard let room = router.placeNewRoom(except: attaching.full, using: &generator) else {
+                return refused(code, attaching, now: now, router: router, effects: &effects)
+            }
+            attaching.startOver(in: room)
+            state = .attaching(attaching)
+            rerouted(router, now: now, effects: &effects)
+        case .codeTaken:
+            guard case .create = attaching.attach else { return }
+            attaching.startOver(in: router.placeNewRoom(using: &generator))
+            state = .attaching(attaching)
+            rerouted(router, now: now, effects: &effects)
+        case .moved, .lost:
+            attaching.attempt.moved(by: node, now: now)
+            state = .attaching(attaching)
+        case .close(_, let code): close(code, effects: &effects)
+        case .paused, .output, .acknowledged, .queued, .matched, .assigned, .echoed: return
+        }
+    }
+
+    private mutating func refused(
+        _ code: ErrorCode, _ attaching: AttachRequest, now: Instant, router: Router,
+        effects: inout [SessionEffect]
+    ) {
+        // A user whom the site has removed, or whose running match needs level 2, fits no other table.
+        let isFinal = identity.profile.user != nil && (code == .removed || code == .needsLevel2)
+        guard let name = attaching.nameInLobby, !isFinal else {
+            if attaching.attach.isFromLobby { effects.append(.withdraw(attaching.room)) }
+            refusePlace(attaching.reply.id, code, now: now, effects: &effects)
+            for held in attaching.pending.inputs { refuse(held.id, .notJoined, effects: &effects) }
+            return
+        }
+        // A server that was asked earlier may have given the player a seat in this room. Release
+        // it.
+        if attaching.attempt.mayHaveBeenApplied { effects.append(.withdraw(attaching.room)) }
+        // Another player took the seat in the meantime. Ask the lobby for another one.
+        reading.resume(effects: &effects)
+        seek(
+            name, attaching.reply, position: attaching.position, wasFull: code == .overloaded,
+            now: now, router: router, effects: &effects)
+        for held in attaching.pending.inputs {
+            guard case .queued = state else { return }
+            if held.input == .leave {
+                leaveQueue(held.id, effects: &effects)
+            } else {
+                refuse(held.id, .notJoined, effects: &effects)
+            }
+        }
+    }
+
+    private mutating func handleAnswer(
+        _ frame: RoomFrame, _ rejoining: SessionState.Rejoining, _ node: NodeID, now: Instant,
+        router: Router, effects: inout [SessionEffect]
+    ) {
+        var rejoining = rejoining
+        switch frame {
+        case .attached:
+            if let notice = rejoining.membership.pause.attached() { effects.append(.send(notice)) }
+            state = .joined(
+                SessionState.Joined(membership: rejoining.membership, node: node))
+            return
+        case .refused(_, .badToken), .lost, .refused(_, .noSuchRoom):
+            // The room had already handled the player's leave, and only its answer was lost. The
+            // room may have ended since, if this was its last player.
+            if let leave = rejoining.membership.pending.leave {
+                return confirmLeave(leave, rejoining.membership, effects: &effects)
+            }
+            if case .refused(_, .badToken) = frame { return close(.takenOver, effects: &effects) }
+            rejoining.attempt.lost(by: node, now: now)
+        case .close(_, let code): return close(code, effects: &effects)
+        case .moved, .refused: rejoining.attempt.moved(by: node, now: now)
+        case .paused, .output, .acknowledged, .codeTaken, .queued, .matched, .assigned, .echoed:
+            // The server sent these before it received the rejoin. It repeats them after its
+            // answer.
+            return
+        }
+        state = .rejoining(rejoining)
+    }
+
+    private mutating func confirmLeave(
+        _ leave: PendingInputs.Input, _ membership: RoomMembership,
+        effects: inout [SessionEffect]
+    ) {
+        if let id = leave.id {
+            effects.append(.send(ServerMessage.ok(re: id, version: membership.version)))
+        }
+        close(.left, effects: &effects)
+    }
+
+    private mutating func handleAnswer(
+        _ frame: RoomFrame, _ queued: LobbyRequest, _ node: NodeID, now: Instant,
+        router: Router, effects: inout [SessionEffect]
+    ) {
+        var queued = queued
+        switch frame {
+        case .queued(_, _, let position):
+            guard queued.reply != .given || queued.position != position else { return }
+            effects.append(
+                .send(ServerMessage.queued(re: queued.reply.id, position: position)))
+            effects.append(.measure(.queued))
+            queued.reply = .given
+            queued.position = position
+        case .refused(_, let code):
+            return refusePlace(queued.reply.id, code, now: now, effects: &effects)
+        case .matched(_, let room, let isNew):
+            return attach(
+                to: room, .quick(name: queued.name, isNew: isNew), queued.reply,
+                position: queued.position, now: now, router: router, effects: &effects)
+        case .assigned(_, let room, let seat, let players):
+            return attach(
+                to: room, .matched(name: queued.name, seat, players: players), queued.reply,
+                position: queued.position, now: now, router: router, effects: &effects)
+        case .moved, .lost:
+            queued.attempt = ConnectAttempt(since: now)
+            queued.attempt.moved(by: node, now: now)
+        case .close(_, let code): return close(code, effects: &effects)
+        case .attached, .paused, .output, .codeTaken, .acknowledged, .echoed: return
+        }
+        state = .queued(queued)
+    }
+
+    // MARK: Finding the room, and finding it again
+
+    /// Asks the owner of a room to create it or to let the player in.
+    private mutating func attach(
+        to room: RoomCode, _ attach: Attach, _ reply: SessionState.Reply, position: Int? = nil,
+        now: Instant, router: Router, effects: inout [SessionEffect]
+    ) {
+        state = .attaching(
+            AttachRequest(
+                room: room, attach: attach, reply: reply, attempt: ConnectAttempt(since: now),
+                firstOwner: router.owner(of: room), position: position))
+        rerouted(router, now: now, effects: &effects)
+    }
+
+    /// Asks the lobby for a seat.
+    ///
+    /// - Parameters:
+    ///   - position: the last queue position that the player received, if the lobby had already
+    ///     assigned a room and the player got no seat there.
+    ///   - wasFull: whether that happened because the server had no free seat.
+    private mutating func seek(
+        _ name: String, _ reply: SessionState.Reply, position: Int? = nil, wasFull: Bool = false,
+        now: Instant, router: Router, effects: inout [SessionEffect]
+    ) {
+        state = .queued(
+            LobbyRequest(
+                name: name,
+                user: identity.profile.user?.hasPreferences == true ? identity.profile.user : nil,
+                preferences: identity.profile.preferences, reply: reply, position: position,
+                wasFull: wasFull,
+                attempt: ConnectAttempt(since: now)))
+        rerouted(router, now: now, effects: &effects)
+    }
+
+    /// Whether the session is in a room that it still reaches. Only a new view changes the owner.
+    /// `mutating`, so that Swift reads the session in place.
+    mutating func isSettled(_ router: Router, isNewView: Bool) -> Bool {
+        guard case .joined(let joined) = state else { return false }
+        return isNewView
+            ? router.route(to: joined.membership.room) == .open(joined.node)
+            : router.isReachable(joined.node)
+    }
+
+    /// Sends the pending request again if needed. Called when the links or the view change, and
+    /// when the time for a retry has come.
+    public mutating func rerouted(
+        _ router: Router, isNewView: Bool = false, now: Instant, effects: inout [SessionEffect]
+    ) {
+        switch state {
+        case .attaching(let attaching):
+            requestPlace(attaching, router, isNewView: isNewView, now: now, effects: &effects)
+        case .queued(var queued):
+            queued.reroute(id, router, isNewView: isNewView, now: now, effects: &effects)
+            state = .queued(queued)
+        case .joined(let joined):
+            guard router.route(to: joined.membership.room) != .open(joined.node) else { return }
+            rejoin(
+                joined.membership, ConnectAttempt(since: now), router, now: now, effects: &effects)
+        case .rejoining(let rejoining):
+            requestRejoin(rejoining, router, isNewView: isNewView, now: now, effects: &effects)
+        case .fresh, .closed: return
+        }
+    }
+
+    /// Sends the request for a place to the room's owner, if it is reachable and was not asked yet.
+    ///
+    /// A server opens a new room without a look at the store. So a request that may have opened a room
+    /// is never repeated under that code: the first room may still run, or return from a disk.
+    private mutating func requestPlace(
+        _ attaching: AttachRequest, _ router: Router, isNewView: Bool, now: Instant,
+        effects: inout [SessionEffect]
+    ) {
+        var attaching = attaching
+        let route = router.route(to: attaching.room)
+        let node = attaching.attempt.follow(route, isNewView: isNewView, now: now)
+        let isRepeated = node != nil && attaching.attempt.mayHaveBeenApplied
+        // Another player of the same table may have opened it on the earlier owner.
+        let hasNewOwner = router.owner(of: attaching.room) != attaching.firstOwner
+        switch attaching.attach {
+        case .create where isRepeated:
+            // No player has seen the former code.
+            effects.append(.withdraw(attaching.room))
+            var codes = Randomness(seed: id.rawValue ^ UInt64(attaching.room.number))
+            var placing = router
+            attaching.startOver(in: placing.placeNewRoom(using: &codes))
+            return requestPlace(attaching, router, isNewView: false, now: now, effects: &effects)
+        case .quick(let name, isNew: true) where isRepeated || hasNewOwner:
+            attaching.attach = .quick(name: name, isNew: false)
+        case .matched where hasNewOwner:
+            return refused(.roomFull, attaching, now: now, router: router, effects: &effects)
+        case .create, .quick, .matched, .join, .watch, .resume, .rejoin: break
+        }
+        if node != nil, attaching.attach.isFromLobby,
+            let former = attaching.attempt.mayHaveBeenAppliedBy, !router.handsRoomsOver(former)
+        {
+            // That server may still run the room, so the lobby assigns another one.
+            return refused(.roomFull, attaching, now: now, router: router, effects: &effects)
+        }
+        state = .attaching(attaching)
+        guard let node else { return }
+        let frame = GatewayFrame.attach(
+            id, id: attaching.reply.id, attaching.room, attaching.attach, identity.profile)
+        effects.append(.toServer(node, frame))
+    }
+
+    /// Starts to rejoin a room whose server this session has lost.
+    private mutating func rejoin(
+        _ membership: RoomMembership, _ attempt: ConnectAttempt, _ router: Router,
+        now: Instant, effects: inout [SessionEffect]
+    ) {
+        guard !membership.hasLeft else {
+            state = .closed
+            return effects.append(.close(.left))
+        }
+        requestRejoin(
+            SessionState.Rejoining(membership: membership, attempt: attempt), router, now: now,
+            effects: &effects)
+    }
+
+    /// Sends the rejoin request and the pending inputs to the room's owner, if it is reachable and
+    /// was not asked yet.
+    private mutating func requestRejoin(
+        _ rejoining: SessionState.Rejoining, _ router: Router, isNewView: Bool = false,
+        now: Instant, effects: inout [SessionEffect]
+    ) {
+        var rejoining = rejoining
+        let route = router.route(to: rejoining.membership.room)
+        let node = rejoining.attempt.follow(route, isNewView: isNewView, now: now)
+        if let node {
+            var profile = rejoining.membership.level > 1 ? identity.profile : ClientProfile()
+            profile.user = identity.profile.user
+            rejoining.membership.sendRejoin(
+                as: profile, to: node, reading: &reading, effects: &effects)
+        }
+        state = .rejoining(rejoining)
+    }
+
+    // MARK: Timeouts
+
+    /// Tells the player that the game is waiting, once the room has been unreachable for a while.
+    private mutating func sendWaitingNotice(
+        _ rejoining: SessionState.Rejoining, now: Instant, effects: inout [SessionEffect]
+    ) {
+        guard rejoining.attempt.since.advanced(by: Self.waitingAfter) <= now else { return }
+        var rejoining = rejoining
+        if let notice = rejoining.membership.pause.routeLost() { effects.append(.send(notice)) }
+        state = .rejoining(rejoining)
+    }
+
+    /// Ends the wait for a room that did not answer within `hold`.
+    private mutating func giveUp(
+        _ attaching: AttachRequest, now: Instant, effects: inout [SessionEffect]
+    ) {
+        guard attaching.reply != .given else { return closeAfterHold(effects: &effects) }
+        attaching.release(id, effects: &effects)
+        refusePlace(attaching.reply.id, .unavailable, now: now, effects: &effects)
+        for held in attaching.pending.inputs { refuse(held.id, .notJoined, effects: &effects) }
+    }
+
+    /// Ends the wait for the lobby after it did not answer within `hold`.
+    private mutating func giveUp(
+        _ queued: LobbyRequest, now: Instant, effects: inout [SessionEffect]
+    ) {
+        guard queued.reply != .given else { return closeAfterHold(effects: &effects) }
+        if let node = queued.attempt.asked { effects.append(.toServer(node, .abandon(id))) }
+        refusePlace(queued.reply.id, .unavailable, now: now, effects: &effects)
+    }
+
+    /// Closes the socket of a player whose room was unreachable for longer than `hold`.
+    private mutating func giveUp(
+        _ rejoining: SessionState.Rejoining, effects: inout [SessionEffect]
+    ) {
+        if rejoining.attempt.wasLost {
+            effects += [.send(Self.lossNotice), .countLossNotice]
+        }
+        closeAfterHold(effects: &effects)
+    }
+
+    private static let lossNotice = ServerMessage.notice(
+        "both servers that held this room failed at once: it is lost, unless one of them comes back",
+        code: "room_lost")
+
+    /// Closes the socket. The seat's token stays valid, so that the client can resume later.
+    private mutating func closeAfterHold(effects: inout [SessionEffect]) {
+        effects.append(.countHeldTooLong)
+        close(.tryLater, effects: &effects)
+    }
+
+    // MARK: Moving to another process, which the room sees as a rejoin on another link
+
+    /// The session for another process; nil while a request for a place is unanswered. That request
+    /// could reach the server after the new process's own, and tie the session to the old link.
+    var saved: SavedSession? {
+        let place: SavedSession.Place
+        switch state {
+        case .fresh: place = .outside
+        case .queued(let queued):
+            guard queued.reply == .given, let position = queued.position else { return nil }
+            place = .queued(name: queued.name, position: position)
+        case .joined(let joined): place = .room(joined.membership)
+        case .rejoining(let rejoining) where rejoining.attempt.asked == nil:
+            place = .room(rejoining.membership)
+        case .attaching, .rejoining, .closed: return nil
+        }
+        if case .room(let membership) = place, membership.hasLeft { return nil }
+        return SavedSession(
+            id: id, profile: identity.profile, signedName: identity.signedName, place: place)
+    }
+
+    /// Ends a saved session here without telling its room. The lobby is told, because it would
+    /// otherwise queue the player twice.
+    mutating func suspend(effects: inout [SessionEffect]) {
+        if case .queued = state { ended(effects: &effects) }
+        state = .closed
+    }
+
+    /// Continues a saved session in a new machine.
+    mutating func restore(
+        _ saved: SavedSession, now: Instant, router: Router, effects: inout [SessionEffect]
+    ) {
+        identity.profile = saved.profile
+        identity.signedName = saved.signedName
+        switch saved.place {
+        case .outside: break
+        case .queued(let name, let position):
+            seek(name, .given, position: position, now: now, router: router, effects: &effects)
+        case .room(let membership):
+            if membership.level > 1 { effects.append(.watchPresence) }
+            if membership.pending.isFull { reading.pause(effects: &effects) }
+            rejoin(membership, ConnectAttempt(since: now), router, now: now, effects: &effects)
+        }
     }
 }

@@ -1,3 +1,4 @@
+internal import Core
 internal import JSON
 internal import NIOCore
 internal import Referee

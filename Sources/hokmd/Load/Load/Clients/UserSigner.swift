@@ -1,4 +1,5 @@
 internal import CSodium
+internal import Core
 package import JSON
 internal import Platform
 
@@ -28,7 +29,7 @@ package struct UserSigner: Sendable {
         var header: JSONValue = ["alg": "HS256"]
         header["kid"] = key?["kid"]
         secret = Array(bytes.prefix(count))
-        self.header = Self.encode(header.bytes)
+        self.header = Base64URL.encode(header.bytes)
     }
 
     package func token(of user: String, name: String) -> String {
@@ -39,18 +40,13 @@ package struct UserSigner: Sendable {
         ]
         claims["iss"] = issuer.map(JSONValue.string)
         claims["aud"] = audience.map(JSONValue.string)
-        let content = "\(header).\(Self.encode(claims.bytes))"
+        let content = "\(header).\(Base64URL.encode(claims.bytes))"
         var state = crypto_auth_hmacsha256_state()
         var code = [UInt8](repeating: 0, count: crypto_auth_hmacsha256_bytes())
         crypto_auth_hmacsha256_init(&state, secret, secret.count)
         crypto_auth_hmacsha256_update(&state, content, UInt64(content.utf8.count))
         crypto_auth_hmacsha256_final(&state, &code)
-        return "\(content).\(Self.encode(code))"
+        return "\(content).\(Base64URL.encode(code))"
     }
 
-    private static func encode(_ bytes: [UInt8]) -> String {
-        var text = [UInt8](repeating: 0, count: sodium_base64_encoded_len(bytes.count, variant))
-        sodium_bin2base64(&text, text.count, bytes, bytes.count, variant)
-        return String(decoding: text.dropLast(), as: UTF8.self)
-    }
 }

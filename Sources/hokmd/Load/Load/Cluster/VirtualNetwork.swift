@@ -88,7 +88,7 @@ package final class VirtualNetwork {
         try await run(namespace(of: node).commandPrefix + ["sh", "-c", command])
     }
 
-    /// Deletes the namespaces and the bridge.
+    /// Deletes the namespaces and the bridge. Some may not exist, if the setup has failed.
     package func end() async throws {
         for name in namespaces.keys {
             try? await run("ip", "link", "delete", "\(tag)\(name)v")

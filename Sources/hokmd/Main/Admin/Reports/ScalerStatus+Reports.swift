@@ -74,8 +74,8 @@ extension ScalerStatus {
                 }),
             MetricFamily(
                 "hokmd_scaler_alarms", .gauge, "1 while the alarm is raised.", by: "alarm",
-                ScalerAlarm.allCases.map { alarm in
-                    (alarm.metricName, report.alarms.contains(alarm) ? 1 : 0)
+                AlarmKind.ofScaler.map { alarm in
+                    (alarm.nameInScaler, report.alarms.contains(alarm) ? 1 : 0)
                 }),
             MetricFamily(
                 "hokmd_policy_loads_total", .counter, "Policy files that were read.",

@@ -33,9 +33,9 @@ final class AlarmWatch: Sendable {
     }
 
     private struct Trackers {
-        var ofCluster = AlarmTracker()
-        var ofNode = AlarmTracker()
-        var elsewhere = AlarmTracker()
+        var ofCluster = AlarmTracker<Instant>()
+        var ofNode = AlarmTracker<Instant>()
+        var elsewhere = AlarmTracker<Instant>()
         var changes = AlarmChanges()
         var previous = Alarms(ofCluster: [], ofNode: [], elsewhere: [])
     }
@@ -84,9 +84,9 @@ final class AlarmWatch: Sendable {
             let uptime = history.uptime
             let previous = trackers.previous
             var alarms = Alarms(
-                ofCluster: trackers.ofCluster.update(cluster, uptime: uptime),
-                ofNode: trackers.ofNode.update(own, uptime: uptime),
-                elsewhere: trackers.elsewhere.update(others, uptime: uptime))
+                ofCluster: trackers.ofCluster.update(cluster, at: .origin + uptime),
+                ofNode: trackers.ofNode.update(own, at: .origin + uptime),
+                elsewhere: trackers.elsewhere.update(others, at: .origin + uptime))
             if uptime > Self.startTime {
                 alarms.lastEnded =
                     EndedAlarm(before: previous.all, after: alarms.all, now: now)
@@ -103,7 +103,7 @@ final class AlarmWatch: Sendable {
     }
 
     private func causesOfCluster(_ snapshot: ClusterSnapshot, _ store: StoreCauses, now: Int64)
-        -> [AlarmTracker.Cause]
+        -> [AlarmCause]
     {
         let reading = ClusterReading(snapshot, reports)
         if snapshot.members.contains(where: { $0.modes.contains(.balancer) }) {
@@ -133,7 +133,7 @@ final class AlarmWatch: Sendable {
 
     private func causesOfNode(
         _ snapshot: ClusterSnapshot, _ store: StoreCauses, _ totals: RoomsTotals?
-    ) -> [AlarmTracker.Cause] {
+    ) -> [AlarmCause] {
         let name = snapshot.own.name
         var causes = node.all(in: snapshot)
         if let broken = totals?.brokenRoomCause(on: name) { causes.append(broken) }
@@ -204,10 +204,10 @@ final class AlarmWatch: Sendable {
         }?.name
     }
 
-    private func causesElsewhere(_ snapshot: ClusterSnapshot) -> [AlarmTracker.Cause] {
+    private func causesElsewhere(_ snapshot: ClusterSnapshot) -> [AlarmCause] {
         snapshot.present.filter { $0.id != snapshot.own.id }.flatMap { member in
             (reports.status(of: member.id)?.alarms ?? []).map { alarm in
-                AlarmTracker.Cause(
+                AlarmCause(
                     Alarm(
                         alarm.name, alarm.isCritical ? .critical : .warning, alarm.text,
                         ageSeconds: alarm.ageSeconds), on: member.name)

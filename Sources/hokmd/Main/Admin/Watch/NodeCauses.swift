@@ -17,7 +17,7 @@ struct NodeCauses: Sendable {
     let certificates: Certificates
     let board: AlarmBoard
 
-    func all(in snapshot: ClusterSnapshot) -> [AlarmTracker.Cause] {
+    func all(in snapshot: ClusterSnapshot) -> [AlarmCause] {
         let name = snapshot.own.name
         var causes = scaler?.status?.causes(at: .now) ?? []
         if let fault = audit.log?.fault {
@@ -52,7 +52,7 @@ struct NodeCauses: Sendable {
 
 extension CertificateValidity {
     /// A short-lived certificate is renewed when a third of its life is left, so its warning comes later.
-    func cause(at now: Int64) -> AlarmTracker.Cause? {
+    func cause(at now: Int64) -> AlarmCause? {
         guard until - now < min(FilesCheck.daysLeftMin * 86_400, (until - from) / 5) else {
             return nil
         }
@@ -66,7 +66,7 @@ extension CertificateValidity {
 
 extension RoomsTotals {
     /// The bug stays in the program, so the alarm stays until the node restarts.
-    func brokenRoomCause(on node: String) -> AlarmTracker.Cause? {
+    func brokenRoomCause(on node: String) -> AlarmCause? {
         guard let brokenRule else { return nil }
         let rooms = Quantities.counted(counters.roomsBroken, "room")
         return .advising(
@@ -77,10 +77,9 @@ extension RoomsTotals {
 }
 
 extension ScalerStatus {
-    fileprivate func causes(at now: Moment) -> [AlarmTracker.Cause] {
-        var causes = report.raisedAlarms.compactMap { raised -> AlarmTracker.Cause? in
-            guard let kind = AlarmKind(raised.alarm) else { return nil }
-            return .init(kind, raised.text, age: max(.zero, now - raised.since))
+    fileprivate func causes(at now: Moment) -> [AlarmCause] {
+        var causes = report.raisedAlarms.map {
+            AlarmCause($0.alarm, $0.text, age: max(.zero, now - $0.since))
         }
         if let refusal = policy.refusal {
             causes.append(.init(.policyRefused, "The previous policy stays in force: \(refusal)"))
@@ -91,9 +90,4 @@ extension ScalerStatus {
         }
         return causes
     }
-}
-
-extension AlarmKind {
-    /// In the cluster's list of alarms, those of the scaler have the prefix `scaler_`.
-    init?(_ alarm: ScalerAlarm) { self.init(rawValue: "scaler_\(alarm.metricName)") }
 }

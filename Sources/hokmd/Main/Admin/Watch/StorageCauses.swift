@@ -13,13 +13,13 @@ struct StorageCauses {
     /// More names would push the advice out of an alarm that is sent to other nodes.
     private static let namesMax = 6
 
-    var all: [AlarmTracker.Cause] {
+    var all: [AlarmCause] {
         [notStored, notRestored, leaseOver].compactMap { $0 }
     }
 
     private var name: String { snapshot.own.name }
 
-    private func cause(_ kind: AlarmKind, _ summary: String) -> AlarmTracker.Cause {
+    private func cause(_ kind: AlarmKind, _ summary: String) -> AlarmCause {
         .advising(kind, summary, about: [name])
     }
 
@@ -29,7 +29,7 @@ struct StorageCauses {
             + (names.count > Self.namesMax ? " and \(names.count - Self.namesMax) more" : "")
     }
 
-    private var notStored: AlarmTracker.Cause? {
+    private var notStored: AlarmCause? {
         guard let rooms, rooms.replicas.isEmpty, snapshot.own.state != .draining else { return nil }
         let disks = snapshot.members.filter {
             $0.metadata.hasStoreDisk && !snapshot.isOfOtherCluster($0)
@@ -46,7 +46,7 @@ struct StorageCauses {
             "No disk stores the rooms of \(name) (\(reasons.joined(separator: "; "))).")
     }
 
-    private var notRestored: AlarmTracker.Cause? {
+    private var notRestored: AlarmCause? {
         guard let rooms, !rooms.awaitedServers.isEmpty else { return nil }
         return cause(
             .roomsNotRestored,
@@ -54,7 +54,7 @@ struct StorageCauses {
                 + "because \(names(rooms.awaitedServers)) may still run.")
     }
 
-    private var leaseOver: AlarmTracker.Cause? {
+    private var leaseOver: AlarmCause? {
         guard rooms?.isLeaseOver == true else { return nil }
         return cause(
             .leaseOver,

@@ -79,6 +79,7 @@ struct ConfigurationFile {
 
     /// Throws if the file or the keys could not be written.
     func requireWritable() throws(Failure) {
+        // Without the folder, the check below fails and names the file.
         try? Folder.make(Folder.containing(keyPath))
         for file in [OwnedFile.absolute(path), keyPath] where !AtomicFile.mayWrite(file) {
             throw Failure(.failed, "\(file): \(SystemError.last)")

@@ -53,6 +53,7 @@ struct InviteCommand: ParsableCommand {
             new.settings, "the service has its key",
             advice: "see hokmd status, and later remove the accepted key of hokmd keys list")
         for key in kept {
+            // A key that can't be retired stays accepted, which the advice above covers.
             try? keyring.retire(key.id, wallClock: UInt64(clamping: SystemClock.seconds))
         }
         try OwnedFile(private: old.keyPath).write(Array(keyring.fileText.utf8))

@@ -49,11 +49,14 @@ enum PackageService {
             try new.write()
             try Program.run(["systemctl", "restart", unit])
         } catch {
-            try? old.write()
+            let reason = error.reason
+            do throws(Failure) { try old.write() } catch {
+                throw Failure(.failed, "\(reason), and the change was not undone: \(error.reason)")
+            }
+            // The journal, to which the message points, has the reason if these fail too.
             try? Program.run(["systemctl", "reset-failed", unit])
             try? Program.run(["systemctl", "restart", unit])
-            throw Failure(
-                .failed, "\(error.reason), so the change is undone; see journalctl -u hokmd")
+            throw Failure(.failed, "\(reason), so the change is undone; see journalctl -u hokmd")
         }
     }
 
@@ -86,6 +89,7 @@ enum PackageService {
 
     static func whileStopped(_ body: () throws(Failure) -> Void) throws(Failure) {
         let servers = try stop()
+        // A failure here must not hide that of `body`. Callers wait until the service is ready.
         defer { try? start(with: servers) }
         try body()
     }

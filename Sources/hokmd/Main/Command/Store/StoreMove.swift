@@ -129,8 +129,12 @@ struct StoreMove {
             try database.write([], at: position, isCopy: true)
             return copy.summary
         } catch {
-            try? putAside()
-            throw error
+            let failure = error
+            do { try putAside() } catch {
+                throw StoreFailure(
+                    "\(failure); remove \(stored.folder)/store.db before a node starts: \(error)")
+            }
+            throw failure
         }
     }
 

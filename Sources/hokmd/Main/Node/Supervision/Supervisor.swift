@@ -3,6 +3,7 @@ internal import Gossip
 internal import Link
 internal import Monitoring
 internal import NIOCore
+internal import Platform
 internal import ServiceLifecycle
 internal import Synchronization
 

@@ -1,19 +1,41 @@
-internal import Core
+package import Core
 internal import Link
+package import Monitoring
 internal import Policy
 internal import Text
 
 /// Finds the causes of the scaler's alarms, in the last decision and in the roster.
 struct ScalerAlarmWatch: Sendable {
-    private var register = AlarmRegister()
+    private var tracker = AlarmTracker<Moment>()
     private var collapse = CollapseWatch()
 
-    var raised: [RaisedAlarm] { register.raised }
+    /// The alarms that follow from an alert in a decision. That of the budget has a condition of its own.
+    private static let alerts: [(kind: AlarmKind, alert: Alert)] = [
+        (.scalerBudgetBelowMinimum, .budgetBelowMinimum), (.scalerAtMaximum, .atMaximum),
+        (.scalerFlapping, .flapping), (.scalerMetricsMissing, .metricsMissing),
+    ]
+    /// There is a decision every second, and a load near a limit crosses it again and again. So these alarms end
+    /// only after a minute without their cause.
+    private static let lingering: Set<AlarmKind> = [
+        .scalerBudgetSpent, .scalerBudgetBelowMinimum, .scalerAtMaximum, .scalerPlayersCollapsed,
+        .scalerFlapping,
+    ]
+
+    /// In the order of `AlarmKind`.
+    var raised: [RaisedAlarm] {
+        let entries = tracker.raised
+        guard !entries.isEmpty else { return [] }
+        return AlarmKind.ofScaler.compactMap { kind in
+            entries.first { $0.cause.alarm.name == kind.rawValue }.map {
+                RaisedAlarm(alarm: kind, since: $0.since, text: $0.cause.alarm.text)
+            }
+        }
+    }
 
     mutating func receive(_ report: NodeReport, at now: Moment) {
         collapse.receive(report, at: now)
     }
-    mutating func mapTimes(_ map: (Moment) -> Moment) { register.mapTimes(map) }
+    mutating func mapTimes(_ map: (Moment) -> Moment) { tracker.mapTimes(map) }
 
     /// - Parameter rollout: the running rollout, or else the last one.
     mutating func update(
@@ -21,10 +43,10 @@ struct ScalerAlarmWatch: Sendable {
         _ roster: Roster, _ context: inout ScalerContext
     ) {
         let now = context.now
-        var causes: [ScalerAlarm: String] = [:]
+        var causes: [AlarmKind: String] = [:]
         if leadership.isActing {
             causes = Self.causes(in: roster, goal, context)
-            causes[.badRelease] = Self.badReleases(roster.versions, rollout, at: now)
+            causes[.scalerBadRelease] = Self.badReleases(roster.versions, rollout, at: now)
             if goal.policy.mode != .off, let decision {
                 addCauses(of: decision, goal.policy, &causes)
             }
@@ -32,57 +54,72 @@ struct ScalerAlarmWatch: Sendable {
         if leadership.role != .watching, let since = roster.inventory.unansweredSince,
             now - since >= context.settings.listStaleAfter
         {
-            causes[.provisionerSilent] =
+            causes[.scalerProvisionerSilent] =
                 "The provisioner has not listed its servers for \(Int((now - since).inSeconds)) s, "
                 + "so the scaler changes nothing."
         }
-        for (alarm, isRaised) in register.update(causes, at: now, isActing: leadership.isActing) {
-            context.effects.append(.alarm(alarm, isRaised: isRaised))
+        track(causes, isActing: leadership.isActing, &context)
+    }
+
+    /// A scaler that does not act ends its alarms at once, since the active one raises its own.
+    private mutating func track(
+        _ texts: [AlarmKind: String], isActing: Bool, _ context: inout ScalerContext
+    ) {
+        let before = raised.map(\.alarm)
+        let causes = texts.map { kind, text in
+            var cause = AlarmCause(kind, text)
+            if Self.lingering.contains(kind) { cause.endsAfter = .seconds(60) }
+            return cause
+        }
+        tracker.update(causes, at: context.now, endsAtOnce: !isActing)
+        let after = raised.map(\.alarm)
+        guard before != after else { return }
+        for kind in AlarmKind.ofScaler where before.contains(kind) != after.contains(kind) {
+            context.effects.append(.alarm(kind, isRaised: after.contains(kind)))
         }
     }
 
     private mutating func addCauses(
-        of decision: Decision, _ policy: ScalingPolicy, _ causes: inout [ScalerAlarm: String]
+        of decision: Decision, _ policy: ScalingPolicy, _ causes: inout [AlarmKind: String]
     ) {
-        causes[.budgetSpent] = decision.shortageOfBudget
-        for alarm in ScalerAlarm.allCases {
-            guard let alert = alarm.alert, alert != .overBudget,
-                decision.outcome.alerts.contains(alert)
-            else { continue }
+        causes[.scalerBudgetSpent] = decision.shortageOfBudget
+        for (alarm, alert) in Self.alerts where decision.outcome.alerts.contains(alert) {
             // Without any server there are no metrics. Other alarms report that case.
-            guard alarm != .metricsMissing || decision.input.metrics.serving > 0 else { continue }
+            guard alarm != .scalerMetricsMissing || decision.input.metrics.serving > 0 else {
+                continue
+            }
             causes[alarm] = decision.text(of: alert)
         }
         // In a dry run, the guard keeps no server.
         let outage = collapse.update(decision, by: policy.guards.collapse)
-        causes[.playersCollapsed] = policy.mode == .act ? outage : nil
+        causes[.scalerPlayersCollapsed] = policy.mode == .act ? outage : nil
     }
 
     private static func causes(in roster: Roster, _ goal: Goal, _ context: ScalerContext)
-        -> [ScalerAlarm: String]
+        -> [AlarmKind: String]
     {
         func names(of instances: [Instance]) -> String {
             instances.map(\.id.name).joined(separator: ", ")
         }
-        var causes: [ScalerAlarm: String] = [:]
+        var causes: [AlarmKind: String] = [:]
         let failures = goal.engine.failures
         let target = goal.engine.target ?? 0
         if failures >= 3, case let ready = goal.count(roster).ready, ready < target {
             let last = roster.lastLaunchFailure
-            causes[.launchesFail] =
+            causes[.scalerLaunchesFail] =
                 "\(failures) launches in a row failed, and \(ready) of \(target) servers are ready."
                 + (last.isEmpty ? "" : " Reason of the last: \(last).")
         }
         // Only counts actions that are still needed.
         let waiting = roster.actions.blockedByAudit
         if waiting > 0 {
-            causes[.auditFails] =
+            causes[.scalerAuditFails] =
                 "The audit log cannot be written, so \(Quantities.counted(waiting, "action")) of the scaler "
                 + (waiting == 1 ? "waits." : "wait.")
         }
         let foreign = roster.inventory.foreignCount
         if foreign > 0 {
-            causes[.foreignInstances] =
+            causes[.scalerForeignInstances] =
                 "The provisioner lists \(Quantities.counted(foreign, "server")) that no scaler named, and the "
                 + "scaler leaves them alone."
         }
@@ -90,7 +127,8 @@ struct ScalerAlarmWatch: Sendable {
             (roster.actions[.terminate, $0.id]?.action.attempt ?? 0) > 3
         }
         if !stuck.isEmpty {
-            causes[.terminationsFail] = "Ended three times and still there: \(names(of: stuck))."
+            causes[.scalerTerminationsFail] =
+                "Ended three times and still there: \(names(of: stuck))."
         }
         let limit = context.settings.drainAlarmAfter
         let slow = roster.instances.filter {
@@ -98,7 +136,7 @@ struct ScalerAlarmWatch: Sendable {
         }
         if !slow.isEmpty {
             let rooms = slow.reduce(0) { $0 + (roster.members[$1.id.name]?.rooms ?? 0) }
-            causes[.drainSlow] =
+            causes[.scalerDrainSlow] =
                 "Draining for more than \(Int(limit.inSeconds) / 60) minutes: "
                 + "\(names(of: slow)), with \(rooms) rooms left."
         }
@@ -119,4 +157,13 @@ struct ScalerAlarmWatch: Sendable {
         }
         return bad.isEmpty ? nil : bad.joined(separator: " ")
     }
+}
+
+/// A raised alarm with its text.
+package struct RaisedAlarm: Equatable, Sendable {
+    package var alarm: AlarmKind
+    /// When this scaler first saw the cause.
+    package var since: Moment
+    /// One or two sentences with numbers.
+    package var text: String
 }

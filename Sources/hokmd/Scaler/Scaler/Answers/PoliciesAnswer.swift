@@ -75,7 +75,7 @@ struct PoliciesAnswer {
 
     /// The number of all servers that a policy asks for at the present load, before its delays.
     private func wantedNow(by name: String) -> Int? {
-        guard let choice = policy.choosing(name), let last = snapshot.machine.history.seconds.last
+        guard let choice = policy.choosing(name), let last = snapshot.machine.means.latestSecond
         else { return nil }
         var engine = snapshot.machine.engine
         engine.reload(choice)

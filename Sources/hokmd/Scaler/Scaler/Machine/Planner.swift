@@ -7,7 +7,7 @@ struct Planner: Sendable {
     var engine: PolicyEngine
     var collector = MetricCollector()
     private(set) var sizer = ServerSizer()
-    private(set) var history = History()
+    private(set) var means = MinuteMeans()
     private(set) var decisions = DecisionLog()
     private(set) var nextDecisionAt: Moment
     /// See `ScalerState` for these two.
@@ -43,7 +43,7 @@ struct Planner: Sendable {
 
     // MARK: Decisions
 
-    /// Returns the load for the decision that is due, and adds it to the history.
+    /// Returns the load for the decision that is due, and adds it to the means of its minute.
     mutating func measure(
         _ cluster: ClusterState, _ goal: Goal, _ roster: Roster, _ context: inout ScalerContext
     ) -> ClusterMetrics {
@@ -65,7 +65,7 @@ struct Planner: Sendable {
             metrics.external = goal.external
         }
         filter.smooth(&metrics, isRollingOut: goal.isRollingOut)
-        if let minute = history.observe(metrics, at: now) { context.effects.append(.keep(minute)) }
+        if let minute = means.observe(metrics, at: now) { context.effects.append(.keep(minute)) }
         sizer.update(collector, goal.policy, roster, context)
         metrics.serverLimit = sizer.limit
         guard goal.isRollingOut, acts, let desired = goal.desired else { return metrics }

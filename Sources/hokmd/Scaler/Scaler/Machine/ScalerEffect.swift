@@ -1,6 +1,7 @@
 package import Core
 package import Gossip
 package import Link
+package import Monitoring
 package import Policy
 package import Provisioners
 
@@ -31,7 +32,7 @@ package enum ScalerEffect: Equatable, Sendable {
     /// Stores a minute in the history on disk.
     case keep(MinuteRecord)
     case rollout(RolloutEffect)
-    case alarm(ScalerAlarm, isRaised: Bool)
+    case alarm(AlarmKind, isRaised: Bool)
     /// Reports to gossip that these servers no longer run.
     case ended(Set<NodeID>)
     /// Goes to the voters. It is repeated until a view has these fences.

@@ -45,7 +45,7 @@ package struct ScalerMachine: Sendable {
     var now: Moment { context.now }
     var policy: ScalingPolicy { planner.engine.policy }
     var engine: PolicyEngine { planner.engine }
-    var history: History { planner.history }
+    var means: MinuteMeans { planner.means }
     var goal: Goal { Goal(engine, roster, isRollingOut: rollouts.active != nil, context) }
     var servers: Goal.Count { goal.count(roster) }
 
@@ -280,7 +280,10 @@ package struct ScalerMachine: Sendable {
     package mutating func handleSharedState(_ other: ScalerState, from scaler: NodeID) {
         guard let cluster, cluster.own.id != scaler else { return }
         leadership.receivedState(isFromPreceding: cluster.precedesOwn(scaler), at: now)
-        guard other.revision > shared.revision else { return context.counters.statesIgnored += 1 }
+        guard other.revision > shared.revision else {
+            context.counters.statesIgnored += 1
+            return
+        }
         // Another scaler was active while this one was suspended, or believed the other one gone.
         if isActing { stopActing() }
         adopt(other)

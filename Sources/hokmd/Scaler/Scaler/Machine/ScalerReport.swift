@@ -1,4 +1,5 @@
 package import Core
+package import Monitoring
 package import Policy
 package import Provisioners
 
@@ -31,7 +32,7 @@ package struct ScalerReport: Equatable, Sendable {
     /// The running rollout, or else the last one.
     package var rollout: RolloutStatus?
 
-    package var alarms: [ScalerAlarm] { raisedAlarms.map(\.alarm) }
+    package var alarms: [AlarmKind] { raisedAlarms.map(\.alarm) }
 }
 
 /// Counts of events since the scaler started. Each is a metric.

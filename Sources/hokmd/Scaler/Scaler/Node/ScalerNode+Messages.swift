@@ -1,6 +1,7 @@
 package import Core
 package import Gossip
 package import Link
+package import Monitoring
 package import Policy
 package import Provisioners
 
@@ -98,7 +99,7 @@ package enum ScalerLogEntry: Equatable, Sendable {
     case rolloutSkipped(version: String)
     case released(InstanceID)
     case forgotten(node: String)
-    case alarm(ScalerAlarm, isRaised: Bool, text: String?)
+    case alarm(AlarmKind, isRaised: Bool, text: String?)
     case policyLoaded(file: String, name: String)
     case policyRefused(file: String, reason: String)
     case listFailed(String)

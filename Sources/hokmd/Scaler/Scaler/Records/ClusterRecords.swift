@@ -38,7 +38,10 @@ struct ClusterRecords: Sendable {
         var writes: [Write] = []
         scalings.observe(machine, in: &timeline)
         if let second = meter.measure(machine) {
-            if open?.minute != now.minute { writes = beginMinute(at: now) }
+            if open?.minute != now.minute {
+                writes = beginMinute(at: now)
+                if let ended = machine.means.latestMinute { history.demand.add(ended) }
+            }
             open?.figures.fold(second)
             budgetUse = (machine.engine.state.day, machine.engine.state.spent)
             history.demand.serverLimit = machine.planner.sizer.limit
@@ -137,7 +140,7 @@ struct ClusterRecords: Sendable {
     func summary(of machine: ScalerMachine) -> ClusterFigures {
         let policy = machine.policy
         let now = machine.now
-        let metrics = machine.history.seconds.last?.metrics ?? ClusterMetrics(ready: 0)
+        let metrics = machine.means.latestSecond?.metrics ?? ClusterMetrics(ready: 0)
         var today = history.days.steps[now.day] ?? PeriodFigures()
         if let open, Moment(minute: open.minute).day == now.day { today.fold(open.figures) }
         var figures = ClusterFigures(seatsPerServer: Int(machine.seatsPerServer))

@@ -3,7 +3,8 @@ package import Core
 package import JSON
 internal import Policy
 
-/// The demand and the cost of each recorded minute of the last 35 days, for backtests and forecasts.
+/// The demand and the cost of each recorded minute of the last 35 days, for backtests, estimates
+/// of costs and the exported trace.
 package struct DemandHistory: Equatable, Sendable {
     struct Minute: Equatable {
         /// Minutes since 1970.
@@ -11,6 +12,7 @@ package struct DemandHistory: Equatable, Sendable {
         var players: Float
         var waiting: Float
         var cost: Double
+        var others = TraceRow()
 
         var demand: Double { Double(players + waiting) }
     }
@@ -52,6 +54,15 @@ package struct DemandHistory: Equatable, Sendable {
             minutes.removeFirst(Int(Self.minutesPerDay))
         }
     }
+
+    /// Adds the other metrics to a minute that has been added.
+    mutating func add(_ record: MinuteRecord) {
+        let place = index(of: record.minute)
+        guard place < minutes.count, minutes[place].number == record.minute else { return }
+        minutes[place].others = TraceRow(record.metrics)
+    }
+
+    var csv: String { TraceRow.csv(minutes.lazy.map { ($0.number, $0.players, $0.others) }) }
 
     private var external: ExternalServers {
         let capacity = (min(max(externalCapacity, 0), 1e6) * 10).rounded() / 10

@@ -41,7 +41,7 @@ struct FigureMeter: Sendable {
 
     /// Returns the figures since the last call; nil if the machine has not measured since then.
     mutating func measure(_ machine: ScalerMachine) -> PeriodFigures? {
-        guard let second = machine.history.seconds.last, second.at != measuredAt else { return nil }
+        guard let second = machine.means.latestSecond, second.at != measuredAt else { return nil }
         let elapsed = min(max(second.at - (measuredAt ?? second.at), .zero), ScalerLimits.gapMax)
         measuredAt = second.at
         connections = connections.filter { second.at - $0.value.at <= Self.reportAgeMax }

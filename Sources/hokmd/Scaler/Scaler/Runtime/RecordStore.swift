@@ -61,6 +61,7 @@ package struct RecordStore: Sendable {
             where minute <= now.minute && Moment(minute: minute).day == day.day {
                 records.history.add(figures, of: minute, now: now.minute)
             }
+            for record in measured { records.history.demand.add(record) }
         }
         if size(of: Self.versions) == 0, !minutes.files.days(at: now).isEmpty {
             records.deploys.upgradedAt = now

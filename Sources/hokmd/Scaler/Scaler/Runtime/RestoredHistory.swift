@@ -5,7 +5,6 @@ internal import Policy
 /// What the scaler had loaded or learned by the former time does not fit the new one.
 struct RestoredHistory: Sendable {
     private(set) var forecasts: PolicyEngine
-    private(set) var minutes = MinuteTable()
     private(set) var figures = FigureHistory()
 
     /// Blocks on the disk.
@@ -14,7 +13,6 @@ struct RestoredHistory: Sendable {
         let loaded = store.load(policy: policy, at: now) { day in
             for minute in day {
                 forecasts.learn(metrics: minute.metrics, at: minute.moment)
-                minutes.append(minute)
             }
         }
         figures = loaded.records.history

@@ -1,5 +1,6 @@
 internal import Core
 internal import Logging
+internal import Monitoring
 internal import Policy
 
 /// Writes the scaler's events to the log, the audit log and the metrics.
@@ -50,11 +51,13 @@ struct ScalerLog {
         }
     }
 
-    private func write(_ alarm: ScalerAlarm, isRaised: Bool, text: String?) {
-        var fields: ScalerPorts.Fields = [("alarm", alarm.rawValue), ("name", alarm.metricName)]
+    private func write(_ alarm: AlarmKind, isRaised: Bool, text: String?) {
+        var fields: ScalerPorts.Fields = [
+            ("alarm", alarm.definition.logged ?? alarm.rawValue), ("name", alarm.nameInScaler),
+        ]
         if let text { fields.append(("text", text)) }
         log.log(
-            level: !isRaised ? .notice : alarm.isCritical ? .error : .warning,
+            level: !isRaised ? .notice : alarm.severity == .critical ? .error : .warning,
             isRaised ? "alarm" : "alarm over",
             metadata: Self.metadata(fields))
         ports.auditEvent(isRaised ? "scaler alarm" : "scaler alarm over", fields)

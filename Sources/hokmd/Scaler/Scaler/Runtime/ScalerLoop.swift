@@ -34,8 +34,6 @@ final class ScalerLoop {
     private var lastEventAt: Moment
     /// The forecasts from before the clock jumped ahead, if no state directory has their history.
     private var forecastsBeforeJump: PolicyEngine?
-    /// The recorded minutes of this run and of earlier ones.
-    private(set) var minutes: MinuteTable
 
     let recorder: ScalerRecorder
     let policies: PolicyFollower
@@ -46,7 +44,7 @@ final class ScalerLoop {
 
     init(
         _ options: ScalerOptions, node: ScalerNode, policy: PolicyFollower.Start,
-        minutes: MinuteTable, records: ClusterRecords,
+        records: ClusterRecords,
         gossip: GossipService,
         reports: ReportStore, loop: SocketLoop, disk: NIOThreadPool, store: ScalerStore?,
         log: Logger, publish: @escaping @Sendable (ScalerStatus) -> Void
@@ -58,7 +56,6 @@ final class ScalerLoop {
         self.options = options
         self.node = node
         lastEventAt = node.machine.now
-        self.minutes = minutes
         self.gossip = gossip
         self.reports = reports
         self.disk = disk
@@ -236,7 +233,6 @@ final class ScalerLoop {
                 RestoredHistory(from: store, policy: policy, at: now)
             }
             .assumeIsolated().whenSuccess { history in
-                self.minutes = history.minutes
                 self.recorder.restore(history.figures)
                 self.restore(history.forecasts, on: now.day)
             }
@@ -303,7 +299,6 @@ final class ScalerLoop {
         case .save(let state): save(state)
         case .storeDecision(let decision): append("decision") { try $0.append(decision) }
         case .storeMinute(let minute):
-            minutes.append(minute)
             append("minute") { try $0.history.append(minute) }
         }
     }

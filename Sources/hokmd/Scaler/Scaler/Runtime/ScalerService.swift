@@ -34,7 +34,7 @@ package final class ScalerService: Sendable {
         _ options: ScalerOptions, gossip: GossipService, reports: ReportStore, loop: SocketLoop,
         disk: NIOThreadPool, log: Logger
     ) async throws -> ScalerService {
-        let (store, start, machine, minutes, loaded) = try await disk.runIfActive {
+        let (store, start, machine, loaded) = try await disk.runIfActive {
             let store = try options.stateFolder.map { path throws(SystemError) in
                 try ScalerStore(path)
             }
@@ -43,14 +43,12 @@ package final class ScalerService: Sendable {
             }
             let start = PolicyFollower.Start(options, node: options.identity.name, store: store)
             var machine = ScalerMachine(start.policy, settings: options.settings, at: .now)
-            var minutes = MinuteTable()
             let records = options.stateFolder.map(RecordStore.init)
             let loaded = records?.load(policy: start.policy, at: .now) { day in
                 machine.learn(day)
-                for minute in day { minutes.append(minute) }
             }
             if let former = store?.state() { machine.restore(former) }
-            return (store, start, machine, minutes, loaded)
+            return (store, start, machine, loaded)
         }
         for fault in loaded?.faults ?? [] {
             log.warning("history damaged", metadata: ["reason": "\(fault)"])
@@ -66,7 +64,7 @@ package final class ScalerService: Sendable {
                     start.policy, source: options.policyFile ?? DefaultPolicy.name, loadedAt: .now
                 ))
             let scaler = try ScalerLoop(
-                options, node: node, policy: start, minutes: minutes,
+                options, node: node, policy: start,
                 records: loaded?.records ?? ClusterRecords(),
                 gossip: gossip, reports: reports, loop: loop,
                 disk: disk, store: store, log: log
@@ -89,8 +87,9 @@ package final class ScalerService: Sendable {
     /// The recorded load of each minute as a CSV table, which `hokmd policy backtest` accepts as a
     /// trace.
     package func trace() async -> String {
-        let minutes = try? await loop.submit { self.state.value.minutes }.get()
-        return (minutes ?? MinuteTable()).csv
+        let minutes = try? await loop.submit { self.state.value.recorder.records.history.demand }
+            .get()
+        return (minutes ?? DemandHistory()).csv
     }
 
     /// The thread that compares policies, as /proc/self/task names it. Its CPU time is no load.

@@ -1,4 +1,3 @@
-internal import CSodium
 internal import Core
 internal import JSON
 internal import Link
@@ -19,11 +18,7 @@ struct PolicyEdition: Equatable, Sendable {
         stamp = PolicyStamp(time: time, digest: Self.digest(of: text))
     }
 
-    static func digest(of text: String) -> UInt64 {
-        var hash = [UInt8](repeating: 0, count: crypto_generichash_bytes_min())
-        crypto_generichash(&hash, hash.count, text, UInt64(text.utf8.count), nil, 0)
-        return hash.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
-    }
+    static func digest(of text: String) -> UInt64 { ShortHash.number(of: Array(text.utf8)) }
 
     var json: JSONValue {
         [

@@ -26,7 +26,10 @@ struct VersionHistory: Equatable, Sendable {
     ) {
         guard let version = instance.version, !version.isEmpty else { return }
         let index = records.firstIndex { $0.version == version } ?? add(version, running, at: now)
-        guard isReady else { return records[index].failures += 1 }
+        guard isReady else {
+            records[index].failures += 1
+            return
+        }
         records[index].successes += 1
         if records[index].readySince == nil { records[index].readySince = now }
     }

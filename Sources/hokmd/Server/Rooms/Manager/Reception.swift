@@ -110,19 +110,13 @@ struct Reception {
             // The lobby may have chosen the code of a private room for a new one. Or the room was
             // open on another server, and opening it here would make a second one.
             guard options?.isPublic ?? isNew else { throw .roomFull }
-            let preferences = arrival.profile.preferences
             if let options {
-                guard hasSeat || preferences.accepts(target: options.target) else {
+                guard hasSeat || arrival.profile.preferences.accepts(target: options.target) else {
                     throw .roomFull
                 }
                 break
             }
-            var quick = TableOptions()
-            if preferences.isShort { quick.target = QuickPreferences.shortTarget }
-            quick.isPublic = true
-            quick.hasStandIn = arrival.level > 1
-            quick.botsAfterSeconds = RoomSettings.quickBotsAfterSeconds
-            open(code, quick, &rooms, cluster, in: &turn)
+            open(code, Self.quickOptions(for: arrival), &rooms, cluster, in: &turn)
         case .matched(_, _, let players):
             let pool = arrival.profile.user?.pool ?? ""
             guard options == nil || rooms[code]?.room.state.site?.pool == pool else {
@@ -142,15 +136,33 @@ struct Reception {
             try Level1.requireSupport(of: options, by: arrival)
         case .rejoin(let rejoin):
             guard rooms[code]?.room.state.instance != rejoin.roomInstance else { break }
-            let isGone = options != nil || cluster.canConfirmAbsence(code) && !store.mayHave(code)
-            if isGone, rooms.ended.epoch(of: code) == nil {
-                countVanished(code, rejoin.roomInstance, cluster, in: &turn)
-            }
-            turn.send(
-                isGone ? .lost(arrival.session) : .moved(arrival.session), to: arrival.gateway)
+            turnAway(rejoin.roomInstance, of: arrival, from: code, rooms, cluster, in: &turn)
             return false
         }
         return true
+    }
+
+    /// The options of a table that quick play opens.
+    private static func quickOptions(for arrival: Arrival) -> TableOptions {
+        var quick = TableOptions()
+        if arrival.profile.preferences.isShort { quick.target = QuickPreferences.shortTarget }
+        quick.isPublic = true
+        quick.hasStandIn = arrival.level > 1
+        quick.botsAfterSeconds = RoomSettings.quickBotsAfterSeconds
+        return quick
+    }
+
+    /// Tells a session whose room does not run here whether that room is lost or may be elsewhere.
+    private mutating func turnAway(
+        _ instance: UInt64, of arrival: Arrival, from code: RoomCode, _ rooms: RunningRooms,
+        _ cluster: ClusterStatus, in turn: inout RoomsTurn
+    ) {
+        let isGone = rooms[code] != nil || cluster.canConfirmAbsence(code) && !store.mayHave(code)
+        if isGone, rooms.ended.epoch(of: code) == nil {
+            countVanished(code, instance, cluster, in: &turn)
+        }
+        turn.send(
+            isGone ? .lost(arrival.session) : .moved(arrival.session), to: arrival.gateway)
     }
 
     func open(

@@ -3,6 +3,9 @@ public import Gossip
 
 /// The members of the cluster, as far as the store depends on them.
 public struct StoreRoster: Equatable, Sendable {
+    /// What may fail together with a node.
+    enum Domain { case machine, zone, region }
+
     struct Node: Equatable {
         let instance: UInt64
         let status: MemberStatus
@@ -11,8 +14,17 @@ public struct StoreRoster: Equatable, Sendable {
         let isDraining: Bool
         let hasDisk: Bool
         let hasWebhook: Bool
-        /// Its region, zone and machine.
-        let domains: [String]
+        let region: String
+        let zone: String
+        let machine: String
+
+        func name(of domain: Domain) -> String {
+            switch domain {
+            case .machine: machine
+            case .zone: zone
+            case .region: region
+            }
+        }
     }
 
     private(set) var nodes: [NodeID: Node] = [:]
@@ -33,10 +45,8 @@ public struct StoreRoster: Equatable, Sendable {
             isServer: metadata.modes.contains(.server) && metadata.canLink,
             isDraining: metadata.state == .draining,
             hasDisk: metadata.hasStoreDisk, hasWebhook: metadata.deliversResults,
-            domains: [
-                metadata.region, metadata.location.name,
-                FailureDomain.machine.name(of: metadata) ?? "\(id)",
-            ])
+            region: metadata.region, zone: metadata.location.name,
+            machine: FailureDomain.machine.name(of: metadata) ?? "\(id)")
     }
 
     var hasWebhook: Bool { nodes.values.contains(where: \.hasWebhook) }
@@ -81,6 +91,6 @@ public struct StoreRoster: Equatable, Sendable {
     }
 
     func machineCount(of ids: some Sequence<NodeID>) -> Int {
-        Set(ids.map { nodes[$0]?.domains.last ?? "\($0)" }).count
+        Set(ids.map { nodes[$0]?.machine ?? "\($0)" }).count
     }
 }

@@ -12,12 +12,12 @@ package struct DatabaseCauses {
         self.meter = meter
     }
 
-    package var all: [AlarmTracker.Cause] {
+    package var all: [AlarmCause] {
         guard let address = meter.database?.address else {
             return meter.hasLeftDatabase ? left : []
         }
         let totals = meter.totals
-        var causes: [AlarmTracker.Cause] = []
+        var causes: [AlarmCause] = []
         if let reason = totals.failure?.reason {
             let todo = DatabaseObjection(rawValue: reason)?.remedy
             causes.append(
@@ -38,7 +38,7 @@ package struct DatabaseCauses {
         return causes
     }
 
-    private var left: [AlarmTracker.Cause] {
+    private var left: [AlarmCause] {
         guard meter.status.stalledFor >= StoreMeter.slowWriteMin else { return [] }
         return [
             .advising(

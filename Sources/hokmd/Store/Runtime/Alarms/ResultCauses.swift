@@ -20,10 +20,10 @@ package struct ResultCauses {
     /// The cause is over at once, so the alarm stays for long enough to be noticed.
     private static let discardShownFor = Duration.seconds(600)
 
-    package static let withoutSender = AlarmTracker.Cause.advising(
+    package static let withoutSender = AlarmCause.advising(
         .webhookWithoutSender, "A webhook-url is set, but on none of the replicas that run.")
 
-    package var all: [AlarmTracker.Cause] {
+    package var all: [AlarmCause] {
         var causes = store.map(causes(of:)) ?? []
         if waitedFor > .zero {
             causes.append(
@@ -36,10 +36,10 @@ package struct ResultCauses {
         return causes
     }
 
-    private func causes(of store: StoreTotals) -> [AlarmTracker.Cause] {
+    private func causes(of store: StoreTotals) -> [AlarmCause] {
         let results = "The results in \(store.folder) on \(name)"
         let place = "The store in \(store.folder) on \(name)"
-        var causes: [AlarmTracker.Cause] = []
+        var causes: [AlarmCause] = []
         if store.isSender, let backlog = store.backlog {
             causes.append(
                 cause(
@@ -98,8 +98,8 @@ package struct ResultCauses {
 
     private func cause(
         _ kind: AlarmKind, _ summary: String, todo: String? = nil, age: Duration? = nil
-    ) -> AlarmTracker.Cause {
-        var cause = AlarmTracker.Cause.advising(kind, summary, todo: todo, about: [name])
+    ) -> AlarmCause {
+        var cause = AlarmCause.advising(kind, summary, todo: todo, about: [name])
         cause.age = age
         return cause
     }

@@ -22,12 +22,12 @@ package struct StoreCauses {
         "Start these nodes or, if they are gone for good, run `hokmd forget NODES`."
 
     /// A commit needs every listed replica, so each node detects this, also without a primary.
-    package var ofCluster: AlarmTracker.Cause? {
+    package var ofCluster: AlarmCause? {
         absent.isEmpty ? nil : cause(absent, "out of reach")
     }
 
     /// Only the primary detects this.
-    package var ofNode: AlarmTracker.Cause? {
+    package var ofNode: AlarmCause? {
         guard let status, status.stalledFor >= StoreMeter.slowWriteMin else {
             return nil
         }
@@ -36,7 +36,7 @@ package struct StoreCauses {
         let away = awaited.filter { snapshot[$0]?.status.isPresent != true }
         var cause =
             if hasDatabase {
-                AlarmTracker.Cause.advising(
+                AlarmCause.advising(
                     .resultsWaiting,
                     "The store on \(snapshot.own.name) cannot commit to PostgreSQL.",
                     todo: "The other alarms name the cause.")
@@ -54,7 +54,7 @@ package struct StoreCauses {
     private var absent: [NodeID] { snapshot.absentReplicas }
 
     private func cause(_ replicas: [NodeID], _ reason: String, todo: String? = nil)
-        -> AlarmTracker.Cause
+        -> AlarmCause
     {
         let names = replicas.map(snapshot.name).sorted().joined(separator: ", ")
         return .advising(.resultsWaiting, "The store waits for \(names): \(reason).", todo: todo)

@@ -64,7 +64,7 @@ package struct ImportReport: Codable, Equatable {
             + (waitsFor.map { "; the migration waits for \($0)" } ?? "")
     }
 
-    package var cause: AlarmTracker.Cause? {
+    package var cause: AlarmCause? {
         let direction = state == .leaving ? "back to" : "from"
         return waitsFor.map {
             .advising(

@@ -1,5 +1,4 @@
 internal import Platform
-internal import SystemPackage
 
 /// The number of a database's latest commit, in the file `NAME-commit` beside it.
 ///
@@ -11,33 +10,24 @@ internal import SystemPackage
 package final class CommitMark {
     package static let ending = "-commit"
 
-    private let path: String
-    private var file: File?
-    private var isSynced = true
+    private let file: LaggingFile
 
-    package init(of database: DatabaseFiles) { path = database.path + Self.ending }
-
-    deinit { file?.close() }
+    package init(of database: DatabaseFiles) {
+        file = LaggingFile(path: database.path + Self.ending)
+    }
 
     /// 0 if there is no valid mark.
     package var stored: UInt64 {
-        guard let bytes = try? File.read(path, bytesMax: 16), bytes.count == 16 else { return 0 }
+        guard let bytes = file.read(bytesMax: 16), bytes.count == 16 else { return 0 }
         let (number, complement) = bytes.withUnsafeBytes {
             $0.loadUnaligned(as: (UInt64, UInt64).self)
         }
         return number == ~complement ? number.littleEndian : 0
     }
 
-    /// A failure leaves an earlier mark, which is still true.
     package func record(_ number: UInt64) {
-        file = file ?? (try? File(path, .writeOnly, .create))
-        let bytes = [number, ~number].map(\.littleEndian).withUnsafeBytes { [UInt8]($0) }
-        try? file?.write(bytes, at: 0)
-        isSynced = false
+        file.write([number, ~number].map(\.littleEndian).withUnsafeBytes { [UInt8]($0) })
     }
 
-    /// Makes the mark outlive a power cut.
-    package func sync() {
-        if !isSynced { isSynced = (try? file?.sync()) != nil }
-    }
+    package func sync() { file.sync() }
 }

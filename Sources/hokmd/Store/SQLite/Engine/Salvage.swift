@@ -17,6 +17,7 @@ package struct Salvage {
         do throws(StoreProblem) {
             // With this, SQLite accepts a truncated file, and skips damaged parts of the schema.
             try database.execute("PRAGMA writable_schema = ON")
+            // This sets a flag of the connection, and writes nothing.
             defer { try? database.execute("PRAGMA writable_schema = OFF") }
             let text = "SELECT * FROM \(table) WHERE rowid >= ? ORDER BY rowid"
             try Salvage(

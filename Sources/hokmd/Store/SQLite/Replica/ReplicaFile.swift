@@ -75,6 +75,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
         if resealAt <= .now, (try? folder.attempt(reseal)) == nil {
             resealAt = .now + Self.resealInterval
         }
+        // `attempt` records a failure, and the next second repeats the work.
         try? folder.attempt { open throws(StoreProblem) in try open.maintain() }
     }
 

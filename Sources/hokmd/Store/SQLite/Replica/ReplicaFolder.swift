@@ -234,6 +234,7 @@ final class ReplicaFolder {
         }
         unlink(files.path + StoreDraft.ending)
         if (try? lock?.size()) == 0, let identity = try? File.identity(lockPath) {
+            // On a full disk the lock stays empty, and the next opening tries again.
             try? lock?.write(Array("\(identity)".utf8))
         }
     }

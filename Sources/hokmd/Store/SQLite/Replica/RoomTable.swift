@@ -76,7 +76,10 @@ struct RoomTable {
         try Salvage.read("rooms", of: old) { row throws(StoreProblem) in
             guard let bytes = open(row),
                 let room = try RoomRow(plain: bytes).room(over: bases[row.integer(0)])
-            else { return lost += 1 }
+            else {
+                lost += 1
+                return
+            }
             try keep(.room(RoomID(row: row), room))
         }
         return lost

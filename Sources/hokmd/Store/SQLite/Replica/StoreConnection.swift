@@ -99,6 +99,7 @@ final class StoreConnection {
                 withSpare: old?.lineage != new?.lineage || old?.view != new?.view
                     || before.keyID != tables.summary.keyID)
         } catch {
+            // This fails if SQLite has rolled the transaction back by itself.
             try? tables.run("ROLLBACK")
             // A new seal, since a copy of the former one would repeat its nonces.
             tables.summary = before

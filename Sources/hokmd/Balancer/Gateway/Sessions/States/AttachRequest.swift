@@ -43,4 +43,10 @@ struct AttachRequest {
             if let asked { effects.append(.toServer(asked, .detach(session, room))) }
         }
     }
+
+    /// Asks for a new room under another code.
+    mutating func startOver(in code: RoomCode) {
+        room = code
+        attempt.askAgain()
+    }
 }

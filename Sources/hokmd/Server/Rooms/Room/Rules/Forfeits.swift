@@ -140,7 +140,7 @@ enum Forfeits {
     /// Clients without `extras` may not know the frame `forfeit`.
     private static func warn(of seat: Seat, until end: Instant, in room: inout RoomState) {
         let name = room.position.seats[seat.index]?.name ?? ""
-        let seconds = (end - room.now) / 1_000
+        let seconds = (end - room.now).wholeMilliseconds / 1_000
         room.audience.markChanged()
         room.audience.send(
             ServerMessage.notice("\(name) is away, and forfeits the match in \(seconds) s"),

@@ -1,41 +1,58 @@
 internal import Core
 
-// Handles claims: what other members report about a member, and how that changes the table. These
-// are the merge rules of SWIM (section 4.2), with two differences.
-//
-// A claim that a member failed only starts a suspicion if this node considers the member alive. So
-// an outdated message can't make a healthy member fail. And a claim is ignored if this node
-// considers its sender failed.
-extension SWIM {
+/// Decides how the table changes by what other members claim about a member. These are the merge
+/// rules of SWIM (section 4.2), with two differences.
+///
+/// A claim that a member failed only starts a suspicion if this node considers the member alive. So
+/// an outdated message can't make a healthy member fail. And a claim is ignored if this node
+/// considers its sender failed.
+struct MemberClaims: Sendable {
+    /// Answers the claims about this node itself.
+    var refuter = Refuter()
+
     /// Applies a full record that any member sent.
-    mutating func apply(_ record: Member, from source: NodeID) {
+    mutating func apply(
+        _ record: Member, from source: NodeID, detector: inout FailureDetector,
+        node: inout MembershipState
+    ) {
         guard record.id != node.id else {
             refuter.applyToSelf(record, node: &node)
             return
         }
         guard let position = node.table.position(of: record.id) else {
-            insert(record)
+            insert(record, detector: &detector, node: &node)
             return
         }
         let record = node.complete(position, with: record)
         let known = node.table.entries[position].member
         switch record.status {
         case .alive:
-            applyAlive(record, known: known, position: position, from: source)
+            applyAlive(
+                record, known: known, position: position, from: source, detector: &detector,
+                node: &node)
         case .suspect:
-            applyAlive(record, known: known, position: position, from: source)
-            applySuspect(record.id, record.incarnation, by: source, from: source)
+            applyAlive(
+                record, known: known, position: position, from: source, detector: &detector,
+                node: &node)
+            applySuspect(
+                record.id, record.incarnation, by: source, from: source, detector: &detector,
+                node: &node)
         case .failed where !known.status.isPresent:
-            applyNewerFailure(record, known: known, position: position)
+            applyNewerFailure(
+                record, known: known, position: position, detector: &detector, node: &node)
         case .failed:
-            applyAlive(record, known: known, position: position, from: source)
-            applyFailed(record.id, record.incarnation, by: source)
+            applyAlive(
+                record, known: known, position: position, from: source, detector: &detector,
+                node: &node)
+            applyFailed(record.id, record.incarnation, by: source, detector: &detector, node: &node)
         case .left:
-            applyLeft(record.id, record.incarnation)
+            applyLeft(record.id, record.incarnation, detector: &detector, node: &node)
         }
     }
 
-    mutating func insert(_ record: Member) {
+    private func insert(
+        _ record: Member, detector: inout FailureDetector, node: inout MembershipState
+    ) {
         if node.table.entries.count >= GossipLimits.membersMax, !node.forgetOldest() { return }
         node.table.insert(record, now: node.now)
         if record.status == .suspect, let position = node.table.position(of: record.id) {
@@ -46,8 +63,9 @@ extension SWIM {
         node.emit(.member(record, was: nil))
     }
 
-    private mutating func applyAlive(
-        _ record: Member, known: Member, position: Int, from source: NodeID
+    private func applyAlive(
+        _ record: Member, known: Member, position: Int, from source: NodeID,
+        detector: inout FailureDetector, node: inout MembershipState
     ) {
         guard record.incarnation > known.incarnation else {
             // The sender considers the member alive, but its record is not newer than this node's.
@@ -55,7 +73,7 @@ extension SWIM {
             if known.status == .failed, record.incarnation == known.incarnation {
                 node.contactSoon(position)
             } else if known.status == .left, source != record.id {
-                sendLeft(known, to: source)
+                sendLeft(known, to: source, node: &node)
             }
             return
         }
@@ -70,13 +88,13 @@ extension SWIM {
             detector.probeUnlessProbing(position, node: &node)
             return
         }
-        node.table.update(position) { entry in
+        node.table.update(position) { [now = node.now] entry in
             entry.member = record
             entry.member.status = .alive
             entry.suspicion = nil
             entry.refused = nil
             if moves { entry.roundTrip = RoundTrip() }
-            if known.status != .alive { entry.since = node.now }
+            if known.status != .alive { entry.since = now }
         }
         // These probes were sent to the previous instance, which has ended.
         detector.cancelProbes(of: record.id, before: record.incarnation.instance)
@@ -88,11 +106,14 @@ extension SWIM {
     /// Applies a newer record of a member that is gone here and failed in the record. It was alive
     /// in between, and may have another address. No suspicion is needed, because no node considers
     /// it alive.
-    private mutating func applyNewerFailure(_ record: Member, known: Member, position: Int) {
+    private func applyNewerFailure(
+        _ record: Member, known: Member, position: Int, detector: inout FailureDetector,
+        node: inout MembershipState
+    ) {
         guard record.incarnation > known.incarnation else { return }
-        node.table.update(position) { entry in
+        node.table.update(position) { [now = node.now] entry in
             entry.member = record
-            if known.status != .failed { entry.since = node.now }
+            if known.status != .failed { entry.since = now }
         }
         guard known.status != .failed else { return }
         detector.reconnector.scheduleContact(node: &node)
@@ -100,7 +121,8 @@ extension SWIM {
     }
 
     mutating func applySuspect(
-        _ id: NodeID, _ incarnation: Incarnation, by accuser: NodeID, from source: NodeID
+        _ id: NodeID, _ incarnation: Incarnation, by accuser: NodeID, from source: NodeID,
+        detector: inout FailureDetector, node: inout MembershipState
     ) {
         guard id != node.id else {
             // If another member suspects the current incarnation, this node may be slow. A
@@ -118,11 +140,14 @@ extension SWIM {
         }
         let member = node.table.entries[position].member
         guard incarnation == member.incarnation else { return }
-        if member.status == .left { sendLeft(member, to: source) }
+        if member.status == .left { sendLeft(member, to: source, node: &node) }
         detector.suspect(position, incarnation, by: accuser, node: &node)
     }
 
-    mutating func applyFailed(_ id: NodeID, _ incarnation: Incarnation, by accuser: NodeID) {
+    mutating func applyFailed(
+        _ id: NodeID, _ incarnation: Incarnation, by accuser: NodeID,
+        detector: inout FailureDetector, node: inout MembershipState
+    ) {
         guard id != node.id else {
             refuter.refute(incarnation, isFailure: true, node: &node)
             return
@@ -138,7 +163,10 @@ extension SWIM {
         }
     }
 
-    mutating func applyLeft(_ id: NodeID, _ incarnation: Incarnation) {
+    mutating func applyLeft(
+        _ id: NodeID, _ incarnation: Incarnation, detector: inout FailureDetector,
+        node: inout MembershipState
+    ) {
         guard id != node.id else {
             refuter.refute(incarnation, isFailure: false, node: &node)
             return
@@ -146,11 +174,11 @@ extension SWIM {
         guard let position = node.table.position(of: id) else { return }
         let known = node.table.entries[position].member
         guard known.status != .left, incarnation >= known.incarnation else { return }
-        node.table.update(position) { entry in
+        node.table.update(position) { [now = node.now] entry in
             entry.member.status = .left
             entry.member.incarnation = incarnation
             entry.suspicion = nil
-            entry.since = node.now
+            entry.since = now
         }
         detector.cancelProbes(of: id)
         node.news.removeAll(of: id)
@@ -158,7 +186,7 @@ extension SWIM {
         node.emit(.member(node.table.entries[position].member, was: known.status))
     }
 
-    private mutating func sendLeft(_ member: Member, to source: NodeID) {
+    private func sendLeft(_ member: Member, to source: NodeID, node: inout MembershipState) {
         guard let address = node.table[source]?.member.address else { return }
         node.enqueue(
             OutgoingPacket(

@@ -1,44 +1,28 @@
 package import Core
 package import Policy
 
-/// The load metrics of each second of the last hour. It also computes the means of each minute,
-/// which the caller stores.
-package struct History: Equatable, Sendable {
-    package struct Second: Equatable, Sendable {
-        package let at: Moment
-        package let metrics: ClusterMetrics
+/// Has the load metrics of the latest second, and computes the means of each minute, which the caller stores.
+struct MinuteMeans: Equatable, Sendable {
+    struct Second: Equatable, Sendable {
+        let at: Moment
+        let metrics: ClusterMetrics
     }
 
-    /// The metrics of each second, the oldest first.
-    package var seconds: ArraySlice<Second> { kept[first...] }
-    private var kept: [Second] = []
-    /// The index of the oldest valid entry. Those before it are deleted from time to time.
-    private var first = 0
+    private(set) var latestSecond: Second?
+    /// The latest minute that has ended.
+    private(set) var latestMinute: MinuteRecord?
     private var open: OpenMinute?
-
-    static let span = Duration.seconds(3600)
-    static let secondsMax = 3600
-
-    package init() {}
 
     /// Adds the metrics of a second.
     ///
     /// - Returns: the means of the previous minute if it has just ended.
     mutating func observe(_ metrics: ClusterMetrics, at moment: Moment) -> MinuteRecord? {
-        // If the clock was set back, entries with later times are dropped.
-        while let last = kept.last, kept.count > first, last.at >= moment { kept.removeLast() }
-        kept.append(Second(at: moment, metrics: metrics))
-        while kept.count - first > Self.secondsMax || moment - kept[first].at > Self.span {
-            first += 1
-        }
-        if first > Self.secondsMax / 4 {
-            kept.removeFirst(first)
-            first = 0
-        }
+        latestSecond = Second(at: moment, metrics: metrics)
         let minute = moment.minute
         var ended: MinuteRecord?
         if let open, open.minute != minute {
             ended = open.record
+            latestMinute = ended
             self.open = nil
         }
         open = open ?? OpenMinute(minute: minute)
@@ -130,13 +114,4 @@ package struct MinuteRecord: Equatable, Sendable {
     }
 
     package var moment: Moment { Moment(seconds: minute * 60) }
-}
-
-extension [MinuteRecord] {
-    /// The minutes as a CSV table; see `MinuteTable.csv`.
-    package var csv: String {
-        var table = MinuteTable()
-        for record in self { table.append(record) }
-        return table.csv
-    }
 }

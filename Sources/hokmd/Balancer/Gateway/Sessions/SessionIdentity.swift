@@ -1,13 +1,21 @@
 internal import Game
 internal import Link
 internal import PlayerProtocol
+internal import RoomMessages
 
-// Applies a site's token to the messages of a player. The token is checked once, with the request
-// for a place, so its expiry ends no match.
-extension SessionMachine {
+/// Who the player of a session is. It applies a site's token to the player's messages. The token is
+/// checked once, with the request for a place, so its expiry ends no match.
+struct SessionIdentity {
+    let session: SessionID
+    /// What the client sent about itself with its latest request for a place.
+    var profile = ClientProfile()
+    /// The name in the token of `profile.user`, if it has one.
+    var signedName: String?
+
     /// Sets the user and the name in a message, as the token states them.
     mutating func identify(
-        _ message: inout PlayerMessage, by authenticator: Authenticator, wallClock: Int64
+        _ message: inout PlayerMessage, in state: SessionState, by authenticator: Authenticator,
+        wallClock: Int64
     ) throws(AuthRefusal) {
         switch (message.body, state) {
         case (.create, .fresh), (.join, .fresh), (.quick, .fresh), (.watch, .fresh):
@@ -21,24 +29,36 @@ extension SessionMachine {
         case (.resume, .fresh): signedName = nil
         case (.input(.table(.sit(_, let own, _))), _) where profile.user != nil:
             // Without a name, the `sit` of a player changes his seat.
-            if own != nil || enteredAsSpectator {
+            if own != nil || state.isSpectating {
                 message.body.name = signedName ?? own ?? neutralName
             }
         default: break
         }
     }
 
-    /// The name of a user who has no usable one. It tells nothing about the user's ID.
-    var neutralName: String { "Player \(100 + id.rawValue % 900)" }
-
-    private var enteredAsSpectator: Bool {
-        switch state {
-        case .attaching(let attaching): attaching.attach == .watch
-        case .joined(let joined): joined.membership.viewer == .spectator
-        case .rejoining(let rejoining): rejoining.membership.viewer == .spectator
-        case .fresh, .queued, .closed: false
+    /// Has a message checked, and replaces a refused name that the player did not choose.
+    ///
+    /// - Returns: the error with which the message is refused.
+    func screen(
+        _ message: inout PlayerMessage, by screen: (PlayerMessage.Body, SignedUser?) -> ErrorCode?
+    ) -> ErrorCode? {
+        if case .watch = message.body, let name = message.profile.spectatorName,
+            screen(.input(.table(.sit(nil, name: name, picture: 0))), nil) != nil
+        {
+            // A name under which the spectator could not sit is not shown. Watching needs none.
+            message.profile.spectatorName = signedName == nil ? nil : neutralName
         }
+        var refusal = screen(message.body, message.profile.user)
+        if refusal == .nameRefused, signedName != nil {
+            // The user could not send another name.
+            message.body.name = neutralName
+            refusal = screen(message.body, message.profile.user)
+        }
+        return refusal
     }
+
+    /// The name of a user who has no usable one. It tells nothing about the user's ID.
+    private var neutralName: String { "Player \(100 + session.rawValue % 900)" }
 
     /// Makes a valid name of a token's, which its user may be unable to change.
     ///
@@ -53,6 +73,17 @@ extension SessionMachine {
                 String(
                     String.UnicodeScalarView(allowed.prefix(PlayerText.nameLengthRange.upperBound)))
             )
+    }
+}
+
+extension SessionState {
+    fileprivate var isSpectating: Bool {
+        switch self {
+        case .attaching(let attaching): attaching.attach == .watch
+        case .joined(let joined): joined.membership.viewer == .spectator
+        case .rejoining(let rejoining): rejoining.membership.viewer == .spectator
+        case .fresh, .queued, .closed: false
+        }
     }
 }
 

@@ -19,7 +19,8 @@ package struct StoredState: Sendable {
 
     /// Gossip handles unreadable files.
     private var promises: Promises? {
-        try? Promises(decoding: File.read("\(folder)/promises", bytesMax: Self.bytesMax))
+        try? Promises(
+            decoding: File.read(StateFile.promises.path(in: folder), bytesMax: Self.bytesMax))
     }
 
     package var view: View? { promises?.view }

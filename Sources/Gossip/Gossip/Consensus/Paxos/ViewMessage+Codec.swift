@@ -57,8 +57,7 @@ extension ViewMessage {
             writer.byte(Kind.recover.rawValue)
             writer.fixed(next)
             writer.varint(number)
-            writer.varint(UInt64(absent.count))
-            for id in absent { writer.fixed(id.rawValue) }
+            writer.nodes(absent)
         case .recoveryAnswer(let next, let agrees):
             writer.byte(Kind.recoveryAnswer.rawValue)
             writer.fixed(next)
@@ -114,11 +113,8 @@ extension ViewMessage {
         case .recover:
             let next: UInt64 = try reader.fixed()
             let number = try reader.varint()
-            let count = try reader.varint()
-            guard count <= GossipLimits.serversMax + GossipLimits.votersMax + StoreView.replicasMax
-            else { throw .badValue }
-            var absent: [NodeID] = []
-            for _ in 0..<count { absent.append(NodeID(rawValue: try reader.fixed())) }
+            let absent = try reader.nodes(
+                max: GossipLimits.serversMax + GossipLimits.votersMax + StoreView.replicasMax)
             body = .recover(lineage: next, after: number, absent: absent)
         case .recoveryAnswer:
             let next: UInt64 = try reader.fixed()

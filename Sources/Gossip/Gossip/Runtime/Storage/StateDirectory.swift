@@ -42,8 +42,11 @@ final class StateDirectory: Sendable {
         do { try Folder.make(path) } catch {
             throw .stateDirectory(path: path, errno: error.number)
         }
-        let lock = inherited ?? open(path + "/lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
-        guard lock >= 0 else { throw .stateDirectory(path: path + "/lock", errno: errno) }
+        let lock =
+            inherited ?? open(StateFile.lock.path(in: path), O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+        guard lock >= 0 else {
+            throw .stateDirectory(path: StateFile.lock.path(in: path), errno: errno)
+        }
         guard flock(lock, LOCK_EX | LOCK_NB) == 0 else {
             let code = errno
             close(lock)
@@ -80,7 +83,7 @@ final class StateDirectory: Sendable {
         let promises = try read("promises", bytesMax: Self.promisesBytesMax)
         // The file and the views in it have versions of their own.
         if let promises, Promises.isIntact(promises), (try? Promises(decoding: promises)) == nil {
-            throw .newerState(path: path + "/promises", release: writer)
+            throw .newerState(path: StateFile.promises.path(in: path), release: writer)
         }
         guard stored != ["\(Self.format)", release] else { return }
         // A node must also start on a full disk, and a missing file means the same format.
@@ -132,7 +135,7 @@ final class StateDirectory: Sendable {
 
     func save(_ promises: Promises) throws(SystemError) {
         try SpaceReserve(path: path + "/reserve.spare").cover { () throws(SystemError) in
-            try AtomicFile.rewrite(promises.encode(), to: path + "/promises")
+            try AtomicFile.rewrite(promises.encode(), to: StateFile.promises.path(in: path))
         }
     }
 
@@ -167,7 +170,7 @@ package enum FormerCluster {
     /// Makes the node start as a new member. Throws if it still runs.
     package static func leave(stateDirectory path: String) throws(GossipError) {
         // Without this file no node has run there. It must not be created for another user.
-        guard access(path + "/lock", F_OK) == 0 else { return }
+        guard access(StateFile.lock.path(in: path), F_OK) == 0 else { return }
         try StateDirectory(path: path).putAside("promises", "peers")
     }
 }

@@ -30,7 +30,7 @@ struct StoreMove {
             throw Failure(.badUsage, "this needs the node's state-dir, and store-url-file")
         }
         let lock = try failing(as: .failed, about: "no node has run in \(folder)") {
-            try File("\(folder)/lock")
+            try File(StateFile.lock.path(in: folder))
         }
         guard flock(lock.descriptor, LOCK_EX | LOCK_NB) == 0 else {
             throw Failure(.failed, "a node runs in \(folder); \(Self.lastNode)")

@@ -57,7 +57,7 @@ struct MachineFile {
                     && File.content($0 + "/addr_assign_type") == "0\n"
             }
             .map { File.content($0 + "/address") }
-        let lock = (try? File.identity(folder + "/lock")) ?? 0
+        let lock = (try? File.identity(StateFile.lock.path(in: folder))) ?? 0
         return (["\(lock)", File.content("/etc/machine-id")] + cards.sorted()).map {
             String(ShortHash.number(of: Array("hokmd \($0)".utf8)), radix: 16)
         }

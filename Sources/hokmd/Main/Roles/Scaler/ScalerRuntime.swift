@@ -58,7 +58,9 @@ final class ScalerRuntime: Service {
 
         init(_ settings: Settings) throws(Failure) {
             wasMember =
-                settings.stateDirectory.map { access($0.text + "/promises", F_OK) == 0 } ?? false
+                settings.stateDirectory.map {
+                    access(StateFile.promises.path(in: $0.text), F_OK) == 0
+                } ?? false
             signature = settings.policy.flatMap { PolicyWatcher.Signature($0.text) }
             policy = try settings.scalingPolicy()
         }

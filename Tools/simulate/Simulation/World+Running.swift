@@ -215,7 +215,7 @@ extension World {
         case .offer(let disk):
             trace.log(now, "n\(index): \(effect)")
             offerVote(disk: disk, at: index)
-        case .majority, .foreign, .opposed, .refounded, .recovery, .recovered, .fenced:
+        case .majority, .foreign, .opposed, .refounded, .recovery, .recovered, .shutOut:
             trace.log(now, "n\(index): \(effect)")
             if case .majority = effect { sendReachability(index) }
         }

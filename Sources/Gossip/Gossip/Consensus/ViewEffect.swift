@@ -23,7 +23,7 @@ public enum ViewEffect: Equatable, Sendable {
     case recovered(after: UInt64)
     /// The cluster was recovered without this node. The process MUST end without a drain. With this
     /// record on disk, its next start joins the recovered cluster.
-    case fenced(Promises)
+    case shutOut(Promises)
     /// A voter disagreed with this node's proposal for this number.
     case opposed(number: UInt64, by: NodeID)
     /// The view lists a later instance of this node than the current one, for example because the

@@ -137,7 +137,7 @@ public struct ViewMachine: Sendable {
     public mutating func handle(
         _ event: ViewEvent, now: Instant, using generator: inout some RandomNumberGenerator
     ) -> [ViewEffect] {
-        guard !recovery.isFenced else { return [] }
+        guard !recovery.isShutOut else { return [] }
         defer { effects = [] }
         if nextDeadline < now, nextDeadline.duration(to: now) > timing.lateness {
             evidence.discount(since: nextDeadline, now: now)
@@ -145,7 +145,7 @@ public struct ViewMachine: Sendable {
             nextDeadline = now
         }
         guard apply(event, now: now, using: &generator) else { return [] }
-        guard !recovery.isFenced else {
+        guard !recovery.isShutOut else {
             nextDeadline = .never
             return effects
         }
@@ -905,7 +905,7 @@ public struct ViewMachine: Sendable {
     /// Continues in a recovered cluster, or ends the process if this node has not agreed to it.
     private mutating func follow(_ recovered: View, now: Instant) {
         guard recovery.admit(recovered, after: number) else {
-            return effects.append(.fenced(Promises(disk: disk, view: recovered)))
+            return effects.append(.shutOut(Promises(disk: disk, view: recovered)))
         }
         effects.append(.recovered(after: number))
         adopt(recovered, now: now)

@@ -8,7 +8,7 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
     case notPermitted(address: String)
     case unknownHost(String)
     /// An operator has recovered the cluster without this node.
-    case fenced
+    case shutOut
     case listening(address: String, errno: Int32)
     case stateDirectory(path: String, errno: Int32)
     /// Another process uses the directory.
@@ -27,7 +27,7 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
         case .taken(let address):
             "gossip cannot listen on \(address): the port is taken; choose another with --gossip"
         case .notPermitted(let address): "gossip cannot listen on \(address): not permitted"
-        case .fenced:
+        case .shutOut:
             "the cluster was recovered without this node, so its rooms are void; start it again to join"
         case .unknownHost(let host): "gossip cannot use \(host): no such host"
         case .listening(let address, let errno):

@@ -61,9 +61,9 @@ import Testing
             return nil
         }
 
-        /// The view with which a fenced node starts again.
-        func viewAfterFence(_ index: Int) -> View? {
-            for case .fenced(let record) in effects[index] { return record.view }
+        /// The view with which a shut-out node starts again.
+        func viewAfterShutOut(_ index: Int) -> View? {
+            for case .shutOut(let record) in effects[index] { return record.view }
             return nil
         }
 
@@ -161,7 +161,7 @@ import Testing
         #expect(nodes.machines[0].installed == nodes.machines[1].installed)
     }
 
-    @Test func `a majority that went on behind a cut is fenced when it returns`() {
+    @Test func `a majority that went on behind a cut is shut out when it returns`() {
         var nodes = Nodes.afterLoss()
         nodes.recover()
         let recovered = nodes.machines[0].installed
@@ -172,11 +172,11 @@ import Testing
         nodes.reachable = [0, 1, 2, 3, 4]
         nodes.show([2, 3, 4], as: .alive, to: [0, 1])
         nodes.pass(.seconds(5))
-        for index in 2...4 { #expect(nodes.viewAfterFence(index) == recovered) }
+        for index in 2...4 { #expect(nodes.viewAfterShutOut(index) == recovered) }
         #expect(nodes.machines[0].installed == recovered)
     }
 
-    @Test func `of two parts that were recovered apart, one is fenced`() {
+    @Test func `of two parts that were recovered apart, one is shut out`() {
         var nodes = Nodes.afterLoss()
         nodes.recover()
         nodes.reachable = [2]
@@ -185,7 +185,7 @@ import Testing
         #expect(nodes.recover([0, 1, 3, 4], at: 2) == nil)
         nodes.reachable = [0, 2]
         nodes.show([0, 2], as: .alive, to: [0, 2])
-        #expect([0, 2].compactMap(nodes.viewAfterFence).count == 1)
+        #expect([0, 2].compactMap(nodes.viewAfterShutOut).count == 1)
     }
 
     @Test func `its messages keep their bytes`() {

@@ -212,7 +212,7 @@ struct ViewCluster {
                 }
             case .install(let view): check(view, at: index)
             case .majority, .foreign, .opposed, .adoptNewerInstance, .votingDisabled, .offer,
-                .refounded, .recovery, .recovered, .fenced:
+                .refounded, .recovery, .recovered, .shutOut:
                 break
             }
         }

@@ -40,7 +40,7 @@ import Testing
                 == [.refused(SessionID(90), .badToken)])
     }
 
-    @Test func `a room continues from its copy, which a fenced server cannot drop`() {
+    @Test func `a room continues from its copy, which a shut-out server cannot drop`() {
         let stage = ClusterStage.hosting(code, servers: 4)
         let lost = stage.gatewayMap.holders(of: code)[0]
         recover(stage, without: [lost])

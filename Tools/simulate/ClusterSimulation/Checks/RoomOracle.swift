@@ -229,8 +229,8 @@ final class RoomOracle {
             let history = histories[status.instance]
             // A server that was paused may take a room over in an outdated view. That is harmless
             // as long as no successor accepts its copy.
-            let isFenced = !status.isSafe && status.epoch < (history?.safe?.epoch ?? 0)
-            if wasTakenOver(status), !isFenced, !excused.contains(status.instance), let history {
+            let isShutOut = !status.isSafe && status.epoch < (history?.safe?.epoch ?? 0)
+            if wasTakenOver(status), !isShutOut, !excused.contains(status.instance), let history {
                 expect(
                     status.version >= history.acknowledged, .acknowledgedStays,
                     """

@@ -36,7 +36,7 @@ struct Recovery: Sendable {
     /// before `until`.
     private var consent: (lineage: UInt64, until: Instant)?
     /// Whether the cluster was recovered without this node, which then takes no further part.
-    private(set) var isFenced = false
+    private(set) var isShutOut = false
 
     init(now: Instant) { stalledSince = now }
 
@@ -158,10 +158,10 @@ struct Recovery: Sendable {
     }
 
     /// Whether this node may continue in a recovered cluster. It may if it has agreed to it.
-    /// Otherwise its rooms and view numbers may contradict those of the survivors, so it is fenced.
+    /// Otherwise its rooms and view numbers may contradict those of the survivors, so it is shut out.
     mutating func admit(_ recovered: View, after number: UInt64) -> Bool {
         if consent?.lineage == recovered.lineage, recovered.number > number { return true }
-        isFenced = true
+        isShutOut = true
         return false
     }
 }

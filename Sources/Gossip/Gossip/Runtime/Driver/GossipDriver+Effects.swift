@@ -196,8 +196,8 @@ extension GossipDriver {
             finishRecovery(result.mapError { $0 })
         case .recovered(let number):
             log.warning("cluster recovered", metadata: ["after": "\(number)"])
-        case .fenced(let promises):
-            fence(storing: promises)
+        case .shutOut(let promises):
+            stopAsShutOut(storing: promises)
         case .votingDisabled:
             log.error(
                 "no more a voter",
@@ -238,8 +238,8 @@ extension GossipDriver {
 
 /// Passes an operator's recovery to the view machine, and ends a node that was left out of one.
 extension GossipDriver {
-    /// How long a fenced node waits for its disk. Without the record, its next start is fenced too.
-    private static let fenceWriteMax = TimeAmount.seconds(5)
+    /// How long a node that is shut out waits for its disk. Without the record, its next start ends too.
+    private static let lastWriteMax = TimeAmount.seconds(5)
 
     func recover(without lost: Set<NodeID>, promise: EventLoopPromise<View>) {
         guard recovery == nil else { return promise.fail(RecoveryRefusal.busy) }
@@ -252,14 +252,14 @@ extension GossipDriver {
         recovery = nil
     }
 
-    func fence(storing promises: Promises) {
+    func stopAsShutOut(storing promises: Promises) {
         log.warning("fenced", metadata: ["reason": "the cluster was recovered without this node"])
-        guard let state = store.directory else { return fail(.fenced) }
-        eventLoop.scheduleTask(in: Self.fenceWriteMax) { [fail] in fail(.fenced) }
+        guard let state = store.directory else { return fail(.shutOut) }
+        eventLoop.scheduleTask(in: Self.lastWriteMax) { [fail] in fail(.shutOut) }
         store.queue.write(.promises) {
             try state.save(promises)
         } report: { [fail] _ in
-            fail(.fenced)
+            fail(.shutOut)
         }
     }
 }

@@ -261,7 +261,9 @@ package struct AlarmDefinition: Sendable {
                 unreachable servers may still be running them.
                 """,
             todo: "Run `hokmd forget NODE` for each one that has ended, or wait 150 s.",
-            todoInManual: "Run `hokmd forget NODE` for each server that has certainly stopped, or wait 150 s."),
+            todoInManual:
+                "Run `hokmd forget NODE` for each server that has certainly stopped, or wait 150 s."
+        ),
         .init(
             .leaseOver, .critical,
             means: """

@@ -118,7 +118,8 @@ struct RestoreCommand: ParsableCommand {
 
     /// The service has run since the package was installed, so its files go into a folder of their own.
     private func clear(_ manifest: BackupFile.Manifest, except source: String) throws(Failure) {
-        guard let folder = manifest.stateFolder, access(StateFile.lock.path(in: folder), F_OK) == 0 else { return }
+        guard let folder = manifest.stateFolder, access(StateFile.lock.path(in: folder), F_OK) == 0
+        else { return }
         guard manifest.isService else {
             throw Failure(
                 .failed, "a node has run in \(folder); stop it, and move that folder away")

@@ -15,7 +15,9 @@ struct Fences: Sendable {
     private var last: (request: FenceRequest, at: Moment)?
 
     func contains(_ id: InstanceID) -> Bool {
-        present?.servers.contains(NodeID(name: id.name)) ?? false
+        // Usually no server is fenced, and the name need not be hashed.
+        guard let present, !present.servers.isEmpty else { return false }
+        return present.servers.contains(NodeID(name: id.name))
     }
 
     /// Views without fences leave only a short wait for a server that may be joining.

@@ -115,7 +115,7 @@ public struct ServerMap {
 
     /// Whether the cluster was recovered, and no view since has listed this server. Its epochs may
     /// then be those of other views with the same numbers.
-    func isFenced(_ server: ServerInstance) -> Bool {
+    func isShutOut(_ server: ServerInstance) -> Bool {
         guard let lineage = view?.lineage, let oldest = entries.first?.view.lineage,
             Lineage.supersedes(lineage, oldest)
         else { return false }

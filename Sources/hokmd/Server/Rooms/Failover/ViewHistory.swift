@@ -82,10 +82,10 @@ struct ViewHistory {
         if !ignoresMissing, map.missing != nil { return true }
         func areLost(_ holders: [ServerInstance], since view: UInt64) -> Bool {
             guard !holders.contains(where: { map.contains($0) }) else { return false }
-            // A room of an earlier instance of this server is here or nowhere. A fenced server
+            // A room of an earlier instance of this server is here or nowhere. A shut-out server
             // never returns with its rooms.
             let isAwaited = holders.contains { holder in
-                holder.id != own.id && !map.isFenced(holder)
+                holder.id != own.id && !map.isShutOut(holder)
                     && departedAt[holder].map { $0 + RoomSettings.newestCopyWaitMax > now }
                         ?? false
             }

@@ -190,14 +190,14 @@ public struct RoomManager {
             running.replication.refused(by: peer, revision: revision, reason, now: turn.now)
             rooms.markChanged(running)
         case .drop(let room, let epoch):
-            guard !map.isFenced(peer) else { return }
+            guard !map.isShutOut(peer) else { return }
             if let running = rooms[room], running.replication.epoch < epoch {
                 running.isSuperseded = true
             }
             takeovers.dropOffers(of: room, before: epoch, in: &turn)
             copies.drop(room, through: epoch, now: turn.now)
         case .offer(let offer) where view == map.number:
-            guard !map.isFenced(peer),
+            guard !map.isShutOut(peer),
                 takeovers.add(offer, from: peer, &rooms, copies, cluster, in: &turn)
             else { return }
             decideTakeover(of: offer.room)

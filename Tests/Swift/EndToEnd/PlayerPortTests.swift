@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import EndToEndSupport
@@ -5,10 +6,6 @@ import Testing
 extension EndToEnd {
     /// Tests of what the player port accepts and refuses below the level of messages.
     @Suite struct PlayerPortTests {
-        private static let upgrade =
-            "GET /v1/play HTTP/1.1\r\nHost: a\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-            + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
-
         private func withNode(
             _ flags: [String] = [], through wrapper: [String] = [],
             _ body: (ClusterNode, _ port: Int) async throws -> Void
@@ -94,7 +91,7 @@ extension EndToEnd {
                     #expect(
                         try await RawConnection.get("/", port: port, headers: headers).status == 200
                     )
-                    let head = Self.upgrade + headers.joined(separator: "\r\n") + "\r\n\r\n"
+                    let head = WebSocketUpgrade.request("/v1/play", headers: headers)
                     try #require(try await send(head, to: port).wait(for: "HTTP/1.1 101"))
                 }
                 let large = try await RawConnection.get("/", port: port, headers: [cookie, cookie])
@@ -125,7 +122,9 @@ extension EndToEnd {
                 func admitted(_ addresses: [String]) async throws -> Int {
                     var count = 0
                     for address in addresses {
-                        let head = "PROXY TCP6 \(address) ::1 1 1\r\n\(Self.upgrade)\r\n"
+                        let head =
+                            "PROXY TCP6 \(address) ::1 1 1\r\n"
+                            + WebSocketUpgrade.request("/v1/play")
                         if try await send(head, to: port).wait(for: "HTTP/1.1 101") { count += 1 }
                     }
                     return count

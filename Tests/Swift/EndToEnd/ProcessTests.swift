@@ -1,5 +1,6 @@
 import Glibc
 import JSON
+import TestSupport
 import Testing
 
 @testable import EndToEndSupport
@@ -76,14 +77,10 @@ extension EndToEnd {
         @Test func `an upgrade is refused for another subprotocol, and granted for ours or none`()
             async throws
         {
-            let upgrade = [
-                "Upgrade: websocket", "Connection: Upgrade", "Sec-WebSocket-Version: 13",
-                "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==",
-            ]
             try await withServer { server in
                 let refused = try await RawConnection.get(
                     "/v1/play", port: server.port,
-                    headers: upgrade + ["Sec-WebSocket-Protocol: chat, hokm.v2"])
+                    headers: WebSocketUpgrade.headers() + ["Sec-WebSocket-Protocol: chat, hokm.v2"])
                 #expect(refused.status == 400)
                 for subprotocol in ["hokm.v1", "hokm.v2, hokm.v1", nil] {
                     let mailbox = Mailbox<ProtocolClient.Arrival>()
@@ -105,11 +102,7 @@ extension EndToEnd {
             try await withServer { server in
                 let refused = try await RawConnection.get(
                     "/v1/play", port: server.port,
-                    headers: [
-                        "Upgrade: websocket", "Connection: Upgrade", "Sec-WebSocket-Version: 13",
-                        "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==",
-                        "Origin: https://elsewhere.example",
-                    ])
+                    headers: WebSocketUpgrade.headers() + ["Origin: https://elsewhere.example"])
                 #expect(refused.status == 403)
             }
         }

@@ -1,5 +1,6 @@
 import NIOCore
 import NIOPosix
+import TestSupport
 
 /// A plain TCP connection, for tests that send bytes which no client library would send.
 final class RawConnection: Sendable {
@@ -67,13 +68,8 @@ final class RawConnection: Sendable {
         port: Int, path: String = "/v1/play", subprotocol: String? = "hokm.v1"
     ) async throws -> RawConnection {
         let connection = try await connect(port: port)
-        connection.send(
-            Array(
-                ("GET \(path) HTTP/1.1\r\nHost: 127.0.0.1:\(port)\r\nUpgrade: websocket\r\n"
-                    + "Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
-                    + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
-                    + (subprotocol.map { "Sec-WebSocket-Protocol: \($0)\r\n" } ?? "") + "\r\n").utf8
-            ))
+        let headers = subprotocol.map { ["Sec-WebSocket-Protocol: \($0)"] } ?? []
+        connection.send(Array(WebSocketUpgrade.request(path, headers: headers).utf8))
         guard try await connection.wait(for: "\r\n\r\n") else { throw UpgradeRefused() }
         return connection
     }

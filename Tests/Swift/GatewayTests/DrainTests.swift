@@ -3,6 +3,7 @@ import Link
 import NIOCore
 import Sockets
 import Synchronization
+import TestSupport
 import Testing
 
 @Suite(.timeLimit(.minutes(1))) struct DrainTests {
@@ -24,13 +25,13 @@ import Testing
         })
         try await withListener(routes: routes) { listener in
             let player = try await RawClient.connect(to: listener.address)
-            try await player.send(upgradeRequest("/v1/play"))
+            try await player.send(WebSocketUpgrade.request("/v1/play"))
             #expect(await player.receiveHead().hasPrefix("HTTP/1.1 101"))
             #expect(await player.receiveFrame() == .text("hello"))
             #expect(try await get("/readyz", listener).hasPrefix("HTTP/1.1 200"))
             isDraining.store(true, ordering: .relaxed)
             let second = try await RawClient.connect(to: listener.address)
-            try await second.send(upgradeRequest("/v1/play"))
+            try await second.send(WebSocketUpgrade.request("/v1/play"))
             #expect(await second.receiveHead().hasPrefix("HTTP/1.1 101"))
             // The spread is far longer than the test: the first player is closed at once, the
             // second never.
@@ -41,7 +42,7 @@ import Testing
             let answer = try await get("/readyz", listener)
             #expect(answer.hasPrefix("HTTP/1.1 503") && answer.hasSuffix("draining\n"))
             let late = try await RawClient.connect(to: listener.address)
-            try await late.send(upgradeRequest("/v1/play"))
+            try await late.send(WebSocketUpgrade.request("/v1/play"))
             #expect(await late.receiveHead().hasPrefix("HTTP/1.1 503"))
             closing.cancel()
         }

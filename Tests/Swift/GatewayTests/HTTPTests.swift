@@ -1,5 +1,6 @@
 import Gateway
 import NIOCore
+import TestSupport
 import Testing
 
 /// Tests of the HTTP requests that load balancers, probes and tools send to the player port.
@@ -63,7 +64,7 @@ import Testing
         ("GET / HTTP/1.1\r\nHost: a\r\nIf-None-Match: *\r\nConnection: close\r\n\r\n", 304),
         ("GET / HTTP/1.1\r\n\r\n", 400), ("nonsense\r\n\r\n", 400),
         ("PROXY TCP4 192.0.2.7 10.0.0.1 1234 443\r\n", 400),
-        (upgradeRequest(headers: ["Origin: https://a.example"]), 403),
+        (WebSocketUpgrade.request(headers: ["Origin: https://a.example"]), 403),
         ("GET /nothing HTTP/1.0\r\n\r\n", 404), ("POST / HTTP/1.0\r\n\r\n", 405),
         ("POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 9\r\n\r\n", 405),
         ("DELETE /readyz HTTP/1.0\r\n\r\n", 405), ("GET /v1/play HTTP/1.0\r\n\r\n", 426),
@@ -104,7 +105,7 @@ import Testing
         #expect(refused.contains("\r\nConnection: Upgrade, close\r\n"))
         try await withListener { listener in
             let client = try await RawClient.connect(to: listener.address)
-            try await client.send(upgradeRequest())
+            try await client.send(WebSocketUpgrade.request())
             let head = await client.receiveHead()
             #expect(head.contains("\r\nConnection: Upgrade\r\n") && isDated(head))
             try await client.close()
@@ -116,7 +117,8 @@ import Testing
         try await withListener(log: log) { listener in
             for _ in 0..<3 {
                 let client = try await RawClient.connect(to: listener.address)
-                try await client.send(upgradeRequest(headers: ["Origin: https://a.example"]))
+                try await client.send(
+                    WebSocketUpgrade.request(headers: ["Origin: https://a.example"]))
                 #expect(await client.receiveToEnd().hasPrefix("HTTP/1.1 403 "))
             }
             #expect(listener.total(.refusedOrigin) == 3)

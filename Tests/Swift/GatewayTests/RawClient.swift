@@ -133,14 +133,3 @@ final class RawClient {
         return payload.count == length ? ServerFrame(head[0] & 0x0F, payload) : nil
     }
 }
-
-/// An upgrade request, similar to a browser's.
-func upgradeRequest(
-    _ path: String = "/v1/echo", key: String = "dGhlIHNhbXBsZSBub25jZQ==",
-    headers: [String] = []
-) -> String {
-    ([
-        "GET \(path) HTTP/1.1", "Host: play.example", "Upgrade: websocket",
-        "Connection: keep-alive, Upgrade", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: \(key)",
-    ] + headers).map { $0 + "\r\n" }.joined() + "\r\n"
-}

@@ -3,6 +3,7 @@ import Glibc
 import Link
 import NIOCore
 import Sockets
+import TestSupport
 import Testing
 
 /// Tests of clients that are gone when the gateway answers them.
@@ -91,7 +92,7 @@ import Testing
     ) async throws {
         try await withListener { listener in
             let client = try await RawClient.connect(to: listener.address)
-            let upgrade = upgradeRequest().replacing(
+            let upgrade = WebSocketUpgrade.request().replacing(
                 "Connection: keep-alive, Upgrade", with: "Connection: \(connection)")
             #expect(upgrade.contains("Connection: \(connection)\r\n"))
             try await client.send(upgrade + "GET / HTTP/1.1\r\nHost: a\r\n\r\n")

@@ -1,5 +1,6 @@
 import Gateway
 import NIOCore
+import TestSupport
 import Testing
 
 /// Tests of the whole path of a message, over real sockets.
@@ -8,7 +9,7 @@ import Testing
         _ listener: PlayerListener, _ path: String = "/v1/echo", reading: Bool = true
     ) async throws -> RawClient {
         let client = try await RawClient.connect(to: listener.address, reading: reading)
-        try await client.send(upgradeRequest(path))
+        try await client.send(WebSocketUpgrade.request(path))
         guard reading else { return client }
         let head = await client.receiveHead()
         #expect(head.hasPrefix("HTTP/1.1 101 "))
@@ -33,7 +34,8 @@ import Testing
         try await withListener { listener in
             let client = try await RawClient.connect(to: listener.address)
             try await client.send(
-                Array(upgradeRequest().utf8) + textFrame("one") + textFrame("two").prefix(4))
+                Array(WebSocketUpgrade.request().utf8) + textFrame("one")
+                    + textFrame("two").prefix(4))
             #expect(await client.receiveHead().hasPrefix("HTTP/1.1 101 "))
             #expect(await client.receiveFrame() == .text("one"))
             try await client.send(Array(textFrame("two").dropFirst(4)))

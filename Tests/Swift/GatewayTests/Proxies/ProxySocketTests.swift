@@ -1,5 +1,6 @@
 import Gateway
 import NIOCore
+import TestSupport
 import Testing
 
 /// Tests of a trusted proxy in front of the gateway, over real sockets: the gateway uses the
@@ -18,7 +19,7 @@ import Testing
         _ listener: PlayerListener, _ bytes: [UInt8], headers: [String] = []
     ) async throws -> (RawClient, String) {
         let client = try await RawClient.connect(to: listener.address)
-        try await client.send(bytes + Array(upgradeRequest(headers: headers).utf8))
+        try await client.send(bytes + Array(WebSocketUpgrade.request(headers: headers).utf8))
         return (client, String(await client.receiveHead().dropFirst(9).prefix(3)))
     }
 
@@ -45,7 +46,8 @@ import Testing
     @Test func `the header may come in pieces, with the request behind it`() async throws {
         try await withListener(limits: limits(from: "127.0.0.1")) { listener in
             let client = try await RawClient.connect(to: listener.address)
-            let bytes = line("192.0.2.7") + Array(upgradeRequest().utf8) + textFrame("salam")
+            let bytes =
+                line("192.0.2.7") + Array(WebSocketUpgrade.request().utf8) + textFrame("salam")
             for start in stride(from: 0, to: bytes.count, by: 7) {
                 try await client.send(Array(bytes[start..<min(start + 7, bytes.count)]))
             }

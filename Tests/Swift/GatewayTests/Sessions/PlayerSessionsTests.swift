@@ -5,6 +5,7 @@ import NIOCore
 import PlayerProtocol
 import RoomMessages
 import Sockets
+import TestSupport
 import Testing
 
 @testable import Gateway
@@ -181,7 +182,7 @@ import Testing
 
     private func upgraded(_ listener: PlayerListener, _ path: String) async throws -> RawClient {
         let client = try await RawClient.connect(to: listener.address)
-        try await client.send(upgradeRequest(path))
+        try await client.send(WebSocketUpgrade.request(path))
         #expect(await client.receiveHead().hasPrefix("HTTP/1.1 101"))
         return client
     }
@@ -198,7 +199,7 @@ import Testing
             }
             #expect(await client.receiveFrame() == .text("سلام"))
             let bad = try await RawClient.connect(to: listener.address)
-            try await bad.send(upgradeRequest("/v1/echo?room=LOUI"))
+            try await bad.send(WebSocketUpgrade.request("/v1/echo?room=LOUI"))
             #expect(await bad.receiveHead().hasPrefix("HTTP/1.1 400"))
         }
     }

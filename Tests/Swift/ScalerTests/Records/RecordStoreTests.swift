@@ -1,3 +1,4 @@
+import Backtest
 import Core
 import Glibc
 import JSON
@@ -110,6 +111,22 @@ import Testing
         #expect(loaded.faults.count == 1)
         try fixture.run(1)
         #expect(store.load(policy: policy, at: fixture.scaler.now).faults == [])
+    }
+
+    @Test mutating func `the exported trace has the minutes that have passed`() throws {
+        fixture.scaler.players = 80
+        try fixture.run(200)
+        let csv = fixture.records.history.demand.csv
+        let trace = try Trace(file: Array(csv.utf8))
+        #expect(trace.samples.count == 3 && trace.samples.last?.value == 80, "\(csv)")
+        #expect(csv.hasSuffix(",2,0\n"), "two servers are ready, and none starts")
+    }
+
+    @Test mutating func `the exported trace has the stored minutes of an earlier run`() throws {
+        try load("Released/0.1.0/state", at: "2026-12-22T10:00Z")
+        let stored = HistoryStore(directory: "\(Checkout.fixtures)/Released/0.1.0/state/history")
+            .loadNewest(upTo: fixture.scaler.machine.now).minutes
+        #expect(stored.count == 10 && fixture.records.history.demand.csv == stored.csv)
     }
 
     @Test func `a damaged record is refused, and a damaged event does no harm`() {

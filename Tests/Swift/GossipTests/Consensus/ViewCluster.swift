@@ -152,14 +152,15 @@ struct ViewCluster {
         begin(index)
     }
 
+    /// Includes what is due at the end of the time.
     mutating func run(for duration: Duration) {
         let end = now.advanced(by: duration)
         while true {
-            var next = end
+            var next = Instant.never
             for node in nodes where node.isUp { next = min(next, node.machine.nextDeadline) }
             for delivery in deliveries { next = min(next, delivery.at) }
-            now = max(now, next)
-            guard next < end else { return }
+            now = max(now, min(next, end))
+            guard next <= end else { return }
             deliverDue()
             for index in nodes.indices where nodes[index].isUp {
                 if nodes[index].machine.nextDeadline <= now { submit([(.tick, index)]) }

@@ -104,9 +104,7 @@ final class StoreNodes {
         return nil
     }
 
-    /// Includes what is due at the end of the time.
-    func pass(_ time: Duration) { network.run(for: time + .nanoseconds(1)) }
+    func pass(_ time: Duration) { network.run(for: time) }
 
     func handle(_ event: ViewEvent, at index: Int) { network.submit([(event, index)]) }
-
 }

@@ -15,28 +15,28 @@ public struct MatchReferee: Sendable {
     var viewers: [ViewerState] = []
     /// One for level 1 and one for level 2.
     var histories = [LevelHistory(), LevelHistory()]
-    var playedHands = PlayedHands()
+    private var playedHands = PlayedHands()
     /// The cards with which each seat began to play, for the latest hands.
     var dealt: [(commitment: String, cards: [Int: Set<RefereeCard>])] = []
     /// How many states came too late to be compared with the events before them.
-    public internal(set) var uncheckedStatesTotal = 0
+    public private(set) var uncheckedStatesTotal = 0
 
     /// Whether a server may void the hand in progress and deal anew, as it does when it restores a
     /// room from a checkpoint. Otherwise that is a fault.
     public var allowsNewDeals = true
     /// The void hands that the states have shown. The points of a kot that no viewer saw can hide one.
-    var voidHands = 0
+    private var voidHands = 0
     /// How many notices `dealt_anew` the viewers got.
     public private(set) var newDealNotices = 0
     /// The seats whose players have sent `leave`.
-    var leaving: Set<Int> = []
+    private var leaving: Set<Int> = []
     /// For each name, the number of its requests for a seat that got no `joined`.
-    var unconfirmedJoins: [String: Int] = [:]
+    private var unconfirmedJoins: [String: Int] = [:]
 
     /// How many hands were dealt anew, at least.
     public var newDeals: Int { max(voidHands, min(newDealNotices, 1)) }
     /// Whether the room has level 2, where seats change hands and versions may have no events.
-    var hasLevelTwo: Bool { histories[1].log != nil }
+    private var hasLevelTwo: Bool { histories[1].log != nil }
     /// The index of the history that is furthest ahead.
     private var newest: Int { histories[0].version > histories[1].version ? 0 : 1 }
 
@@ -121,7 +121,7 @@ public struct MatchReferee: Sendable {
         }
     }
 
-    mutating func report(
+    private mutating func report(
         _ requirement: Fault.Requirement, _ detail: String, _ viewer: Int, version: Int? = nil
     ) {
         guard faults.count < Self.faultsMax else { return }
@@ -130,15 +130,16 @@ public struct MatchReferee: Sendable {
             Fault(requirement: requirement, viewer: viewer, version: version, detail: detail))
     }
 
-    mutating func report(_ findings: [Finding], _ viewer: Int, version: Int? = nil) {
+    private mutating func report(_ findings: [Finding], _ viewer: Int, version: Int? = nil) {
         for finding in findings {
             report(finding.requirement, finding.detail, viewer, version: version)
         }
     }
-}
 
-/// What a simulated player needs to know, taken from the messages that it received.
-extension MatchReferee {
+    // MARK: A viewer's knowledge
+
+    // What a simulated player needs to know, taken from the messages that it received.
+
     /// A random legal move; nil if it is not this viewer's turn or the viewer has not joined.
     public func choose(
         for viewer: Int, using generator: inout some RandomNumberGenerator
@@ -204,4 +205,488 @@ extension MatchReferee {
 
     /// The latest version whose events a viewer has got.
     public var version: Int { histories[newest].version }
+
+    // MARK: Joining
+
+    // Checks `joined`: the seat, the token, and that the state agrees with the events so far.
+
+    private typealias PendingState = LevelHistory.PendingState
+
+    private mutating func receivedJoined(_ message: JSONValue, by index: Int) {
+        let request = matchRequest(message, by: index)?.message
+        guard let room = message["room"]?.string, let version = message["version"]?.int,
+            let resumed = message["resumed"]?.bool, version >= 0
+        else {
+            report(.joining, "no room, version or resumed: \(message)", index)
+            return
+        }
+        if let name = request?["name"]?.string { unconfirmedJoins[name]? -= 1 }
+        if viewers[index].isJoined, request?["type"] != "sit" {
+            report(.joining, "joined twice: \(message)", index)
+        }
+        viewers[index].history = message["level"] == 2 ? 1 : 0
+        viewers[index].backlog = []
+        let seat = message.seat("seat")
+        checkSeat(seat, message, request: request, by: index)
+        if let known = viewers.compactMap(\.room).first, known != room {
+            report(.joining, "room \(room), expected \(known)", index)
+        }
+        viewers[index].room = room
+        viewers[index].isJoined = true
+        viewers[index].view.place.take(seat)
+        viewers[index].version = version
+        if resumed {
+            resume(message, at: version, by: index)
+        } else {
+            start(message, at: version, by: index)
+        }
+        viewers[index].resumeVersion = nil
+        viewers[index].allowRequestsIfHost()
+        restartIfNoReferenceIsLeft(in: viewers[index].history)
+        catchUp()
+    }
+
+    /// Handles the frame `seat`. `OwnPlace` compares it with the events that follow.
+    private mutating func receivedSeat(_ message: JSONValue, by index: Int) {
+        let seat = message.seat("seat")
+        let token = message["token"]?.string
+        if !viewers[index].hasLevelTwo { report(.level, "\(message)", index) }
+        if (seat == nil) != (token == nil) {
+            report(.ownSeat, "only one of seat and token is set: \(message)", index)
+        }
+        viewers[index].token = token
+        viewers[index].view.take(seat)
+    }
+
+    private mutating func checkSeat(
+        _ seat: Int?, _ message: JSONValue, request: JSONValue?, by index: Int
+    ) {
+        let token = message["token"]?.string
+        if message["seat"]?.isNull != true, seat == nil {
+            report(.joining, "no seat: \(message)", index)
+        }
+        if (seat == nil) != (token?.isEmpty != false) {
+            report(.joining, "only one of seat and token is set: \(message)", index)
+        }
+        if let known = viewers[index].view.seat, seat != known, !viewers[index].hasLevelTwo {
+            report(.joining, "seat \(seat.map(String.init) ?? "none"), expected \(known)", index)
+        }
+        // After a failover, the host may have moved the player before the reply to `sit`.
+        if let requested = request?["seat"]?.int, seat != requested, request?["type"] != "sit" {
+            report(.joining, "asked for seat \(requested): \(message)", index)
+        }
+        if request?["type"]?.string == "watch", seat != nil {
+            report(.joining, "a spectator got a seat: \(message)", index)
+        }
+        // At level 2, the other viewer may not have got the frame that ends its seat yet.
+        if let seat, !hasLevelTwo,
+            viewers.indices.contains(where: {
+                $0 != index && viewers[$0].isConnected && viewers[$0].isJoined
+                    && viewers[$0].view.seat == seat
+            })
+        {
+            report(.joining, "seat \(seat) is another connection's: \(message)", index)
+        }
+        if let token, token == viewers[index].token {
+            report(.joining, "the token was not renewed", index)
+        }
+        if let token { viewers[index].token = token }
+    }
+
+    /// Handles a `joined` after which the missed events follow.
+    private mutating func resume(_ message: JSONValue, at version: Int, by index: Int) {
+        if viewers[index].resumeVersion != version {
+            let request = viewers[index].resumeVersion.map { "version \($0)" } ?? "nothing"
+            report(.joining, "resumed at \(version), but the client requested \(request)", index)
+        }
+        if viewers[index].view.lacksCards {
+            report(.dealing, "resumed without the cards of the seat that was taken", index)
+        }
+        if let state = message["state"], !state.isNull {
+            report(.joining, "resumed with a state: \(message)", index)
+        }
+        attach(at: version, by: index)
+    }
+
+    /// Handles a `joined` with the whole state.
+    private mutating func start(_ message: JSONValue, at version: Int, by index: Int) {
+        guard let state = message["state"], state.members != nil else {
+            report(.joining, "neither resumed nor a state: \(message)", index)
+            return
+        }
+        if version < viewers[index].viewVersion {
+            report(.versionOrder, "a state older than \(viewers[index].viewVersion)", index)
+        }
+        viewers[index].viewVersion = version
+        let findings = viewers[index].view.adopt(state: state)
+        report(findings, index)
+        if histories[viewers[index].history].log == nil {
+            restart(from: state, at: version, by: index)
+        }
+        attach(at: version, by: index)
+        let seat = viewers[index].view.seat
+        check(PendingState(version: version, viewer: index, seat: seat, state: state))
+    }
+
+    private mutating func attach(at version: Int, by index: Int) {
+        let log = histories[viewers[index].history].log
+        viewers[index].base = version
+        viewers[index].isAhead = log.map { version > $0.version } ?? true
+        viewers[index].next = log?.index(after: version) ?? 0
+    }
+
+    /// Compares a state with the events up to its version, at once or when another viewer has got
+    /// them.
+    private mutating func check(_ pending: PendingState) {
+        let history = viewers[pending.viewer].history
+        guard let log = histories[history].log, pending.version > log.version else {
+            if let known = histories[history].past.last(where: { $0.version <= pending.version }) {
+                compare(pending, with: known.match)
+            } else {
+                uncheckedStatesTotal += 1
+            }
+            return
+        }
+        histories[history].pendingStates.append(pending)
+    }
+
+    /// Compares the stored states of these versions with the present one.
+    private mutating func resolveStates(in history: Int, where isDue: (Int) -> Bool) {
+        guard !histories[history].pendingStates.isEmpty else { return }
+        for pending in histories[history].pendingStates where isDue(pending.version) {
+            compare(pending, with: histories[history].match)
+        }
+        histories[history].pendingStates.removeAll { isDue($0.version) }
+    }
+
+    private mutating func compare(_ pending: PendingState, with match: MatchState) {
+        var found = match.differences(from: pending.state)
+        if let seat = pending.seat,
+            let cards = dealt.last(where: { $0.commitment == match.commitment })?.cards[seat],
+            match.due == .move(.play)
+        {
+            let shown = Set((pending.state["cards"]?.array ?? []).compactMap { $0.string })
+            let unknown = shown.subtracting(cards.map(\.description))
+            let played = shown.intersection(match.playedCards.map(\.description))
+            if !unknown.isEmpty { found.append("cards never dealt: \(unknown.sorted())") }
+            if !played.isEmpty { found.append("cards already played: \(played.sorted())") }
+        }
+        for difference in found {
+            report(.stateDiffers, difference, pending.viewer, version: pending.version)
+        }
+    }
+
+    /// When no connected viewer has followed the events up to now, the next state that a viewer
+    /// gets cannot be compared with anything. It becomes the new reference.
+    private mutating func restartIfNoReferenceIsLeft(in history: Int) {
+        guard histories[history].log != nil,
+            !viewers.contains(where: {
+                $0.history == history && $0.isConnected && $0.isJoined && !$0.isAhead
+            }),
+            let first = histories[history].pendingStates.filter({ viewers[$0.viewer].isAhead })
+                .min(by: { $0.version < $1.version })
+        else { return }
+        restart(from: first.state, at: first.version, by: first.viewer)
+        histories[history].pendingStates.removeAll { $0.version <= first.version }
+        catchUp()
+    }
+
+    private mutating func restart(from state: JSONValue, at version: Int, by index: Int) {
+        guard let fresh = MatchState(state: state) else {
+            report(.malformed, "the state is incomplete: \(state)", index)
+            return
+        }
+        // Level 1 does not show the number of the match.
+        if histories[viewers[index].history].log != nil, viewers[index].hasLevelTwo == hasLevelTwo {
+            checkGap(before: fresh, at: version, by: index)
+        }
+        histories[viewers[index].history].restart(from: fresh, at: version)
+        if viewers[index].hasLevelTwo { playedHands.skipEvents() }
+    }
+
+    /// The seats whose players never got `joined`. They have no token, so the server frees them.
+    private func unconfirmedSeats(in chart: SeatingChart) -> [Int] {
+        chart.seats.indices.filter { seat in
+            guard let name = chart[seat]?.name else { return false }
+            return unconfirmedJoins[name, default: 0] > 0
+                && !viewers.contains {
+                    $0.view.seat == seat && [nil, name].contains($0.view.place.name)
+                }
+        }
+    }
+
+    private mutating func checkGap(before fresh: MatchState, at version: Int, by index: Int) {
+        let known = histories[viewers[index].history].match
+        if fresh.chart.match < known.chart.match {
+            report(.stateDiffers, "match \(known.chart.match) is undone", index, version: version)
+        }
+        guard fresh.chart.match == known.chart.match else { return }
+        let released = leaving.union(unconfirmedSeats(in: known.chart))
+        report(known.contradictions(in: fresh, released: released), index, version: version)
+        let count = known.newDeals(before: fresh)
+        guard count > 0 else { return }
+        voidHands += count
+        if !allowsNewDeals { report(.newDeal, "hand \(fresh.hand ?? 0)", index, version: version) }
+    }
+
+    // MARK: Events
+
+    // Checks `events`: in order for each viewer, the same for all viewers, and by the rules.
+
+    private mutating func receivedEvents(_ message: JSONValue, by index: Int) {
+        guard let version = message["version"]?.int, let events = message["events"]?.array,
+            !events.isEmpty
+        else {
+            report(.malformed, "no version or no events: \(message)", index)
+            return
+        }
+        guard viewers[index].isJoined else {
+            report(.joining, "events before joined: \(message)", index)
+            return
+        }
+        guard version > viewers[index].version else {
+            report(.versionOrder, "\(version) after \(viewers[index].version)", index)
+            return
+        }
+        viewers[index].version = version
+        if hasLevelTwo, version <= viewers[index].confirmedVersion {
+            report(.okBeforeFrame, "an ok at \(viewers[index].confirmedVersion) came first", index)
+        }
+        for event in events { checkLeak(event, by: index) }
+        if !viewers[index].hasLevelTwo, let event = events.first(where: \.needsLevelTwo) {
+            report(.level, "\(event)", index)
+        }
+        if version > viewers[index].viewVersion {
+            viewers[index].viewVersion = version
+            let dealt = viewers[index].view.dealt
+            let findings = viewers[index].view.apply(frame: events)
+            report(findings, index)
+            if viewers[index].view.dealt != dealt { checkDealtCards(by: index) }
+            viewers[index].allowRequestsIfHost()
+        }
+        let frame = PublicFrame(version: version, events: events)
+        if frame.events.isEmpty {
+            report(.dealing, "cards without a deal or a trump: \(message)", index)
+        } else if viewers[index].isAhead {
+            viewers[index].backlog.append(frame)
+        } else {
+            compare(frame, by: index)
+            catchUp()
+        }
+    }
+
+    /// Compares a frame with what the other viewers got. If this viewer is the first to get this
+    /// version, the events are checked against the rules.
+    private mutating func compare(_ frame: PublicFrame, by index: Int) {
+        // A copy of the log must not be alive in `extend`, which would then copy all entries.
+        if isNew(frame, for: index) { extend(frame, by: index) }
+    }
+
+    /// Compares a frame with the log, and returns whether it is newer than all frames there.
+    private mutating func isNew(_ frame: PublicFrame, for index: Int) -> Bool {
+        guard let log = histories[viewers[index].history].log, frame.version > log.floor else {
+            return false
+        }
+        let missed = log.entries.dropFirst(viewers[index].next)
+            .prefix(while: { $0.version < frame.version }).map(\.version)
+        let next = viewers[index].next + missed.count
+        if !missed.isEmpty {
+            report(.missedFrame, "versions \(missed)", index, version: frame.version)
+        }
+        viewers[index].next = next
+        guard frame.version <= log.version else { return true }
+        guard next < log.entries.count, log.entries[next].version == frame.version else {
+            let text = "no other viewer got \(frame.events)"
+            report(.extraFrame, text, index, version: frame.version)
+            return false
+        }
+        if log.entries[next].digest != frame.digest {
+            let text = "the other viewers got other events than \(frame.events)"
+            report(.differingEvents, text, index, version: frame.version)
+        }
+        viewers[index].next = next + 1
+        return false
+    }
+
+    /// Applies a frame that no viewer has got before, and adds it to the log.
+    private mutating func extend(_ frame: PublicFrame, by index: Int) {
+        let history = viewers[index].history
+        let before = histories[history].version
+        resolveStates(in: history) { $0 < frame.version }
+        var findings = histories[history].append(frame)
+        if viewers[index].hasLevelTwo { findings += playedHands.apply(frame.events) }
+        if let other = histories[1 - history].log,
+            histories[history].log?.agrees(with: other, after: before) == false
+        {
+            findings.add(.differingEvents, "the levels differ up to \(frame.events)")
+        }
+        report(findings, index, version: frame.version)
+        viewers[index].next = histories[history].log?.entries.count ?? 0
+        resolveStates(in: history) { $0 <= frame.version }
+    }
+
+    /// Compares the stored frames of viewers who joined at a later version than the log had, once
+    /// the log has reached that version.
+    private mutating func catchUp() {
+        var progressed = true
+        while progressed {
+            progressed = false
+            for index in viewers.indices where viewers[index].isAhead {
+                guard let log = histories[viewers[index].history].log,
+                    viewers[index].base <= log.version
+                else { continue }
+                viewers[index].isAhead = false
+                viewers[index].next = log.index(after: viewers[index].base)
+                let backlog = viewers[index].backlog
+                viewers[index].backlog = []
+                for frame in backlog { compare(frame, by: index) }
+                progressed = true
+            }
+        }
+    }
+
+    /// Checks that no card was dealt to two seats.
+    private mutating func checkDealtCards(by index: Int) {
+        let view = viewers[index].view
+        guard let seat = view.seat, let commitment = view.commitment, let cards = view.dealt
+        else { return }
+        if !dealt.contains(where: { $0.commitment == commitment }) {
+            dealt = dealt.suffix(2) + [(commitment, [:])]
+        }
+        guard let hand = dealt.lastIndex(where: { $0.commitment == commitment }),
+            dealt[hand].cards[seat] != cards
+        else { return }
+        for (other, others) in dealt[hand].cards {
+            let shared = cards.intersection(others)
+            if other == seat || !shared.isEmpty {
+                let text = "\(seat) and \(other) were dealt \(shared.map(\.description).sorted())"
+                report(.privateCards, text, index)
+            }
+        }
+        dealt[hand].cards[seat] = cards
+    }
+
+    /// Checks that an event has cards only in the fields that the protocol defines for them.
+    private mutating func checkLeak(_ event: JSONValue, by index: Int) {
+        for member in event.members ?? [] where member.value.holdsCard {
+            switch (event["type"]?.string, member.key) {
+            case ("played", "card"), ("hakem", "draw"), ("cards", "cards"), ("hand", "reveal"),
+                ("redeal", "cards"), ("burned", "card"), ("offer", "card"),
+                ("said", "text"), ("emoted", "emote"), ("seated", "name"), (_, "type"):
+                break
+            default: report(.leak, "\(member.key) in \(event)", index)
+            }
+        }
+    }
+
+    // MARK: Replies
+
+    // Checks replies: exactly one for each id, after the events of its version, and with the right
+    // content.
+
+    /// The error codes whose reason can be checked with the cards of the viewer.
+    private static let checkable: Set = [
+        "not_your_turn", "not_the_hakem", "card_not_in_hand", "must_follow_suit", "not_allowed",
+    ]
+
+    /// The messages that a hosted table accepts only from its host.
+    private static let hostMessages: Set = ["arrange", "options", "remove", "start", "bots"]
+
+    /// The viewer sent a message.
+    public mutating func sent(_ message: JSONValue, by index: Int) {
+        if message["type"]?.string == "resume" {
+            viewers[index].resumeVersion = message["version"]?.int
+        }
+        if message["type"] == "leave", let seat = viewers[index].view.seat { leaving.insert(seat) }
+        guard let id = message["id"]?.int, id > viewers[index].lastID else { return }
+        viewers[index].lastID = id
+        if let name = message["name"]?.string { unconfirmedJoins[name, default: 0] += 1 }
+        var refusals = viewers[index].view.refusals(of: message)
+        // An earlier request of the same type may end the turn before this one arrives.
+        let isBusy = viewers[index].requests.values.contains {
+            $0.message["type"]?.string == message["type"]?.string
+        }
+        if isBusy { refusals.formUnion(Self.checkable) }
+        let place = viewers[index].view.place
+        let needsHost =
+            place.chart.isHosted && Self.hostMessages.contains(message["type"]?.string ?? "")
+        viewers[index].requests[id] = ViewerState.Request(
+            message: message, refusals: refusals, lacksHost: needsHost && !place.isHost)
+    }
+
+    private mutating func receivedReply(_ message: JSONValue, _ type: String, by index: Int) {
+        let request = matchRequest(message, by: index)
+        switch type {
+        case "ok": receivedOK(message, request: request, by: index)
+        case "error":
+            guard let code = message["code"]?.string, message["message"]?.string != nil else {
+                return report(.malformed, "no code or message: \(message)", index)
+            }
+            guard let request, Self.checkable.contains(code) else { return }
+            let refusals = viewers[index].view.refusals(of: request.message)
+            if !request.refusals.union(refusals).contains(code) {
+                report(.wrongRefusal, "\(code) to \(request.message)", index)
+            }
+        case "replay":
+            if let finding = playedHands.check(replay: message["events"]?.array ?? []) {
+                report([finding], index)
+            }
+        case "queued" where message["position"]?.int == nil:
+            report(.malformed, "no position: \(message)", index)
+        case "pong" where message["time_ms"]?.int == nil:
+            report(.malformed, "no time: \(message)", index)
+        default: break
+        }
+    }
+
+    private mutating func receivedOK(
+        _ message: JSONValue, request: ViewerState.Request?, by index: Int
+    ) {
+        guard let version = message["version"]?.int else {
+            return report(.malformed, "no version: \(message)", index)
+        }
+        // A player who left does not get the event about it.
+        let hasLeft = request?.message["type"]?.string == "leave"
+        if request?.lacksHost == true {
+            report(
+                .host, "\(request?.message ?? nil) was accepted from a player who is not the host",
+                index)
+        }
+        // At level 2 the version may have no events. A late frame is reported when it arrives.
+        viewers[index].confirmedVersion = max(viewers[index].confirmedVersion, version)
+        if version > viewers[index].version, !hasLeft, !hasLevelTwo {
+            report(.okBeforeFrame, "\(message) after version \(viewers[index].version)", index)
+        }
+        if let card = request?.message.card("card"), request?.message["type"]?.string == "play",
+            !viewers[index].view.ownPlayed.joined().contains(card)
+        {
+            report(.okWithoutMove, "\(message) to \(request?.message ?? nil)", index)
+        }
+    }
+
+    /// The request that a message replies to. It expects no other reply then.
+    private mutating func matchRequest(_ message: JSONValue, by index: Int) -> ViewerState.Request?
+    {
+        guard let value = message["re"], !value.isNull else { return nil }
+        guard let id = value.int, let request = viewers[index].requests[id] else {
+            report(.reply, "reply to an unknown or answered request: \(message)", index)
+            return nil
+        }
+        // After `quick`, `queued` comes with each new position, until the player gets a seat.
+        if message["type"] != "queued" || request.message["type"] == "sit" {
+            viewers[index].requests[id] = nil
+        }
+        return request
+    }
+}
+
+extension JSONValue {
+    fileprivate var holdsCard: Bool {
+        switch self {
+        case .string(let text): RefereeCard(text) != nil
+        case .array(let elements): elements.contains(where: \.holdsCard)
+        case .object(let members): members.contains { $0.value.holdsCard }
+        default: false
+        }
+    }
 }

@@ -42,7 +42,7 @@ struct GossipStart: Sendable {
         var contents = try state?.load() ?? StateDirectory.Contents()
         options.inheritance?.complete(&contents)
         if contents.isDamaged {
-            try state?.putAside("promises")
+            try state?.putAside(StateFile.promises.rawValue)
             log.error("promises damaged", metadata: ["consequence": "this node is a new voter"])
         }
         var generator = Randomness.system()

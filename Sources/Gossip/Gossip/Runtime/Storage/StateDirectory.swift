@@ -80,7 +80,7 @@ final class StateDirectory: Sendable {
         if let format = stored.first.flatMap({ Int($0) }), format > Self.format {
             throw .newerState(path: path, release: writer)
         }
-        let promises = try read("promises", bytesMax: Self.promisesBytesMax)
+        let promises = try read(StateFile.promises.rawValue, bytesMax: Self.promisesBytesMax)
         // The file and the views in it have versions of their own.
         if let promises, Promises.isIntact(promises), (try? Promises(decoding: promises)) == nil {
             throw .newerState(path: StateFile.promises.path(in: path), release: writer)
@@ -102,7 +102,7 @@ final class StateDirectory: Sendable {
         }
         guard stored != owner else { return nil }
         let former = stored.flatMap { owner.continues($0, in: path, keyring: keyring) ? nil : $0 }
-        if former != nil { try putAside("promises", "peers") }
+        if former != nil { try putAside(StateFile.promises.rawValue, "peers") }
         do { try owner.save(in: path) } catch {
             throw .stateDirectory(path: path, errno: error.number)
         }
@@ -117,7 +117,8 @@ final class StateDirectory: Sendable {
 
     func load() throws(GossipError) -> Contents {
         var contents = Contents()
-        let promises = try read("promises", bytesMax: StateDirectory.promisesBytesMax)
+        let promises = try read(
+            StateFile.promises.rawValue, bytesMax: StateDirectory.promisesBytesMax)
         contents.promises = promises.flatMap { try? Promises(decoding: $0) }
         contents.isDamaged = promises != nil && contents.promises == nil
         contents.instance = try lines("instance").first.flatMap { UInt64($0) } ?? 0
@@ -171,6 +172,6 @@ package enum FormerCluster {
     package static func leave(stateDirectory path: String) throws(GossipError) {
         // Without this file no node has run there. It must not be created for another user.
         guard access(StateFile.lock.path(in: path), F_OK) == 0 else { return }
-        try StateDirectory(path: path).putAside("promises", "peers")
+        try StateDirectory(path: path).putAside(StateFile.promises.rawValue, "peers")
     }
 }

@@ -1,6 +1,7 @@
 import Admin
 import Core
 import Glibc
+import Gossip
 import Keys
 import Link
 import Platform
@@ -61,7 +62,9 @@ struct FilesCheck {
         let place = Self.writable(
             path, subject, spareFile: "\(path)/promises.spare", isCreated: true)
         guard place.outcome != .error else { return place }
-        for name in ["lock", "owner", "instance", "promises", "peers"] {
+        for name in [
+            StateFile.lock.rawValue, "owner", "instance", StateFile.promises.rawValue, "peers",
+        ] {
             let file = "\(path)/\(name)"
             guard access(file, R_OK | W_OK) != 0, errno != ENOENT else { continue }
             return CheckFinding(

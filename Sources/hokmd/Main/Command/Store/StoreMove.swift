@@ -37,7 +37,8 @@ struct StoreMove {
         }
         var status = stat()
         guard fstat(lock.descriptor, &status) == 0, status.st_uid == geteuid() else {
-            throw Failure(.failed, "run this as the user who owns \(folder)/lock")
+            throw Failure(
+                .failed, "run this as the user who owns \(StateFile.lock.path(in: folder))")
         }
         self.settings = settings
         self.url = url

@@ -48,6 +48,29 @@ import Testing
         #expect(found.memory == 1_073_741_824)
     }
 
+    @Test(arguments: ["games.slice", "games.slice/hokmd.service"])
+    func `the memory at which the kernel slows a service down is a limit`(group: String) throws {
+        let found = try limits([
+            "/proc/self/cgroup": "0::/games.slice/hokmd.service",
+            "/proc/self/mountinfo": Self.unified,
+            "/sys/fs/cgroup/games.slice/hokmd.service/memory.max": "2147483648",
+            "/sys/fs/cgroup/\(group)/memory.high": "268435456",
+        ])
+        #expect(found.memory == 268_435_456)
+    }
+
+    @Test func `an old memory controller shows the limit of a group out of sight`() throws {
+        let found = try limits([
+            "/proc/self/cgroup": "4:memory:/pod/4f1c",
+            "/proc/self/mountinfo":
+                "730 725 0:33 /pod/4f1c /sys/fs/cgroup/memory ro - cgroup cgroup rw,memory",
+            "/sys/fs/cgroup/memory/memory.limit_in_bytes": "9223372036854771712",
+            "/sys/fs/cgroup/memory/memory.stat":
+                "rss 4096\nhierarchical_memory_limit 536870912\nhierarchical_memsw_limit 1073741824",
+        ])
+        #expect(found.memory == 536_870_912)
+    }
+
     @Test func `a container whose own group is the root sees its limits`() throws {
         let found = try limits([
             "/proc/self/cgroup": "0::/",

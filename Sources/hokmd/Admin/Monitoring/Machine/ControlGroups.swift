@@ -4,7 +4,7 @@ internal import Platform
 ///
 /// A group's folder is the mount point of its hierarchy (proc(5), `mountinfo`) followed by the
 /// group's path (cgroups(7), `/proc/self/cgroup`). In a container, the mount often shows only a
-/// part of the hierarchy, or the paths begin at the container's own group. Then the limits of the
+/// part of the hierarchy, or the paths begin at the container's own group. Then most limits of the
 /// groups above it can't be read.
 package struct ControlGroups {
     /// Folders in the unified hierarchy (version 2), and in those of the version 1 controllers. The
@@ -53,11 +53,23 @@ package struct ControlGroups {
 
     /// The memory limit; nil if there is none. Version 1 has a very large number instead, which
     /// exceeds the memory of any machine.
+    ///
+    /// `memory.high` counts too: above it, the kernel slows the process down until it hardly runs.
     var memoryBytes: Double? {
         let files =
-            unified.map { "\($0)/memory.max" } + memory.map { "\($0)/memory.limit_in_bytes" }
-        return files.compactMap { Self.lines($0).first.flatMap { Double($0) } }
-            .filter { $0 > 0 && $0.isFinite }.min()
+            unified.flatMap { ["\($0)/memory.max", "\($0)/memory.high"] }
+            + memory.map { "\($0)/memory.limit_in_bytes" }
+        let limits = files.compactMap { Self.lines($0).first } + [inheritedMemory].compactMap { $0 }
+        return limits.compactMap { Double($0) }.filter { $0 > 0 && $0.isFinite }.min()
+    }
+
+    /// The lowest memory limit in version 1, also of the groups that the mount does not show.
+    private var inheritedMemory: Substring? {
+        guard let own = memory.first else { return nil }
+        let line = Self.lines("\(own)/memory.stat").first {
+            $0.hasPrefix("hierarchical_memory_limit ")
+        }
+        return line?.split(separator: " ").last
     }
 
     /// Nil for `max`, and for -1, which means no limit in version 1.

@@ -16,11 +16,17 @@ struct Daemon: Sendable {
     private let predecessor: Predecessor?
     /// Nil if the operator has set a number.
     private var capacity: MachineCapacity?
+    /// Why the limits of the node's ECS task could not be read.
+    private var taskFailure: Failure?
 
     init(
         settings: Settings, reload: @escaping @Sendable () throws(SettingsError) -> Settings,
         predecessor: Predecessor?
-    ) {
+    ) async {
+        switch await TaskMetadata.fetchLimits() {
+        case .success(let limits): TaskLimits.current = limits
+        case .failure(let failure): taskFailure = failure
+        }
         var settings = settings
         if settings.capacity == .auto {
             let machine = Machine()
@@ -175,6 +181,9 @@ struct Daemon: Sendable {
     }
 
     private func logCapacity(to log: Logger) {
+        if let taskFailure {
+            log.warning("task limits unknown", metadata: ["reason": "\(taskFailure.reason)"])
+        }
         guard let capacity, settings.mode.hasRooms else { return }
         log.info(
             "capacity",

@@ -125,17 +125,18 @@ private struct Mount {
     }
 }
 
-/// The CPU and memory that this process may use. Control groups can limit it to less than the
-/// machine has.
+/// The CPU and memory that this process may use. Control groups and an ECS task can limit it to less
+/// than the machine has.
 package struct Machine {
     /// CPU seconds per second, possibly a fraction of a core.
     package let cores: Double
     /// Nil if unknown.
     package let memoryBytes: Double?
 
-    package init(_ groups: ControlGroups = ControlGroups()) {
-        cores = min(MachineMetrics.cores, groups.cores ?? .infinity)
-        memoryBytes = [MachineMetrics.memoryBytes, groups.memoryBytes].compactMap { $0 }.min()
+    package init(_ groups: ControlGroups = ControlGroups(), task: TaskLimits = .current) {
+        cores = min(MachineMetrics.cores, groups.cores ?? .infinity, task.cores ?? .infinity)
+        let memoryLimits = [MachineMetrics.memoryBytes, groups.memoryBytes, task.memoryBytes]
+        memoryBytes = memoryLimits.compactMap { $0 }.min()
     }
 
     /// The number of threads that can use all cores. A fraction of a core counts as one.

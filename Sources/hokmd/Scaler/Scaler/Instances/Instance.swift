@@ -57,6 +57,9 @@ package struct Instance: Equatable, Sendable {
             && now - since < ScalerLimits.joinTime
     }
 
+    /// Whether it is starting, and can't have had rooms. The past of an orphan is unknown.
+    var isBooting: Bool { phase == .launching && !mayHaveServed && !isOrphan }
+
     var isPlanned: Bool { phase == .ready || phase == .launching }
 
     package init(id: InstanceID, launchedAt: Moment, version: String? = nil, reason: String) {

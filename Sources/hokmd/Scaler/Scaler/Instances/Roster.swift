@@ -106,6 +106,12 @@ struct Roster: Sendable {
         for server in ranked.prefix(spare) { enter(server.id, .draining, reason, &context) }
     }
 
+    /// Whether the launch has taken effect. For that of an earlier scaler, only the list shows it.
+    func isLaunchDone(_ id: InstanceID) -> Bool {
+        guard let launch = actions[.launch, id] else { return inventory.lists(id) }
+        return launch.outcome == .done
+    }
+
     mutating func cancelLaunch(
         _ instance: Instance, _ reason: String, _ policy: ScalingPolicy,
         _ context: inout ScalerContext

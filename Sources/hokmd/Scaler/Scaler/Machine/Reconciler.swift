@@ -12,13 +12,14 @@ struct Reconciler {
         guard let desired = goal.desired else { return }
         let missing = desired - goal.count(roster).planned
         guard missing <= 0 else { return launch(missing, &roster, &context) }
-        roster.dropReplacements()
+        defer { roster.dropReplacements() }
         guard missing < 0 else { return }
         // Launches that were not sent to the provisioner yet are dropped first.
         for instance in roster.instances.reversed()
         where instance.phase == .launching && !instance.isRequested {
             if goal.count(roster).planned > desired { roster.remove(instance.id, &context) }
         }
+        cancelSurplusLaunches(above: desired, &roster, &context)
         // Only servers that are seen to serve count here, not those that are starting or merely
         // remembered. A server is drained only when enough others serve.
         let spare = goal.count(roster).serving - desired
@@ -63,6 +64,22 @@ struct Reconciler {
             return drain(spare, among: leaving, "its machine is being drained", &roster, &context)
         }
         drain(spare, among: retired, "a rollout has replaced its version", &roster, &context)
+    }
+
+    /// Takes back the newest launches whose servers have not joined, since the older ones will be
+    /// ready sooner. A server that may have served is left to become ready, and is drained then.
+    private func cancelSurplusLaunches(
+        above desired: Int, _ roster: inout Roster, _ context: inout ScalerContext
+    ) {
+        // Only a fence keeps rooms from a server that joins while the provisioner ends it.
+        guard roster.fences.present != nil else { return }
+        let count = goal.count(roster)
+        let surplus = max(count.serving + count.starting - desired, 0)
+        let booting = roster.instances.filter { $0.isBooting && goal.isToStay($0) }
+        // The call to end a server could overtake a launch that is still under way.
+        for instance in booting.suffix(surplus) where roster.isLaunchDone(instance.id) {
+            roster.cancelLaunch(instance, reason, goal.policy, &context)
+        }
     }
 
     /// - Parameter rollout: the rollout whose new version to launch.

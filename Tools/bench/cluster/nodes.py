@@ -3,6 +3,7 @@
 import ssl
 import time
 from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from cluster.processes import PATIENCE_SECONDS, Process, Workspace
@@ -49,6 +50,11 @@ class Cluster:
     def add_server(self, capacity: int = 30000) -> Node:
         self.servers.append(Node(self, f"server-{len(self.servers) + 1}", "server", ["--capacity", capacity]))
         return self.servers[-1]
+
+    def add_servers_at_once(self, count: int, capacity: int = 30000) -> None:
+        names = [f"server-{len(self.servers) + number + 1}" for number in range(count)]
+        with ThreadPoolExecutor(count) as pool:
+            self.servers += list(pool.map(lambda name: Node(self, name, "server", ["--capacity", capacity]), names))
 
     def add_balancer(self, scheme: str) -> Node:
         flags: list[object] = []

@@ -68,6 +68,23 @@ import Testing
         #expect(end == limit)
     }
 
+    @Test(arguments: [(100, 600), (150, 1_200), (9_000, 2_400)])
+    func `a node whose own timers are late lets its peer be silent for longer`(
+        lateness: Int, limit: Int
+    ) {
+        var delay = LocalDelay(LinkTiming())
+        delay.record(lateness: .milliseconds(lateness), now: at(0))
+        delay.record(lateness: .zero, now: at(4_999))
+        var machine = up()
+        machine.slack = delay.slack
+        let end = stride(from: 200, to: 60_000, by: 200).first {
+            machine.tick(now: at($0)) == .end(.silent)
+        }
+        #expect(end == limit)
+        delay.record(lateness: .zero, now: at(5_000))
+        #expect(delay.slack == .zero)
+    }
+
     @Test(arguments: [1, 2, 3, 4, 40])
     func `each server and its two neighbours watch each other`(count: Int) {
         let servers = (0..<count).map { NodeID(name: "s\($0)") }

@@ -46,6 +46,21 @@ import Testing
         #expect(registry.tick(now: registry.deadline) == [.dial(LinkID(2), node, address)])
     }
 
+    @Test mutating func `a peer that was late twice gets more time, and so does each caller`()
+        throws
+    {
+        _ = update(.alive)
+        var patience: [Bool] = []
+        for attempt: UInt64 in 1...3 {
+            patience.append(registry.isPatient(with: LinkID(attempt)))
+            end(LinkID(attempt), .noHello)
+            _ = registry.tick(now: registry.deadline)
+        }
+        #expect(patience == [false, false, true])
+        let caller = accept()
+        #expect(registry.isPatient(with: try #require(caller)))
+    }
+
     @Test mutating func `the late end of a closed link does not affect the next one`() {
         _ = update(.alive) + update(.failed) + update(.alive)
         registry.established(LinkID(2), with: endpoint(), now: .origin)

@@ -19,7 +19,8 @@ import Testing
                     identity: LinkIdentity(name: "b", cluster: "c", instance: 1),
                     keyring: Keyring(primary: new, accepted: [old]),
                     logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
-                let connection = LinkConnection(id: LinkID(1), role: .accepted, hub: hub)
+                let connection = LinkConnection(
+                    id: LinkID(1), role: .accepted, isPatient: true, hub: hub)
                 if isRemoved { try hub.update(keyring: Keyring(primary: new)) }
                 connection.secured(socket, keyID: old.id)
                 return socket.isClosed

@@ -198,7 +198,8 @@ final class NodeLinks {
         }
         sockets[link] = connection
         connection.state = .awaitingHello(link)
-        connection.deadline = now.advanced(by: Self.timing.helloMax)
+        let isPatient = connection.hub.registry.isPatient(with: connection.id)
+        connection.deadline = now + (isPatient ? Self.timing.lenient : Self.timing).helloMax
         if isDialled { sendHello(of: connection.hub, on: link) }
         updateDeadline()
     }

@@ -41,12 +41,15 @@ package struct BrokenLinkCauses {
     package init(_ snapshot: ClusterSnapshot) {
         view = snapshot.view
         let members = snapshot.participants.filter { $0.status == .alive }
-        let reporting = members.filter { !$0.metadata.brokenLinks.isEmpty }
-        faults = (reporting.isEmpty ? [] : members).flatMap { server in
-            BrokenLink.Cause.allCases.compactMap { cause -> Fault? in
-                let link = BrokenLink(to: server.id, cause)
-                let nodes = reporting.filter { $0.metadata.brokenLinks.contains(link) }
-                return nodes.isEmpty ? nil : Fault(server: server, cause: cause, nodes: nodes)
+        var reporters: [NodeID: [BrokenLink.Cause: [ClusterMember]]] = [:]
+        for member in members {
+            for link in member.metadata.brokenLinks {
+                reporters[link.server, default: [:]][link.cause, default: []].append(member)
+            }
+        }
+        faults = members.flatMap { server in
+            BrokenLink.Cause.allCases.compactMap { cause in
+                reporters[server.id]?[cause].map { Fault(server: server, cause: cause, nodes: $0) }
             }
         }
     }

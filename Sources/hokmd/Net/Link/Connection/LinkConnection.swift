@@ -17,6 +17,8 @@ final class LinkConnection {
     var cancelOpening: (() -> Void)?
 
     private let hub: LinkHub
+    /// Whether the opening may take `LinkTiming.patience` times as long.
+    private let isPatient: Bool
     private var machine: LinkMachine
     private var reader: FrameReader
     /// Set when the TLS handshake is done.
@@ -38,11 +40,12 @@ final class LinkConnection {
     private static let pingPadding = [UInt8](repeating: 0, count: 1_500)
     private static let quietPing = [1] + pingPadding
 
-    init(id: LinkID, role: LinkMachine.Role, hub: LinkHub) {
+    init(id: LinkID, role: LinkMachine.Role, isPatient: Bool, hub: LinkHub) {
         self.id = id
+        self.isPatient = isPatient
         self.hub = hub
-        machine = LinkMachine(
-            role: role, hello: hub.hello, timing: hub.timing, limits: hub.limits)
+        let timing = isPatient ? hub.timing.lenient : hub.timing
+        machine = LinkMachine(role: role, hello: hub.hello, timing: timing, limits: hub.limits)
         reader = FrameReader(payloadBytesMax: hub.limits.frameBytesMax)
     }
 
@@ -59,7 +62,9 @@ extension LinkConnection: StreamReader {
     func open(_ channel: OpeningChannel) {
         peerAddress = channel.remoteAddress?.description ?? peerAddress
         cancelOpening = { channel.close(promise: nil) }
-        TLSOpening.start(try hub.tls.handler(for: role), on: channel, for: self) {
+        TLSOpening.start(
+            try hub.tls.handler(for: role, isPatient: isPatient), on: channel, for: self
+        ) {
             self.secured($0, keyID: $1.keyID)
         }
     }
@@ -108,7 +113,8 @@ extension LinkConnection: StreamReader {
 
 extension LinkConnection {
     /// Handles a deadline that may have passed.
-    func tick(now: Instant) {
+    func tick(slack: Duration, now: Instant) {
+        machine.slack = slack
         guard machine.deadline <= now else { return }
         perform(machine.tick(now: now))
     }

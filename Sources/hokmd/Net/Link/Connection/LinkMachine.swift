@@ -54,6 +54,8 @@ public struct LinkMachine: Equatable, Sendable {
     private var state = State.securing
     /// Whether this side pings only every `LinkTiming.quietInterval`.
     private(set) public var isQuiet = false
+    /// How much longer than usual the peer may be silent (`LocalDelay`).
+    var slack = Duration.zero
     private(set) public var queuedBytes = 0
     private(set) public var queuedFrames = 0
     /// When the socket last accepted data while the queue was above its limit, or when the queue
@@ -97,7 +99,7 @@ public struct LinkMachine: Equatable, Sendable {
     }
 
     private func silenceMax(_ up: Up) -> Duration {
-        up.isPeerQuiet ? timing.quietInterval + timing.quietInterval : timing.silenceMax
+        up.isPeerQuiet ? timing.quietInterval + timing.quietInterval : timing.silenceMax + slack
     }
 }
 

@@ -11,6 +11,10 @@ public struct LinkTiming: Equatable, Sendable {
     public var connectMax: Duration = .seconds(1)
     public var handshakeMax: Duration = .seconds(2)
     public var helloMax: Duration = .seconds(1)
+    /// A node that has failed twice to link allows so many times as long for TLS and the hello, and so
+    /// does the accepting side. Otherwise nodes that lack CPU would repeat their handshakes for ever,
+    /// since each round of attempts makes the next one late.
+    public static let patience = 4
     /// The wait before another attempt. It starts at `retryMin` and doubles up to `retryMax`. Each
     /// wait is a random value between half of that and all of it.
     public var retryMin: Duration = .milliseconds(10)
@@ -45,5 +49,13 @@ public struct LinkTiming: Equatable, Sendable {
         connectMax *= 2
         helloMax *= 2
         brokenAfter *= 2
+    }
+
+    /// These times with `patience`.
+    package var lenient: LinkTiming {
+        var timing = self
+        timing.handshakeMax *= Self.patience
+        timing.helloMax *= Self.patience
+        return timing
     }
 }

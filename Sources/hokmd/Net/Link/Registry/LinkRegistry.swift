@@ -72,6 +72,13 @@ package struct LinkRegistry: Sendable {
         outgoing[node] == nil ? peers[node]?.lastEnding : nil
     }
 
+    /// Whether this attempt gets `LinkTiming.patience`. The first two to a node don't, since `PathHealth`
+    /// needs two failures to report a broken path.
+    package func isPatient(with id: LinkID) -> Bool {
+        guard case .dialled(let node) = links[id]?.role else { return true }
+        return (peers[node]?.redial.failures ?? 0) >= 2
+    }
+
     // MARK: Dialling
 
     /// Keeps a link to a member while it is a present server, and no longer.

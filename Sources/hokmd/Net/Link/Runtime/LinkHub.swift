@@ -42,6 +42,7 @@ public final class LinkHub {
     private var generator: Randomness
     private var timer: Scheduled<Void>?
     private var timerAt = Instant.never
+    private var delay: LocalDelay
     /// Whether the links keep their instance number when gossip's rises. Both processes of a handover
     /// need the same, or servers would close the links of one.
     package var keepsInstance = false
@@ -64,6 +65,7 @@ public final class LinkHub {
         registry = LinkRegistry(instance: identity.instance, timing: timing, limits: limits)
         sockets = LinkSockets(loop: eventLoop, logger: logger)
         log = LinkLog(logger: logger)
+        delay = LocalDelay(timing)
         tls = try LinkTLS(
             eventLoop: eventLoop, keyring: keyring,
             handshakeTimeMax: timeScale.duration(timing.handshakeMax),
@@ -195,7 +197,9 @@ extension LinkHub {
     }
 
     private func dial(_ id: LinkID, _ node: NodeID, _ address: Address) {
-        let connection = LinkConnection(id: id, role: .dialled(node), hub: self)
+        let isPatient = registry.isPatient(with: id) || delay.slack > .zero
+        let connection = LinkConnection(
+            id: id, role: .dialled(node), isPatient: isPatient, hub: self)
         connections[id] = connection
         counters.dialled += 1
         sockets.connect(connection, to: address, timeout: timeScale.amount(timing.connectMax))
@@ -206,7 +210,7 @@ extension LinkHub {
             counters.refusedAtLimit += 1
             return channel.close(mode: .all, promise: nil)
         }
-        let connection = LinkConnection(id: id, role: .accepted, hub: self)
+        let connection = LinkConnection(id: id, role: .accepted, isPatient: true, hub: self)
         connections[id] = connection
         counters.accepted += 1
         connection.open(channel)
@@ -374,11 +378,12 @@ extension LinkHub {
     private func timerFired() {
         timer = nil
         let now = now
+        delay.record(lateness: now - timerAt, now: now)
         // Keeps the links from setting the timer one after another.
         timerAt = now
         var next = Instant.never
         for connection in connections.values {
-            connection.tick(now: now)
+            connection.tick(slack: delay.slack, now: now)
             connection.pingEarly(now: now)
             next = min(next, connection.deadline)
         }

@@ -8,7 +8,9 @@ struct LinkTLS {
     /// Incoming and outgoing handshakes are limited separately, so that a flood of incoming ones
     /// does not delay the outgoing ones.
     let accepting: TLSLoop
-    let dialling: TLSLoop
+    private let dialling: TLSLoop
+    /// A `TLSLoop` has one timeout for all its handshakes.
+    private let patientDialling: TLSLoop
     /// The link keys of the current keyring. A handshake may have started with an earlier one.
     private(set) var keys: LinkKeys
     private var acceptingContext: TLSContext
@@ -24,13 +26,16 @@ struct LinkTLS {
         var handshakes = TLSLimits()
         handshakes.handshakeTimeMax = handshakeTimeMax
         handshakes.handshakeBytesMax = 8 << 10
-        dialling = TLSLoop(
-            eventLoop: eventLoop, limits: handshakes, usesOwnRecords: usesOwnRecords, logger: logger
-        )
+        func loop(with limits: TLSLimits) -> TLSLoop {
+            TLSLoop(
+                eventLoop: eventLoop, limits: limits, usesOwnRecords: usesOwnRecords, logger: logger
+            )
+        }
+        dialling = loop(with: handshakes)
+        handshakes.handshakeTimeMax *= LinkTiming.patience
+        patientDialling = loop(with: handshakes)
         handshakes.handshakesMax = incomingHandshakesMax
-        accepting = TLSLoop(
-            eventLoop: eventLoop, limits: handshakes, usesOwnRecords: usesOwnRecords, logger: logger
-        )
+        accepting = loop(with: handshakes)
     }
 
     /// Replaces the keys. After an error the old ones stay in use.
@@ -41,8 +46,8 @@ struct LinkTLS {
         self.keys = keys
     }
 
-    func handler(for role: LinkMachine.Role) throws(TLSError) -> TLSHandler {
+    func handler(for role: LinkMachine.Role, isPatient: Bool) throws(TLSError) -> TLSHandler {
         if role == .accepted { return try TLSHandler(acceptingContext, loop: accepting) }
-        return try TLSHandler(diallingContext, loop: dialling)
+        return try TLSHandler(diallingContext, loop: isPatient ? patientDialling : dialling)
     }
 }

@@ -112,7 +112,7 @@ public struct StoreNode {
             primary = first == turn.own ? newPrimary(of: list, in: newer) : nil
             database?.wake()
         }
-        let servers = newer.store == nil ? [] : roster.servers(in: newer)
+        let servers = newer.store == nil ? [] : roster.servers(for: own.id, in: newer)
         if exchange(&linked, with: servers) != servers { turn.effects.append(.link(to: servers)) }
         primary?.requestReview()
         advance(to: now)

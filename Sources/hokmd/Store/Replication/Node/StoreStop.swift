@@ -27,7 +27,7 @@ enum StoreStop: Equatable {
         guard let view, let list = view.store,
             list.replica(turn.own.id) != nil
                 || !list.replicas.contains(where: turn.roster.isCurrent),
-            !turn.roster.servers(in: view).isEmpty
+            !turn.roster.servers(for: turn.own.id, in: view).isEmpty
         else {
             self = .over
             return

@@ -31,6 +31,9 @@ public struct StoreRoster: Equatable, Sendable {
     /// The absent nodes that an operator or a provisioner has declared gone.
     var dismissed: Set<NodeID> = []
 
+    /// With two servers as relays, one broken path cuts no disk off.
+    private static let relaysMax = 2
+
     public init() {}
 
     public init(_ members: [ClusterMember]) {
@@ -81,13 +84,19 @@ public struct StoreRoster: Equatable, Sendable {
         nodes.filter { $1.hasDisk && Lineage.areRelated($1.lineage, view.lineage) }.keys.sorted()
     }
 
-    /// The servers to link to. A new one is dialled before it has announced a view.
-    func servers(in view: View) -> Set<NodeID> {
+    /// The servers that a node links to. A new one is dialled before it has announced a view.
+    ///
+    /// A replica may become the primary at any moment, and needs all. Another disk only needs a way to the
+    /// primary, so it takes the next ones by ID. Otherwise the links would grow with the square of the cluster.
+    func servers(for own: NodeID, in view: View) -> Set<NodeID> {
         let servers = nodes.filter { _, node in
             node.isServer && node.status.isPresent
                 && (node.lineage == 0 || Lineage.areRelated(node.lineage, view.lineage))
         }
-        return Set(servers.keys)
+        guard view.store?.replica(own) == nil, !view.awaitsImport else { return Set(servers.keys) }
+        let sorted = servers.keys.sorted()
+        let ring = sorted.filter { $0 >= own } + sorted.filter { $0 < own }
+        return Set(ring.prefix(Self.relaysMax))
     }
 
     func machineCount(of ids: some Sequence<NodeID>) -> Int {

@@ -3,8 +3,8 @@ internal import Core
 /// Notices a client that has vanished without closing its socket, such as a laptop that was shut.
 /// The other players should not wait until the socket times out.
 ///
-/// A Ping that leaves with another frame costs no packet. So with intervals of 2 s, it may leave after 3 s of
-/// silence, and must after 5 s. The report follows after 10 s.
+/// A Ping that leaves with another frame costs no packet. So with intervals of 2 s, it may leave after 4 s of
+/// silence, and must after 6 s. The report follows after 10 s, which leaves a bad link a stall of 4 s.
 struct PresenceProbe {
     enum Step {
         case wait
@@ -24,11 +24,11 @@ struct PresenceProbe {
     private struct Span {
         let halfIntervals: Int64
 
-        static let earliestPing = Span(halfIntervals: 3)
-        static let latestPing = Span(halfIntervals: 5)
+        static let earliestPing = Span(halfIntervals: 4)
+        static let latestPing = Span(halfIntervals: 6)
         static let answerDue = Span(halfIntervals: 8)
         /// What a client gets for its answer if the Ping has left late.
-        static let answerMin = Span(halfIntervals: 3)
+        static let answerMin = Span(halfIntervals: 2)
         static let grace = Span(halfIntervals: 2)
     }
 

@@ -13,6 +13,8 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
     private let folder: ReplicaFolder
     private let logBytesMax, entryBytesMax: Int
     private var resealAt = ContinuousClock.now
+    /// The codes of the rooms at one position. Each view needs them, and the query reads all rooms.
+    private var listed: (position: StorePosition?, codes: Set<RoomID>)?
 
     /// A refill has been abandoned if it has had no step for this time.
     private static let draftIdleMax = Duration.seconds(300)
@@ -102,7 +104,15 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
     }
 
     package func roomCodes() throws(StoreFailure) -> [RoomID] {
-        try reading { tables throws(StoreProblem) in try tables.roomCodes() }
+        let summary = try reading { $0.summary }
+        if let listed, listed.position == summary.state.position,
+            listed.codes.count == summary.usage.rooms
+        {
+            return listed.codes.sorted { $0.number < $1.number }
+        }
+        let codes = try reading { tables throws(StoreProblem) in try tables.roomCodes() }
+        listed = (summary.state.position, Set(codes))
+        return codes
     }
 
     package func entry(_ key: String) throws(StoreFailure) -> StoredEntry? {
@@ -166,6 +176,12 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
         try translating { () throws(StoreProblem) in
             try folder.attempt(reseal)
             try folder.attempt { open throws(StoreProblem) in try open.transaction(apply) }
+        }
+        for batch in batches where listed?.position == batch.base {
+            listed?.position = batch.position
+            for case .room(let code, let room) in batch.rows {
+                if room == nil { listed?.codes.remove(code) } else { listed?.codes.insert(code) }
+            }
         }
     }
 

@@ -13,6 +13,8 @@ public enum GossipLimits {
     /// The greatest weight of a server. It allows more rooms than one machine can hold, and is
     /// small enough to compare weights in 64 bits.
     public static let weightMax: UInt32 = 1 << 20
+    /// The most steps of a `WeightRamp`. They take about 20 s.
+    public static let rampStepsMax: UInt8 = 32
     /// Bytes of a sealed datagram: fits an IPv6 path with an MTU of 1,280 bytes without fragments.
     public static let packetBytesMax = 1_200
     /// Bytes of a datagram's content before sealing.

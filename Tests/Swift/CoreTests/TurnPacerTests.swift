@@ -3,8 +3,9 @@ import Testing
 
 @Suite struct TurnPacerTests {
     /// The end of the pause after each turn, in milliseconds.
-    private func pauses(players: Int, after turns: [Int64]) -> [Int64?] {
+    private func pauses(players: Int, cpu: Int = 0, after turns: [Int64]) -> [Int64?] {
         var pacer = TurnPacer()
+        pacer.cpuPermille = cpu
         pacer.players = players
         return turns.map {
             pacer.pause(at: Instant(nanoseconds: $0 * 1_000_000)).map { $0.nanoseconds / 1_000_000 }
@@ -17,6 +18,11 @@ import Testing
 
     @Test func `many players get a turn every 5 ms`() {
         #expect(pauses(players: 1_000, after: [100, 101, 106, 114]) == [nil, 105, 110, 115])
+    }
+
+    @Test(arguments: [(750, 105), (825, 110), (900, 115), (1_000, 115)])
+    func `a loop that is short of CPU gathers for longer`(cpu: Int, end: Int64) {
+        #expect(pauses(players: 1_000, cpu: cpu, after: [100, 101]) == [nil, end])
     }
 
     @Test func `no pause follows a long turn or a quiet time`() {

@@ -85,6 +85,7 @@ package struct ClusterRun: FaultRun {
             bug: bug == .voteNotWritten ? .promiseUnwritten : .none, reader: reader
         ) { world in
             world.makeActors = { host in
+                if isBatching { host.cpuPermille = Self.cpuPermille(of: host.index, seed: seed) }
                 let node = NodeActor(on: host, clients: clients, changesRoles: variesPlacement)
                 guard let cloud else { return [node] }
                 return [node, ScalingActor(index: host.index, node: node, cloud: cloud)]
@@ -101,6 +102,12 @@ package struct ClusterRun: FaultRun {
             clients.store.apply(
                 to: &world, sharesMachines: !variesPlacement && regions == nil, cloud: cloud)
         }
+    }
+
+    /// Most nodes are close to a CPU limit.
+    static func cpuPermille(of index: Int, seed: UInt64) -> Int {
+        var random = Randomness(seed: seed ^ UInt64(index) << 48)
+        return [0, 100, 300, 600, 800, 900][random.pick(0...5)]
     }
 
     /// Returns the first of these seeds that reveals an injected bug.

@@ -80,7 +80,10 @@ package struct PowerRun: FaultRun {
         let faults = random.chance(0.4) ? DiskFaults.Kind.ofOneDisk : []
         clients.store = StoreRun(clients, seed: seed, faults: faults, hasDatabase: hasDatabase)
         clients.store.apply(to: &world)
-        world.makeActors = { [NodeActor(on: $0, clients: clients)] }
+        world.makeActors = { host in
+            if isBatching { host.cpuPermille = ClusterRun.cpuPermille(of: host.index, seed: seed) }
+            return [NodeActor(on: host, clients: clients)]
+        }
         site = hasSite ? SimulatedSite(beside: clients, seed: ~seed) : nil
         world.attach(clients, site: site)
         layout = Layout.allCases[random.pick(0...Layout.allCases.count - 1)]

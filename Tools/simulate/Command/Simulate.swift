@@ -75,7 +75,7 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: the store is in a database, as with store-url-file.")
     var database = false
 
-    @Flag(help: "With --cluster: the event loops gather messages, as they do with many players.")
+    @Flag(help: "With --cluster: the event loops gather messages, and most nodes have little CPU.")
     var batching = false
 
     @Flag(

@@ -77,6 +77,8 @@ package enum ActorEffect: Equatable, Sendable {
     case ready
     /// The server announces the state and the weight of its role.
     case announce(Metadata.State, capacity: UInt32)
+    /// The server announces `Metadata.rampSteps`.
+    case rampSteps(UInt8)
     /// The node can't link to these servers.
     case report([BrokenLink])
     /// Something was received from the node over a link.

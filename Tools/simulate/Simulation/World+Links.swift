@@ -26,6 +26,11 @@ extension World {
                 metadata.state = state
                 metadata.capacity = capacity
                 nodes[index].swim.update(metadata, now: local(index))
+            case .rampSteps(let steps):
+                hasActorChanges = true
+                var metadata = nodes[index].swim.own.metadata
+                metadata.rampSteps = steps
+                nodes[index].swim.update(metadata, now: local(index))
             case .report(let links):
                 guard announcesBrokenLinks else { break }
                 hasActorChanges = true

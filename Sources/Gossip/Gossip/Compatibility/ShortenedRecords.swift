@@ -1,16 +1,19 @@
 internal import Core
 
 // An incompatible node of release 0.3.0 or earlier still gossips. It forwards a member's record without its
-// capabilities, its machine and its scaler's rank. The table's hash does not show that, and SWIM ignores a second
-// record with the same incarnation.
+// capabilities, its machine and its scaler's rank, and one of release 0.4.0 without its `rampSteps`. The table's hash
+// does not show that, and SWIM ignores a second record with the same incarnation.
 
 extension Member {
-    /// This record, with the fields that only `other` has. All but the rank are constant while a process runs.
+    /// This record, with the fields that only `other` has. All but the rank and the steps are constant while a process runs.
     func completed(by other: Member) -> Member? {
         let rank =
             metadata.scalerRank
             ?? (incarnation == other.incarnation ? other.metadata.scalerRank : nil)
-        guard metadata.machine.isEmpty || rank != metadata.scalerRank,
+        let steps = max(
+            metadata.rampSteps, incarnation == other.incarnation ? other.metadata.rampSteps : 0)
+        guard
+            metadata.machine.isEmpty || rank != metadata.scalerRank || steps != metadata.rampSteps,
             !other.metadata.machine.isEmpty,
             incarnation.instance == other.incarnation.instance,
             metadata.version == other.metadata.version
@@ -20,6 +23,7 @@ extension Member {
         whole.metadata.capabilities = other.metadata.capabilities
         whole.metadata.wantsDowngrade = other.metadata.wantsDowngrade
         whole.metadata.scalerRank = rank
+        whole.metadata.rampSteps = steps
         return whole
     }
 }

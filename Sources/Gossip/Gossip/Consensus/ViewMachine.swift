@@ -374,6 +374,7 @@ public struct ViewMachine: Sendable {
             effects.append(.recovery(answer))
         }
         schedule.restart(now: now)
+        evidence.nextRampStep = now.advanced(by: timing.rampPause)
         expectServers(now: now)
         // It is useless to wait for a disk that takes longer than the limit.
         let wait = writes.writeTime > timing.diskWaitMax ? .zero : timing.diskWaitMax

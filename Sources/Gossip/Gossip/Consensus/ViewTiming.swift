@@ -21,6 +21,9 @@ public struct ViewTiming: Sendable {
     /// How long a proposal waits that removes no server, so that one view can add several new
     /// members.
     public var batching: Duration = .milliseconds(100)
+    /// The time from a view to the next step of a `WeightRamp`. The servers have replicated a small
+    /// step by then, and a CPU quota has been renewed four times.
+    public var rampPause: Duration = .milliseconds(400)
     /// How long each voter waits for the voters with lower ids to propose. The lowest present voter
     /// proposes at once, the second after this time, the third after twice this time, and so on.
     public var stagger: Duration = .milliseconds(500)

@@ -28,8 +28,9 @@ struct Daemon: Sendable {
         case .failure(let failure): taskFailure = failure
         }
         var settings = settings
+        let machine = Machine()
+        settings.rooms.cores = machine.cores
         if settings.capacity == .auto {
-            let machine = Machine()
             capacity = MachineCapacity(cores: machine.cores, memoryBytes: machine.memoryBytes)
         }
         settings.rooms.capacity = capacity?.players ?? settings.rooms.capacity

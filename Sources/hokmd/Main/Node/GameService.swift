@@ -124,6 +124,7 @@ struct GameService: Service {
         let timeMax = hasStore ? settings.replicaStopTimeMax : settings.stopTimeMax
         let end = ContinuousClock.now + timeMax - Self.leavingTime
         var timeLeft: Duration { max(Self.closingMin, end - .now) }
+        rooms?.service.hurry(after: settings.roomsRampTime)
         let isReplaced = succession.isReplaced
         if isReplaced { await store?.stop(within: timeLeft) }
         // The files go first: the links of a balancer end with its players.

@@ -56,6 +56,9 @@ extension Settings {
     /// How long a stopping server waits until other servers have taken over its rooms.
     var roomsDrainTime: Duration { mode == .server ? .seconds(60) : .seconds(1) }
 
+    /// How long they may take them in steps. It fits into the 30 s that providers give a spot instance.
+    var roomsRampTime: Duration { mode == .server ? .seconds(25) : .zero }
+
     /// How long a stop may take before the remaining services are cancelled. In mode `all` a node
     /// must be gone 5 s after SIGTERM.
     var stopTimeMax: Duration {

@@ -122,11 +122,7 @@ public struct RoomPlacement: Sendable {
         on node: NodeID, in region: String, using generator: inout some RandomNumberGenerator
     ) -> RoomCode? {
         guard let rendezvous else { return nil }
-        guard isCanary(node) else {
-            return rendezvous.code(ownedBy: node, region: region, using: &generator)
-                .flatMap { RoomCode(number: $0) }
-        }
-        // This search takes hundreds of draws, and the caller's generator may make a system call
+        // A small weight takes hundreds of draws, and the caller's generator may make a system call
         // for each.
         var fast = SplitMix64(seed: generator.next())
         var found: RoomCode?
@@ -135,6 +131,7 @@ public struct RoomPlacement: Sendable {
                 break
             }
             found = RoomCode(number: number)
+            guard isCanary(node) else { break }
             let successor = rendezvous.place(PlacementKey(code: number))?.successor
             guard let successor, isCanary(successor) else { break }
         }

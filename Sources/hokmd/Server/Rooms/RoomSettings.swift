@@ -8,6 +8,8 @@ public struct RoomSettings: Sendable {
     public var capacity = 5_000
     /// Whether `capacity` comes from the machine, and not from the operator.
     public var isCapacityDerived = true
+    /// The CPU limit of the process.
+    public var cores = 1.0
     public var overload = OverloadLimit()
     /// How many servers hold each room, including its owner: 2 or 3. All servers of a cluster must
     /// agree.
@@ -19,6 +21,8 @@ public struct RoomSettings: Sendable {
     public var durability = Durability.auto
     /// Whether the site gets the result of each match, also while gossip names no node that posts it.
     public var reportsResults = false
+    /// The fewest rooms that a step of a planned change moves. Fewer would cost less than its view.
+    public var stepRoomsMin = 8
     public var botStrength = BotStrength.normal
     /// The delay before a bot's move is shown; 0...0 in tests.
     public var botThinkTime = Duration.milliseconds(500)...Duration.milliseconds(1_400)

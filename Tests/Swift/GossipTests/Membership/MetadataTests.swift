@@ -8,7 +8,10 @@ import Testing
         modes: .all, state: .warming, capacity: 1_000, linkPort: 7947, playerPort: 80,
         zone: "eu-1", version: "1.2.3", adminPort: 7801, lineage: 1 << 40)
 
-    @Test func `metadata comes back as it was written`() throws {
+    @Test(arguments: [UInt8(0), 32])
+    func `metadata comes back as it was written`(rampSteps: UInt8) throws {
+        var metadata = metadata
+        metadata.rampSteps = rampSteps
         var writer = WireWriter()
         metadata.encode(into: &writer)
         var reader = WireReader(writer.bytes.span.bytes)
@@ -23,6 +26,7 @@ import Testing
             version: text(GossipLimits.versionBytesMax))
         longest.machine = text(GossipLimits.machineBytesMax)
         longest.scalerRank = .hasServers
+        longest.rampSteps = .max
         longest.capabilities = Capabilities(rawValue: .max)
         var writer = WireWriter()
         longest.encode(into: &writer)
@@ -48,6 +52,17 @@ import Testing
         #expect(node.machine.table.entries[1].member.metadata.machine == "")
     }
 
+    @Test func `a shortened record gets a server's steps only from the same incarnation`() {
+        var network = Network(seed: 1)
+        network.start(0, machine: "m0")
+        var short = network.nodes[0].machine.own
+        var whole = short
+        whole.metadata.rampSteps = 32
+        #expect(short.completed(by: whole) == whole)
+        short.incarnation.counter += 1
+        #expect(short.completed(by: whole) == nil)
+    }
+
     @Test func `a shortened record gets a scaler's rank only from the same incarnation`() throws {
         var network = Network(seed: 1)
         network.start(0, machine: "m0")
@@ -67,9 +82,11 @@ import Testing
         metadata.encode(into: &writer)
         var newer = WireWriter()
         // They follow the number of broken links, an unused flag, the capabilities, the machine,
-        // `wantsDowngrade` and the scaler's rank.
+        // `wantsDowngrade`, the scaler's rank and `rampSteps`.
         newer.bytes(
-            writer.bytes.dropFirst() + [0, 0, UInt8(metadata.capabilities.rawValue), 0, 0, 0, 2, 3])
+            writer.bytes.dropFirst() + [
+                0, 0, UInt8(metadata.capabilities.rawValue), 0, 0, 0, 0, 2, 3,
+            ])
         var reader = WireReader(newer.bytes.span.bytes)
         #expect(try Metadata(from: &reader) == metadata)
     }

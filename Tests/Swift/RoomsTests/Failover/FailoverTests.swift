@@ -63,7 +63,7 @@ import Testing
         while !stage.queues[link].isEmpty { stage.deliver(on: link) }
         #expect(stage.servers[next]?.manager.roomCount == Takeovers.perTurnMax + 1)
         #expect(stage.servers[next]?.manager.rooms[codes[149]] != nil)
-        stage.runUntilIdle(500)
+        stage.runUntilIdle(500, step: 10)
         #expect(stage.servers[next]?.manager.rooms.gauges.unreplicated == 150)
         #expect(stage.sessions.values.allSatisfy { $0.isIn && $0.unanswered.isEmpty })
 
@@ -78,6 +78,27 @@ import Testing
         #expect(stage.framesOfCopies.count == RunningRooms.idleCopiesPerTurnMax)
         stage.runUntilIdle(500)
         #expect(stage.servers[new]?.manager.copyCount == 150)
+    }
+
+    @Test func `takeovers that no player waits for pause while other players move`() throws {
+        let stage = ClusterStage(servers: 2)
+        let (dying, next) = (stage.instances[0], stage.instances[1])
+        let codes = (1...2_000).compactMap { RoomCode(number: $0) }
+        let staying = try #require(codes.first { stage.owner(of: $0) == next })
+        let players = ([staying] + codes.filter { stage.owner(of: $0) == dying }.prefix(150)).map {
+            stage.player(Int($0.number), in: $0, .create(name: "Ana", TableOptions()))
+        }
+        stage.runUntilIdle(500)
+        stage.kill(dying)
+        stage.say("one", by: players[0])
+        stage.deliver(on: .init(source: nil, target: next))
+        stage.agree(on: [View.Server(id: next.id, instance: next.instance)])
+        stage.install(at: next)
+        let batches = [0, 0, 9, 1, 40, 100, 50, 0].map { (pause: Int) in
+            stage.tick(.milliseconds(pause))
+            return (stage.servers[next]?.manager.roomCount ?? 0) / Takeovers.perTurnMax
+        }
+        #expect(batches == [2, 2, 2, 3, 4, 4, 5, 6])
     }
 
     @Test func `when the owner dies, its successor continues with every acknowledged move`() {

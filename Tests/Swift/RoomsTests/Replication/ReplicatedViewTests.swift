@@ -34,6 +34,18 @@ import Testing
         #expect(answer(stage) == [.refused(SessionID(90), .noSuchRoom)])
     }
 
+    @Test func `a room whose servers died together is awaited through the views of several joins`()
+    {
+        let stage = ClusterStage(servers: 4)
+        stage.runUntilIdle(100)
+        for instance in stage.gatewayMap.holders(of: code) { stage.kill(instance) }
+        for _ in 0..<4 * Int(GossipLimits.rampStepsMax) {
+            agree(stage, on: stage.instances)
+            stage.runUntilIdle(0)
+        }
+        #expect(answer(stage) == [.refused(SessionID(90), .unavailable)])
+    }
+
     @Test func `a joining server learns which past views were replicated`() {
         let stage = ClusterStage(servers: 4)
         stage.runUntilIdle(100)

@@ -196,10 +196,28 @@ import Testing
         server.setRole(.active, now: 0)
         #expect(popEffects().contains(.ready))
         server.readiness.apply(to: &metadata)
-        #expect(metadata == Metadata(state: .ready, capacity: RoomSettings().viewWeight))
+        var expected = Metadata(state: .ready, capacity: RoomSettings().viewWeight)
+        expected.rampSteps = 1
+        #expect(metadata == expected)
         metadata.state = .draining
         server.readiness.apply(to: &metadata)
         #expect(metadata.state == .draining)
+    }
+
+    @Test(arguments: [false, true])
+    func `a draining server gets no new rooms, and gives up its steps when it must stop`(
+        parks: Bool
+    ) {
+        install([own, peer])
+        server.updateOwnRecord(instance: 1, state: .draining, now: 0)
+        #expect(server.load.weight == 0)
+        popEffects()
+        if parks { server.park(now: 0) } else { server.hurry() }
+        #expect(popEffects().contains(.ready))
+        var metadata = Metadata(state: .draining)
+        metadata.rampSteps = 32
+        server.readiness.apply(to: &metadata)
+        #expect(metadata == Metadata(state: .draining))
     }
 
     @Test func `a load report goes to gateways, servers and scalers with the scaler's weight`() {

@@ -75,10 +75,11 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             store?.wake(now: now)
             if reportAt <= now {
                 reportAt = .never
-                rooms?.reportLoad(now: time)
+                rooms?.reportLoad(cpuPermille: node.cpuPermille, now: time)
             }
         case .stop:
             stop = .closingSockets
+            if gateway != nil { rooms?.hurry() }
             guard let rooms, rooms.parksAtOnce else { break }
             rooms.park(now: time)
             gateway?.drain(over: .zero, now: now)
@@ -250,7 +251,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             case .closeLink(let link, _):
                 links.closeMisbehavingLink(WorldLinkID(link), now: now, using: &generator)
             case .processBacklog: rooms.processBacklog(now: time)
-            case .ready: effects.append(rooms.announcement)
+            case .ready: effects += rooms.announcement(hasRamp: node.cpuPermille > 0)
             case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
             case .confirmAlive(let node): effects.append(.confirmAlive(node))
             case .sendLoadToLocalGateway(let load, _): gateway?.record(load, of: own)

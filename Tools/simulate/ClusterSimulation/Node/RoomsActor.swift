@@ -46,6 +46,8 @@ final class RoomsActor {
         settings.reportsResults = hasWebhook
         settings.capacity = clients.capacity
         settings.replicas = clients.replicas
+        // A few rooms stand for thousands.
+        settings.stepRoomsMin = 0
         settings.botStrength = .easy
         settings.botThinkTime = clients.botThinkTime
         var generator = SplitMix64(seed: seed)
@@ -81,11 +83,14 @@ final class RoomsActor {
     var hasParked: Bool { server.hasParked }
 
     /// The change of the node's metadata for a `ready` effect.
-    var announcement: ActorEffect {
-        guard load.role != nil else { return .ready }
+    ///
+    /// - Parameter hasRamp: false for a server that announces no steps, like one of release 0.4.0.
+    func announcement(hasRamp: Bool) -> [ActorEffect] {
         var metadata = Metadata()
         server.readiness.apply(to: &metadata)
-        return .announce(metadata.state, capacity: metadata.capacity)
+        let state: ActorEffect =
+            load.role == nil ? .ready : .announce(metadata.state, capacity: metadata.capacity)
+        return hasRamp ? [.rampSteps(metadata.rampSteps), state] : [state]
     }
 
     // MARK: Events
@@ -93,7 +98,12 @@ final class RoomsActor {
     func setRole(_ role: ServerRole, now: Instant) { run { $0.setRole(role, now: now) } }
     func use(_ tokens: SeatTokens) { run { $0.use(tokens) } }
     func register(_ gateway: GatewayID) { run { $0.register(gateway) } }
-    func reportLoad(now: Instant) { run { $0.reportLoad(now: now) } }
+    func hurry() { run { $0.hurry() } }
+
+    func reportLoad(cpuPermille: Int, now: Instant) {
+        run { $0.setUsage(cpuPermille: cpuPermille, now: now) }
+        run { $0.reportLoad(now: now) }
+    }
 
     func handle(_ request: MatchRequest, ticket: UInt64, now: Instant) {
         server.setWallClock(clients.wallClock)

@@ -54,6 +54,9 @@ extension World {
                 return "the view has another instance of \(node.name)"
             }
             if server.state != .serving { return "\(node.name) is \(server.state)" }
+            if server.weight != View.Server.clamped(node.swim.own.metadata.capacity) {
+                return "\(node.name) still has the weight \(server.weight)"
+            }
         }
         let ids = live.map { VoterID(node: $0.id, disk: $0.disk.id) }
         guard latest.voters.members.allSatisfy(ids.contains) else {

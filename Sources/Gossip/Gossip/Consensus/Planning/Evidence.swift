@@ -46,6 +46,8 @@ struct Evidence: Sendable {
     private var foundingEnd = Instant.never
     var departed = DepartedServers()
     var fenceRequest: FenceRequest?
+    /// When a `WeightRamp` may take its next step.
+    var nextRampStep = Instant.origin
     let own: NodeID
     private let timing: ViewTiming
     private let start: Instant

@@ -10,6 +10,7 @@ struct ViewPlan {
     func next(after view: View, with change: StoreChange? = nil) -> View? {
         let present = evidence.present
         var servers = servers(after: view, of: present)
+        WeightRamp(evidence: evidence, view: view, now: now).limit(&servers)
         for index in servers.indices {
             servers[index].isRegional = !servers[index].location.region.isEmpty
         }
@@ -81,8 +82,9 @@ struct ViewPlan {
         let replicas = (view.store?.replicas ?? []).compactMap {
             evidence.gone($0.node, instance: $0.instance)
         }
-        let gone = (servers + voters + replicas).filter { $0 > now }.min() ?? .never
-        return min(gone, evidence.nextStable(after: now), evidence.departed.nextEnd(after: now))
+        let times = servers + voters + replicas + [evidence.nextRampStep]
+        let next = times.filter { $0 > now }.min() ?? .never
+        return min(next, evidence.nextStable(after: now), evidence.departed.nextEnd(after: now))
     }
 
     private func servers(after view: View, of present: [Member]) -> [View.Server] {
@@ -103,7 +105,10 @@ struct ViewPlan {
                 case .joining: break
                 }
                 next.isSpot = member.metadata.isSpot
-                next.weight = View.Server.clamped(member.metadata.capacity)
+                // A draining server must not get rooms back that a `WeightRamp` has taken from it.
+                if member.metadata.state != .draining {
+                    next.weight = View.Server.clamped(member.metadata.capacity)
+                }
             }
             return next
         }

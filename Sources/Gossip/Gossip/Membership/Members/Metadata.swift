@@ -56,6 +56,9 @@ public struct Metadata: Equatable, Sendable {
     public var wantsDowngrade = false
     /// Nil unless the node has a scaler of release 0.4.0 or later.
     public var scalerRank: ScalerRank?
+    /// Over how many views the server wants planned changes to be spread (`WeightRamp`). With 0 its own
+    /// weight changes at once, whatever other servers want.
+    public var rampSteps: UInt8 = 0
 
     /// The released format has these two flags in the byte of the modes.
     private static let deliversResultsBit: UInt8 = 0x80
@@ -119,8 +122,10 @@ public struct Metadata: Equatable, Sendable {
             body.fixed(adminPort)
             body.fixed(lineage)
             // The fields that release 0.3.0 lacks are left out if they add nothing.
+            var lastBytes = [wantsDowngrade ? 1 : 0, scalerRank?.rawValue ?? 0, rampSteps]
+            while lastBytes.last == 0 { lastBytes.removeLast() }
             let hasMore =
-                wantsDowngrade || !machine.isEmpty || scalerRank != nil
+                !lastBytes.isEmpty || !machine.isEmpty
                 || capabilities != Capabilities(impliedBy: version)
             guard !brokenLinks.isEmpty || hasMore else { return }
             body.count(brokenLinks.count)
@@ -130,8 +135,7 @@ public struct Metadata: Equatable, Sendable {
             body.byte(0)
             body.varint(capabilities.rawValue)
             body.text(machine)
-            if wantsDowngrade || scalerRank != nil { body.byte(wantsDowngrade ? 1 : 0) }
-            if let scalerRank { body.byte(scalerRank.rawValue) }
+            for byte in lastBytes { body.byte(byte) }
         }
     }
 
@@ -165,5 +169,6 @@ public struct Metadata: Equatable, Sendable {
         if body.remaining > 0 { machine = try body.text(maxBytes: GossipLimits.machineBytesMax) }
         if body.remaining > 0 { wantsDowngrade = try body.byte() == 1 }
         if body.remaining > 0 { scalerRank = ScalerRank(rawValue: try body.byte()) }
+        if body.remaining > 0 { rampSteps = try body.byte() }
     }
 }

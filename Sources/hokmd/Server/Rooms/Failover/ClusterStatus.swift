@@ -69,7 +69,7 @@ struct ClusterStatus {
         lostAt = lostAt.filter { now - $0.value <= RoomSettings.newestCopyWaitMax }
         history.installed(map, after: before, now: now)
         history.updateMissing(in: map, now: now)
-        replicated.forget(before: map.remembered.lowerBound)
+        replicated.forget(before: map.kept.lowerBound)
     }
 
     var hasAnnouncedView: Bool { replicated.hasAnnounced(map.number, by: own) }
@@ -101,7 +101,7 @@ struct ClusterStatus {
     }
 
     mutating func learn(replicated views: [UInt64]) {
-        replicated.learn(views.filter(map.remembered.contains))
+        replicated.learn(views.filter(map.kept.contains))
     }
 
     /// Handles the answer to a request, which has only some of the missing views.

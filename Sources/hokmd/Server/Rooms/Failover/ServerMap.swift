@@ -29,9 +29,11 @@ public struct ServerMap {
     private var entries: [Entry] = []
     private let replicas: Int
 
-    /// The number of views to keep: more than a cluster installs while a room waits for its lost
-    /// holders.
+    /// The number of views that each server must have, and requests if it lacks them.
     public static let entriesMax = 64
+    /// The number of views to keep: more than a cluster installs while a room waits for its lost
+    /// holders, even with several planned changes of 32 steps. Release 0.4.0 keeps only `entriesMax`.
+    static let keptMax = 256
 
     public init(replicas: Int = 2) {
         self.replicas = replicas
@@ -45,7 +47,7 @@ public struct ServerMap {
     mutating func learn(_ view: View) {
         add(view)
         guard missing != nil, let store = self.view?.store else { return }
-        for number in remembered where !entries.contains(where: { $0.view.number == number }) {
+        for number in required where !entries.contains(where: { $0.view.number == number }) {
             guard
                 let twin = entries.first(where: {
                     store.hasSameServers(in: number, as: $0.view.number)
@@ -67,7 +69,7 @@ public struct ServerMap {
 
     private mutating func insert(_ view: View, at index: Int) {
         entries.insert(Entry(view, replicas: replicas), at: index)
-        while let first = entries.first, first.view.number < remembered.lowerBound {
+        while let first = entries.first, first.view.number < kept.lowerBound {
             entries.removeFirst()
         }
     }
@@ -123,17 +125,23 @@ public struct ServerMap {
     }
 
     /// The numbers of the views that are kept, up to the current one.
-    var remembered: ClosedRange<UInt64> {
-        let before = UInt64(Self.entriesMax - 1)
+    var kept: ClosedRange<UInt64> { latest(Self.keptMax) }
+    private var required: ClosedRange<UInt64> { latest(Self.entriesMax) }
+
+    private func latest(_ count: Int) -> ClosedRange<UInt64> {
+        let before = UInt64(count - 1)
         return max(1, number - min(number, before))...max(1, number)
     }
 
     /// The newest unbroken range of views that are missing here; nil if all are known.
     var missing: ClosedRange<UInt64>? {
-        guard entries.count < remembered.count, number > 0 else { return nil }
+        let isComplete =
+            entries.count >= required.count
+            && entries[entries.count - required.count].view.number == required.lowerBound
+        guard !isComplete, number > 0 else { return nil }
         var unknown: ClosedRange<UInt64>?
         var index = entries.endIndex - 1
-        for number in remembered.reversed() {
+        for number in required.reversed() {
             if index >= 0, entries[index].view.number == number {
                 if unknown != nil { return unknown }
                 index -= 1

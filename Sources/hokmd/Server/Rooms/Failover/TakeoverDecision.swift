@@ -75,7 +75,7 @@ enum TakeoverDecision {
 
     /// The copy's own holders, and those of the known views since.
     private static func holders(since copy: RoomOffer, in map: ServerMap) -> Set<ServerInstance> {
-        let known = views(after: copy, in: map).suffix(ServerMap.entriesMax)
+        let known = views(after: copy, in: map).suffix(ServerMap.keptMax)
         return Set(copy.pair + known.flatMap { map.holders(of: copy.room, in: $0) ?? [] })
     }
 

@@ -10,7 +10,7 @@ struct Takeovers {
     private let store: StoreClient
     private(set) var pending: [RoomCode: Takeover] = [:]
     /// The takeovers that the next turns decide, the first one last.
-    private var queue: [RoomCode] = []
+    private var queue: [(isUrgent: Bool, code: RoomCode)] = []
     /// False only if no takeover has a possibly stale copy.
     private var mayHaveStale = false
     /// `possiblyStaleSince` of earlier views. The views of the store must not prolong that wait.
@@ -22,7 +22,7 @@ struct Takeovers {
     private static let waitingMax = 2 * (4 * 65 + RoomSettings.spectatorsMax)
     /// A takeover replays the room's hand. So many take a few milliseconds, in which no other room
     /// moves.
-    static let perTurnMax = 32
+    static let perTurnMax = 16
 
     init(_ settings: RoomSettings, store: StoreClient) {
         self.settings = settings
@@ -37,12 +37,21 @@ struct Takeovers {
     /// Queues all takeovers. Rooms whose players wait for an answer come first.
     mutating func queueAll() {
         queue = pending.map { code, takeover in
-            (rank: takeover.waiting.contains { $0.frame.awaitedRoom != nil } ? 0 : 1, code: code)
-        }.sorted { ($0.rank, $0.code.number) > ($1.rank, $1.code.number) }.map(\.code)
+            (takeover.waiting.contains { $0.frame.awaitedRoom != nil }, code)
+        }
+        queue.sort { $0.isUrgent == $1.isUrgent ? $0.code.number > $1.code.number : $1.isUrgent }
     }
 
     var hasQueue: Bool { !queue.isEmpty }
-    mutating func popQueue() -> RoomCode? { queue.popLast() }
+    var hasUrgent: Bool { queue.last?.isUrgent ?? false }
+
+    /// Skips the rooms that a player's frame has taken over meanwhile.
+    mutating func popQueue() -> RoomCode? {
+        while let next = queue.popLast() {
+            if pending[next.code] != nil { return next.code }
+        }
+        return nil
+    }
 
     /// Ends all takeovers without a result, and returns the frames that waited.
     mutating func interrupt() -> [(room: RoomCode, waiting: Takeover.WaitingFrame)] {
@@ -104,7 +113,11 @@ struct Takeovers {
             // The server confirms again on each new link. Requests may be lost with the former one.
             for code in Array(pending.keys) { pending[code]?.asked.remove(peer) }
         }
-        for running in rooms.sorted(where: { $0.replication.awaited.contains(peer) }) {
+        // A room that awaits a server has not committed in its epoch.
+        for code in rooms.unreplicated.sorted(by: { $0.number < $1.number }) {
+            guard let running = rooms[code], running.replication.awaited.contains(peer) else {
+                continue
+            }
             running.replication.stopAwaiting(peer)
             rooms.markChangedSoon(running)
         }

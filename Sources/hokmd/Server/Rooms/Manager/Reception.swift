@@ -192,7 +192,7 @@ struct Reception {
     ) {
         guard !vanished.contains(roomInstance) else { return }
         // The players keep trying. If the previous owner is still there, it has counted the room.
-        let previous = cluster.map.remembered.reversed().lazy
+        let previous = cluster.map.kept.reversed().lazy
             .compactMap { cluster.map.holders(of: code, in: $0)?.first }.first { $0 != cluster.own }
         if let previous, cluster.map.contains(previous) { return }
         if vanished.count == Self.vanishedMax { vanished.removeAll() }

@@ -21,6 +21,7 @@ public struct RoomManager {
     private(set) var takeovers: Takeovers
     private var reception: Reception
     private var deferred = DeferredFrames()
+    private var background: BackgroundPace
     private let store: StoreClient
     /// Whether the server has stopped its rooms for good. It then only sends tombstones, for takeovers.
     public private(set) var isParked = false
@@ -40,6 +41,7 @@ public struct RoomManager {
             own: instance, replicas: settings.replicas, wasSingleNode: wasSingleNode)
         rooms = RunningRooms(store: store, seed: seed)
         copies = RoomCopies()
+        background = BackgroundPace(cores: settings.cores)
         takeovers = Takeovers(settings, store: store)
         reception = Reception(settings, store: store, newSecret: newSecret)
     }
@@ -61,17 +63,31 @@ public struct RoomManager {
     // MARK: Turns
 
     var nextDeadline: Instant? {
-        var next = !takeovers.hasQueue && rooms.postponed.isEmpty ? rooms.nextDeadline : turn.now
+        var next = rooms.nextDeadline
+        if takeovers.hasQueue || !rooms.postponed.isEmpty {
+            let time = takeovers.hasUrgent ? turn.now : nextBatch
+            next = min(next ?? time, time)
+        }
         if let time = takeovers.giveUpDeadline { next = min(next ?? time, time) }
         if let time = cluster.history.awaitedUntil { next = min(next ?? time, time) }
         return next
     }
 
-    /// Does the next part of the takeovers and copies that no player waits for.
+    /// A draining server does not pause: if it is among the last, it has little time to store its rooms.
+    private var nextBatch: Instant {
+        cluster.draining.contains(instance) ? turn.now : max(turn.now, background.nextBatch)
+    }
+
+    /// Does the next part of the takeovers and copies that a view has left.
     mutating func continueFailover(now: Instant) {
         turn.advance(to: now)
-        decideNextTakeovers()
-        rooms.continuePostponed()
+        if takeovers.hasUrgent {
+            decideNextTakeovers(onlyUrgent: true)
+        } else if nextBatch <= turn.now, takeovers.hasQueue || !rooms.postponed.isEmpty {
+            background.recordBatch(now: turn.now)
+            decideNextTakeovers()
+            rooms.continuePostponed()
+        }
     }
 
     mutating func runTimers(now: Instant) {
@@ -136,6 +152,7 @@ public struct RoomManager {
                 return takeovers.enqueue(frame, from: gateway, for: code, in: &turn)
             }
             turn.counters.inputs += 1
+            background.recordInput(now: turn.now)
             change(code) { Inputs.handle(input, id: id, index: index, from: sender, in: &$0.state) }
         case .detach(let session, let code):
             takeovers.removeWaiting(session, for: code)
@@ -276,7 +293,9 @@ public struct RoomManager {
         let owned = copies.reassign(
             &rooms, after: previous, missedNone: missedNone, cluster, in: &turn)
         for code in owned { takeovers.begin(code) }
-        copies.offer(to: cluster.others, ended: rooms.ended, cluster, in: &turn)
+        copies.offer(
+            to: cluster.others, ended: rooms.ended, toldIn: missedNone ? previous : nil, cluster,
+            in: &turn)
         cluster.requestMissingViews(in: &turn)
         for each in deferred.takePeerFrames(of: view.number) {
             receive(each.frame, from: each.peer, view: each.view, now: now)
@@ -319,8 +338,8 @@ public struct RoomManager {
         decideNextTakeovers()
     }
 
-    private mutating func decideNextTakeovers() {
-        for _ in 0..<Takeovers.perTurnMax {
+    private mutating func decideNextTakeovers(onlyUrgent: Bool = false) {
+        for _ in 0..<Takeovers.perTurnMax where takeovers.hasUrgent || !onlyUrgent {
             guard let code = takeovers.popQueue() else { return }
             decideTakeover(of: code)
         }

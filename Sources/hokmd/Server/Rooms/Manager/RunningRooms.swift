@@ -27,7 +27,7 @@ struct RunningRooms {
     /// Limits the work of one turn: bots without thinking time play a whole hand at once.
     private static let timersPerTurnMax = 1_024
     /// A move's copy waits on the link behind those of the same turn.
-    static let idleCopiesPerTurnMax = 64
+    static let idleCopiesPerTurnMax = 32
 
     /// - Parameter seed: for the bots' random choices; no secret depends on it.
     init(store: StoreClient, seed: UInt64) {
@@ -280,7 +280,8 @@ struct RunningRooms {
 
     mutating func continuePostponed() {
         while changed.count < Self.idleCopiesPerTurnMax, let running = postponed.popLast() {
-            markChanged(running)
+            // A move may have had the room copied meanwhile.
+            if !running.isSettled { markChanged(running) }
         }
     }
 

@@ -177,6 +177,8 @@ extension Room {
             version: state.table.version, isInMatch: state.position.isRunning)
     }
 
+    mutating func isOpen() -> Bool { state.isOpen }
+    mutating func isHeld() -> Bool { state.restoration.heldUntil != nil }
     fileprivate mutating func ownDeadline() -> Instant? { nextDeadline }
     mutating func ownRecord(at now: Instant) -> [UInt8] { record(at: now) }
 }

@@ -92,7 +92,12 @@ struct RoomCopies {
         _ cluster: ClusterStatus, in turn: inout RoomsTurn
     ) -> [RoomCode] {
         let map = cluster.map
-        for running in rooms.sorted() {
+        // Most views concern few rooms, so only those are sorted.
+        let affected = rooms.sorted { running in
+            !missedNone || running.pendingSince != nil || !running.replication.awaited.isEmpty
+                || running.replication.holders != map.holders(of: running.code)
+        }
+        for running in affected {
             let holders = map.holders(of: running.code)
             if !missedNone || holders.first != cluster.own {
                 // The next owner waits for this server's newest state, committed or not.
@@ -107,14 +112,20 @@ struct RoomCopies {
             }
         }
         var owned: [RoomCode] = []
-        for (code, copy) in held {
+        // An iterator would hold the dictionary, which the first change would then copy.
+        var index = held.startIndex
+        while index != held.endIndex {
+            let code = held.keys[index]
             invariant(rooms[code] == nil, "a server holds no copy of a room that it runs")
             let holders = map.holders(of: code)
-            if missedNone, copy.validated == previous, holders == copy.holders {
-                held[code]?.validated = map.number
+            if missedNone, held.values[index].validated == previous,
+                holders == held.values[index].holders
+            {
+                held.values[index].validated = map.number
             } else if holders.first == cluster.own {
                 owned.append(code)
             }
+            held.formIndex(after: &index)
         }
         return owned
     }
@@ -147,15 +158,19 @@ struct RoomCopies {
     ///
     /// A server outside of the view offers its copies too, because they may be the newest; if they
     /// are not, it is told to drop them. No server waits for its confirmation.
+    ///
+    /// - Parameter toldIn: a view whose owners know of the ended rooms already.
     func offer(
-        to servers: [ServerInstance], ended: EndedRooms, _ cluster: ClusterStatus,
-        in turn: inout RoomsTurn
+        to servers: [ServerInstance], ended: EndedRooms, toldIn: UInt64? = nil,
+        _ cluster: ClusterStatus, in turn: inout RoomsTurn
     ) {
         let map = cluster.map
         // A former holder that was out of reach may still offer a peer a room that has ended.
         var frames: [ServerInstance?: [PeerFrame]] = [:]
         for (code, epoch) in ended.since(turn.now - RoomSettings.newestCopyWaitMax) {
-            frames[map.holders(of: code).first, default: []].append(.drop(code, epoch: epoch))
+            let owner = map.holders(of: code).first
+            if let toldIn, owner == map.holders(of: code, in: toldIn)?.first { continue }
+            frames[owner, default: []].append(.drop(code, epoch: epoch))
         }
         let outdated = held.filter { $0.value.validated < map.number }
         for (code, copy) in outdated.sorted(by: { $0.key.number < $1.key.number }) {

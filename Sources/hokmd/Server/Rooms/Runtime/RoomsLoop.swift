@@ -176,6 +176,8 @@ final class RoomsLoop {
 
     func setRole(_ role: ServerRole) { run { $0.setRole(role, now: $1) } }
 
+    func hurry() { run { server, _ in server.hurry() } }
+
     /// Completes the promise at the end of the drain, with whether all rooms have left.
     func whenDrained(_ promise: EventLoopPromise<Bool>) {
         drainWaiters.append(promise)
@@ -243,6 +245,9 @@ final class RoomsLoop {
         clock.setTimeOfDay(in: &server)
         server.setDelay(loop.delay, now: clock.now)
         loop.pacer.players = server.manager.counters.players
+        let usage = server.reporter.ownReport?.status.cpuPermille ?? 0
+        loop.pacer.cpuPermille = usage
+        server.setUsage(cpuPermille: usage, now: clock.now)
         run { $0.reportLoad(now: $1) }
         logRestoredRooms()
         if server.manager.isOverloaded,

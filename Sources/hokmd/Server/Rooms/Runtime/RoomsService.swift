@@ -117,6 +117,11 @@ public final class RoomsService: RoomsPort {
         loop.submit { self.state.value.totals }
     }
 
+    /// After this time, a drain moves all remaining rooms at once.
+    public func hurry(after time: Duration) {
+        loop.scheduleTask(in: TimeAmount(time)) { self.state.value.hurry() }
+    }
+
     /// Waits until this server holds no room any more, because each has moved or ended.
     ///
     /// - Returns: whether that happened within this time.

@@ -12,6 +12,9 @@ struct LoadReporter {
     var weightFactor: UInt32 = 1
     /// Nil until the server is given a role.
     private(set) var role: ServerRole?
+    /// A draining server gets no new rooms, although views may list it as serving for a while.
+    var isDraining = false
+    private(set) var pace = RampPace()
     private var relay = LoadRelay()
     /// The latest measurements of this node.
     var ownReport: NodeReport?
@@ -38,10 +41,19 @@ struct LoadReporter {
 
     func readiness(servers: Int) -> ServerReadiness {
         ServerReadiness(
-            isOnStandby: role == .standby,
+            isOnStandby: role == .standby, rampSteps: pace.steps,
             weight: mayAnnounceAgain
                 ? (role ?? .active).viewWeight(usual: settings.viewWeight, servers: servers) : nil)
     }
+
+    /// Returns whether the number of steps has changed.
+    mutating func updatePace(cpuPermille: Int, load: NodeReport.Load, now: Instant) -> Bool {
+        let before = pace.steps
+        pace.update(cpuPermille: cpuPermille, load: load, settings: settings, now: now)
+        return pace.steps != before
+    }
+
+    mutating func hurry() { pace.hurry() }
 
     mutating func addScaler(_ link: LinkID) { scalers.append(link) }
     mutating func removeScaler(_ link: LinkID) { scalers.removeAll { $0 == link } }
@@ -120,7 +132,7 @@ struct LoadReporter {
     func load(players: Int, isOverloaded: Bool) -> NodeReport.Load {
         let weight = role?.reportedWeight(usual: settings.weight) ?? settings.weight
         var load = NodeReport.Load(
-            players: players, capacity: capacity, weight: weight &* weightFactor)
+            players: players, capacity: capacity, weight: isDraining ? 0 : weight &* weightFactor)
         load.role = role
         load.isOverloaded = isOverloaded
         return load

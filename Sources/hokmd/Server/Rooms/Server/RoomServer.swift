@@ -97,6 +97,7 @@ public struct RoomServer {
         // The role may have changed since the announcement that ended the joining.
         if isJoining, state != .joining, reporter.mayAnnounceAgain { effects.append(.ready) }
         isJoining = state == .joining
+        reporter.isDraining = state == .draining
         guard number > instance.instance else { return }
         effects.append(.adoptedInstance(number, rooms: manager.roomCount))
         manager.adoptNewerInstance(ServerInstance(id: instance.id, instance: number), now: now)
@@ -158,8 +159,15 @@ public struct RoomServer {
         reportLoad(now: now)
     }
 
+    /// Has the next view take all rooms from this server if it drains, because it must stop soon.
+    public mutating func hurry() {
+        reporter.hurry()
+        if !isJoining { effects.append(.ready) }
+    }
+
     /// Stops all rooms for good and stores them. Wait for `hasParked` afterwards.
     public mutating func park(now: Instant) {
+        hurry()
         manager.turn.advance(to: now)
         store.park(&manager)
         finishTurn(now)
@@ -379,6 +387,16 @@ public struct RoomServer {
     // MARK: Load reports
 
     public var load: NodeReport.Load { reporter.load(of: manager, lobby: lobby) }
+
+    /// Call this with each load report.
+    ///
+    /// - Parameter cpuPermille: the node's CPU usage, in thousandths of its limit.
+    public mutating func setUsage(cpuPermille: Int, now: Instant) {
+        guard !isJoining, reporter.updatePace(cpuPermille: cpuPermille, load: load, now: now) else {
+            return
+        }
+        effects.append(.ready)
+    }
 
     /// Sends this server's load to all gateways, servers and scalers that are linked to it.
     public mutating func reportLoad(now: Instant) {

@@ -39,7 +39,7 @@ public enum RoomServerEffect: Equatable, Sendable {
 
     // MARK: Gossip
 
-    /// This server can take rooms, or has a new role: announce `RoomServer.readiness`.
+    /// This server can take rooms, or has a new role or pace: announce `RoomServer.readiness`.
     case ready
     /// That node has a newer view.
     case fetchView(UInt64, from: NodeID)
@@ -69,11 +69,13 @@ public enum RoomServerEffect: Equatable, Sendable {
 /// The state and the weight that a server announces by gossip once it can take rooms.
 public struct ServerReadiness: Equatable, Sendable {
     let isOnStandby: Bool
+    let rampSteps: UInt8
     /// Nil keeps the weight that the server started with.
     let weight: UInt32?
 
-    /// Changes the server's own metadata, unless it is draining.
+    /// Changes the server's own metadata. A draining server keeps its state and its weight.
     public func apply(to metadata: inout Metadata) {
+        metadata.rampSteps = rampSteps
         guard metadata.state != .draining else { return }
         metadata.state = isOnStandby ? .warming : .ready
         if let weight { metadata.capacity = weight }

@@ -42,7 +42,8 @@ struct RoomSaver {
             storesRoom: durability != .off, isExact: wantsExact(running),
             needsEachRevision: policy.isLeaseOver, playsOn: playsOn(running))
         let wait = running.gate.update(
-            &running.room.state, running.replication, demand: policy.isActive ? demand : nil,
+            &running.room.state, committed: running.replication.committed,
+            hasSuccessor: running.replication.hasSuccessor, demand: policy.isActive ? demand : nil,
             now: turn.now)
         if running.gate.isStoreBehind {
             unstored[running.code] = running
@@ -52,13 +53,13 @@ struct RoomSaver {
     }
 
     private func playsOn(_ running: ReplicatedRoom) -> Bool {
-        durability == .off || policy.playsOn && running.room.state.isOpen
+        durability == .off || policy.playsOn && running.room.isOpen()
     }
 
     /// A room that waits for its players stays exact, so that another crash costs no further deal.
     private func wantsExact(_ running: ReplicatedRoom) -> Bool {
         (durability == .move || policy.isStopping || !running.replication.hasSuccessor
-            || running.room.state.restoration.heldUntil != nil)
+            || running.room.isHeld())
             && !playsOn(running) && !running.room.hasEnded
     }
 

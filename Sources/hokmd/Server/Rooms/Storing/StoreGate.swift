@@ -93,17 +93,19 @@ struct StoreGate {
 
     /// Handles a room that may have a new revision, before it is copied.
     ///
-    /// - Parameter demand: nil while the cluster has no store.
+    /// - Parameters:
+    ///   - committed: the latest revision that all successors have.
+    ///   - demand: nil while the cluster has no store.
     /// - Returns: for how long players have waited, if that wait is over.
     mutating func update(
-        _ room: inout RoomState, _ replication: borrowing RoomReplication, demand: Demand?,
+        _ room: inout RoomState, committed: UInt64, hasSuccessor: Bool, demand: Demand?,
         now: Instant
     ) -> Duration? {
         if let demand {
-            findUnstored(in: &room, isNew: replication.committed == 0, demand)
+            findUnstored(in: &room, isNew: committed == 0, demand)
             // The successor that has just gone may have lacked some revisions.
-            if let range = unstored, !replication.hasSuccessor {
-                unstored = min(replication.committed + 1, range.lowerBound)...range.upperBound
+            if let range = unstored, !hasSuccessor {
+                unstored = min(committed + 1, range.lowerBound)...range.upperBound
             }
             if room.duty != .remove { room.duty = isStoreBehind || mayBeExact ? .save : .nothing }
             playsOn = demand.playsOn

@@ -1,0 +1,40 @@
+internal import Core
+internal import Gossip
+internal import Link
+
+/// Decides over how many views this server wants a join, a drain or a new role to be spread (`WeightRamp`).
+///
+/// To move a room costs about as much CPU time as the room uses in four seconds. So the work of a step is
+/// proportional to the present usage, and the server does it with the rest of its limit.
+struct RampPace {
+    /// The value for `Metadata.rampSteps`. It is a power of two, since each change is gossiped to all nodes.
+    private(set) var steps: UInt8 = 1
+    /// When the server last needed as many as `steps`.
+    private var neededAt = Instant.longAgo
+
+    /// With so many steps at a usage of one half, the spare CPU does the work of a step in about 100 ms.
+    private static let stepsAtHalfUsage = 16
+    /// The usage of single seconds varies, so the highest need of this time counts.
+    private static let memory = Duration.seconds(5)
+
+    /// Call this with each load report.
+    ///
+    /// - Parameters:
+    ///   - cpuPermille: the usage in thousandths of the server's limit.
+    ///   - load: a server that refuses players needs its relief at once.
+    mutating func update(
+        cpuPermille: Int, load: NodeReport.Load, settings: RoomSettings, now: Instant
+    ) {
+        guard steps > 0 else { return }
+        let byUsage = Self.stepsAtHalfUsage * cpuPermille / max(1_000 - cpuPermille, 1)
+        let wanted = load.isFull ? 1 : min(byUsage, Int(GossipLimits.rampStepsMax))
+        var needed: UInt8 = 1
+        while needed < wanted, 2 * Int(needed) * settings.stepRoomsMin <= load.rooms { needed *= 2 }
+        guard needed >= steps || neededAt + Self.memory <= now else { return }
+        steps = needed
+        neededAt = now
+    }
+
+    /// Gives up the steps for good, because the server must stop soon.
+    mutating func hurry() { steps = 0 }
+}

@@ -13,7 +13,6 @@ from crowd.groups import ServerGroups
 from crowd.players import CAPACITY, cores_used, declared_failed
 from crowd.scenarios import MEASURED_SECONDS, Figures
 from crowd.visitors import SECONDS_PER_MOVE, Visitors, start_site
-from crowd.workload import longest_pause, start_site_cluster
 
 # A planned change takes up to 20 s, and a drained server reports its end within a few more.
 CHANGE_SECONDS = 24
@@ -94,21 +93,6 @@ def busy(workspace: Workspace, program: Path, tool: Path, cores: float, usage: f
     if failed := declared_failed([node.text() for node in site.cluster.servers]) - {victim.name}:
         raise Failure(f"these nodes were declared failed: {failed}")
     return {f"{usage:.0%} of {cores} cores: {title}": value for title, value in figures.items()}
-
-
-def kill(workspace: Workspace, program: Path, tool: Path, players: int = 15_000) -> Figures:
-    """Kills one of four servers without a CPU limit, three times."""
-    cluster = start_site_cluster(workspace, program)
-    visitors = Visitors(workspace, tool, program)
-    if not visitors.add(players, cluster.balancers):
-        raise Failure(f"only {visitors.total('seated'):,} players got a seat")
-    pauses = []
-    for _ in range(3):
-        time.sleep(CHANGE_SECONDS)
-        pauses.append(longest_pause(cluster, visitors))
-    if problems := visitors.total("problems"):
-        raise Failure(f"the players have found {problems} problems")
-    return {f"{players:,} pages: longest pause at a kill, ms": sorted(pauses)[1]}
 
 
 def mass_start(workspace: Workspace, program: Path, _tool: Path, servers: int = 40) -> Figures:

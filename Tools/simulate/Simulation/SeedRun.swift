@@ -44,6 +44,8 @@ package struct SeedRun: FaultRun {
 
     /// All nodes must agree within this time after the last fault.
     package static let recoveryMax: Duration = .seconds(30)
+    /// A server that has returned to the view may then get its weight in steps for this long.
+    private static let rampMax: Duration = .seconds(20)
     /// All nodes must then continue to agree for this time.
     package static let restAfter: Duration = .seconds(4)
 
@@ -152,13 +154,20 @@ package struct SeedRun: FaultRun {
     }
 
     private mutating func agree() -> Duration? {
-        let agreed = world.run(atMost: SeedRun.recoveryMax, step: .milliseconds(250)) {
-            $0.remainingProblem == nil
-        }
-        if agreed == nil, world.isSurvivable {
-            world.fail((.agreement, world.remainingProblem ?? "it took too long"))
-        }
+        guard let agreed = wait(atMost: Self.recoveryMax, forEndOf: \.problemBesideWeights),
+            wait(atMost: Self.rampMax, forEndOf: \.remainingProblem) != nil
+        else { return nil }
         return agreed
+    }
+
+    private mutating func wait(atMost limit: Duration, forEndOf problem: (World) -> String?)
+        -> Duration?
+    {
+        let took = world.run(atMost: limit, step: .milliseconds(250)) { problem($0) == nil }
+        if took == nil, world.isSurvivable {
+            world.fail((.agreement, problem(world) ?? "it took too long"))
+        }
+        return took
     }
 
     private func countFaults() -> [FaultKind: Int] {

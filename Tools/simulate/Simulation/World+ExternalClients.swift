@@ -33,6 +33,11 @@ extension World {
         disagreement ?? externalClients?.remainingProblem(in: self)
     }
 
+    /// The same, except that the weights may still change in steps.
+    var problemBesideWeights: String? {
+        disagreementBesideWeights ?? externalClients?.remainingProblem(in: self)
+    }
+
     /// Ends the run if the last step violated an invariant outside the cluster.
     mutating func checkClients() {
         if let fault = externalClients?.fault { fail(fault) }

@@ -4,7 +4,20 @@ internal import Gossip
 // while.
 extension World {
     /// Describes the first disagreement between nodes; nil if all agree.
-    package var disagreement: String? {
+    package var disagreement: String? { disagreementBesideWeights ?? unfinishedRamp }
+
+    /// Describes a server whose weight is still on its way (`WeightRamp`); nil if there is none.
+    private var unfinishedRamp: String? {
+        for server in viewCheck.latest?.servers ?? [] {
+            guard let node = indexOf[server.id].map({ nodes[$0] }),
+                server.weight != View.Server.clamped(node.swim.own.metadata.capacity)
+            else { continue }
+            return "\(node.name) still has the weight \(server.weight)"
+        }
+        return nil
+    }
+
+    var disagreementBesideWeights: String? {
         let live = nodes.filter { $0.isUp && $0.lifecycle == .staying }
         for node in live {
             if let text = disagreement(of: node, about: live) { return text }
@@ -54,9 +67,6 @@ extension World {
                 return "the view has another instance of \(node.name)"
             }
             if server.state != .serving { return "\(node.name) is \(server.state)" }
-            if server.weight != View.Server.clamped(node.swim.own.metadata.capacity) {
-                return "\(node.name) still has the weight \(server.weight)"
-            }
         }
         let ids = live.map { VoterID(node: $0.id, disk: $0.disk.id) }
         guard latest.voters.members.allSatisfy(ids.contains) else {

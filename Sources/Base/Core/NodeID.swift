@@ -47,3 +47,11 @@ extension UInt64 {
         return Int(truncatingIfNeeded: product ^ product >> 32)
     }
 }
+
+extension Sequence<NodeID> {
+    /// These nodes in the order of their IDs, as a ring that begins at `first` or at the next one.
+    package func ring(from first: NodeID) -> [NodeID] {
+        let sorted = sorted()
+        return sorted.filter { $0 >= first } + sorted.filter { $0 < first }
+    }
+}

@@ -292,7 +292,7 @@ final class RoomOracle {
             view == nil || view?.server($0.id)?.instance == $0.instance
         }
         if safe.holders.allSatisfy({ !present.contains($0) }) { return true }
-        if (layouts.keys.max() ?? 0) >= safe.epoch + UInt64(ServerMap.entriesMax) { return true }
+        if (layouts.keys.max() ?? 0) >= safe.epoch + UInt64(ServerMap.requiredCount) { return true }
         for (number, layout) in layouts where number >= safe.epoch {
             let place = layout.placement.place(PlacementKey(code: code.number))
             let holders = [place?.owner, place?.successor, place?.third].compactMap { id in

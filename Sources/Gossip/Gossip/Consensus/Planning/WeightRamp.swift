@@ -18,13 +18,12 @@ struct WeightRamp {
     /// Takes back the part of the planned change that later views will make.
     func limit(_ planned: inout [View.Server]) {
         let steps = UInt32(planned.map(announcedSteps).max() ?? 0)
+        guard steps > 1, planned.contains(where: { $0.state == .serving }) else { return }
         // A weight only counts beside that of another server.
         let owners = planned.count {
             $0.state == .serving || presentWeight(of: $0) > 0 && announcedSteps(of: $0) > 0
         }
-        guard steps > 1, owners > 1, planned.contains(where: { $0.state == .serving }) else {
-            return
-        }
+        guard owners > 1 else { return }
         let isDue = now >= evidence.nextRampStep
         let largest = (view.servers + planned).map(\.weight).max() ?? 0
         for index in planned.indices {

@@ -51,10 +51,9 @@ public struct LinkTiming: Equatable, Sendable {
         brokenAfter *= 2
     }
 
-    /// These times with `patience`.
+    /// These times with `patience` for the hello. `LinkTLS` applies it to the handshake.
     package var lenient: LinkTiming {
         var timing = self
-        timing.handshakeMax *= Self.patience
         timing.helloMax *= Self.patience
         return timing
     }

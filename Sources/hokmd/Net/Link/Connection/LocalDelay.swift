@@ -7,20 +7,14 @@ internal import Core
 /// handshakes and the probes would take still more CPU from all of them.
 struct LocalDelay {
     private let timing: LinkTiming
-    private var peak = Duration.zero
-    private var peakEnd = Instant.origin
-
-    /// How long a late timer counts.
-    private static let memory = Duration.seconds(5)
+    private var peak = RecentPeak(Duration.zero, memory: .seconds(5))
 
     init(_ timing: LinkTiming) { self.timing = timing }
 
     /// What a peer may add to `LinkTiming.silenceMax`. The usual lateness of a timer adds nothing.
-    var slack: Duration { peak > timing.lateness ? min(peak * 4, timing.silenceMax * 3) : .zero }
-
-    mutating func record(lateness: Duration, now: Instant) {
-        guard lateness >= peak || peakEnd <= now else { return }
-        peak = lateness
-        peakEnd = now + Self.memory
+    var slack: Duration {
+        peak.value > timing.lateness ? min(peak.value * 4, timing.silenceMax * 3) : .zero
     }
+
+    mutating func record(lateness: Duration, now: Instant) { peak.record(lateness, now: now) }
 }

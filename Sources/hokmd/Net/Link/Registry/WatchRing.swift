@@ -6,8 +6,7 @@ internal import Core
 enum WatchRing {
     /// The servers that are not neighbours of `own`.
     static func distant(from own: NodeID, among servers: [NodeID]) -> Set<NodeID> {
-        let sorted = servers.sorted()
-        let others = sorted.filter { $0 > own } + sorted.filter { $0 < own }
+        let others = servers.ring(from: own).filter { $0 != own }
         return Set(others.dropFirst().dropLast())
     }
 }

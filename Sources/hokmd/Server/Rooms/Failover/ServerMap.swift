@@ -30,9 +30,9 @@ public struct ServerMap {
     private let replicas: Int
 
     /// The number of views that each server must have, and requests if it lacks them.
-    public static let entriesMax = 64
+    public static let requiredCount = 64
     /// The number of views to keep: more than a cluster installs while a room waits for its lost
-    /// holders, even with several planned changes of 32 steps. Release 0.4.0 keeps only `entriesMax`.
+    /// holders, even with several planned changes of 32 steps. Release 0.4.0 keeps only `requiredCount`.
     static let keptMax = 256
 
     public init(replicas: Int = 2) {
@@ -126,7 +126,7 @@ public struct ServerMap {
 
     /// The numbers of the views that are kept, up to the current one.
     var kept: ClosedRange<UInt64> { latest(Self.keptMax) }
-    private var required: ClosedRange<UInt64> { latest(Self.entriesMax) }
+    private var required: ClosedRange<UInt64> { latest(Self.requiredCount) }
 
     private func latest(_ count: Int) -> ClosedRange<UInt64> {
         let before = UInt64(count - 1)

@@ -64,7 +64,7 @@ public struct RoomManager {
 
     var nextDeadline: Instant? {
         var next = rooms.nextDeadline
-        if takeovers.hasQueue || !rooms.postponed.isEmpty {
+        if hasBatch {
             let time = takeovers.hasUrgent ? turn.now : nextBatch
             next = min(next ?? time, time)
         }
@@ -72,6 +72,9 @@ public struct RoomManager {
         if let time = cluster.history.awaitedUntil { next = min(next ?? time, time) }
         return next
     }
+
+    /// Whether a view has left takeovers or copies to do.
+    private var hasBatch: Bool { takeovers.hasQueue || !rooms.postponed.isEmpty }
 
     /// A draining server does not pause: if it is among the last, it has little time to store its rooms.
     private var nextBatch: Instant {
@@ -83,7 +86,7 @@ public struct RoomManager {
         turn.advance(to: now)
         if takeovers.hasUrgent {
             decideNextTakeovers(onlyUrgent: true)
-        } else if nextBatch <= turn.now, takeovers.hasQueue || !rooms.postponed.isEmpty {
+        } else if nextBatch <= turn.now, hasBatch {
             background.recordBatch(now: turn.now)
             decideNextTakeovers()
             rooms.continuePostponed()

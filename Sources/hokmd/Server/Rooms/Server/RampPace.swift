@@ -8,14 +8,13 @@ internal import Link
 /// proportional to the present usage, and the server does it with the rest of its limit.
 struct RampPace {
     /// The value for `Metadata.rampSteps`. It is a power of two, since each change is gossiped to all nodes.
-    private(set) var steps: UInt8 = 1
-    /// When the server last needed as many as `steps`.
-    private var neededAt = Instant.longAgo
+    var steps: UInt8 { isHurried ? 0 : need.value }
+    /// The usage of single seconds varies, so the highest recent need counts.
+    private var need = RecentPeak<UInt8>(1, memory: .seconds(5))
+    private var isHurried = false
 
     /// With so many steps at a usage of one half, the spare CPU does the work of a step in about 100 ms.
     private static let stepsAtHalfUsage = 16
-    /// The usage of single seconds varies, so the highest need of this time counts.
-    private static let memory = Duration.seconds(5)
 
     /// Call this with each load report.
     ///
@@ -25,16 +24,13 @@ struct RampPace {
     mutating func update(
         cpuPermille: Int, load: NodeReport.Load, settings: RoomSettings, now: Instant
     ) {
-        guard steps > 0 else { return }
         let byUsage = Self.stepsAtHalfUsage * cpuPermille / max(1_000 - cpuPermille, 1)
         let wanted = load.isFull ? 1 : min(byUsage, Int(GossipLimits.rampStepsMax))
         var needed: UInt8 = 1
         while needed < wanted, 2 * Int(needed) * settings.stepRoomsMin <= load.rooms { needed *= 2 }
-        guard needed >= steps || neededAt + Self.memory <= now else { return }
-        steps = needed
-        neededAt = now
+        need.record(needed, now: now)
     }
 
     /// Gives up the steps for good, because the server must stop soon.
-    mutating func hurry() { steps = 0 }
+    mutating func hurry() { isHurried = true }
 }

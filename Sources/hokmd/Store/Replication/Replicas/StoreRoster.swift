@@ -94,9 +94,7 @@ public struct StoreRoster: Equatable, Sendable {
                 && (node.lineage == 0 || Lineage.areRelated(node.lineage, view.lineage))
         }
         guard view.store?.replica(own) == nil, !view.awaitsImport else { return Set(servers.keys) }
-        let sorted = servers.keys.sorted()
-        let ring = sorted.filter { $0 >= own } + sorted.filter { $0 < own }
-        return Set(ring.prefix(Self.relaysMax))
+        return Set(servers.keys.ring(from: own).prefix(Self.relaysMax))
     }
 
     func machineCount(of ids: some Sequence<NodeID>) -> Int {

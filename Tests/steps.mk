@@ -104,7 +104,8 @@ first-use/make-run: FORCE
 browser/basics: FORCE
 	$(STEP) Tests/System/Browser/run files linked unloaded words units languages back_again restarted
 
-BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines store returns users backups joins figures)
+BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines store returns lasting advice users \
+	backups backup_files joins figures)
 bad-days/%: FORCE
 	$(STEP) --own-network Tests/System/BadDays/run $*
 

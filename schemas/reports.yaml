@@ -63,6 +63,7 @@ Status:
         needed: {type: integer}
         bottleneck: {enum: [connections, cpu, null], description: It is null while the balancers suffice.}
         usage: {type: number, description: The mean share of the tighter limit.}
+    backup_age_seconds: {type: [integer, "null"], description: The age of the answering node's latest backup.}
     scaler_mode: {enum: [act, dry-run, "off", null]}
     policy_fallback: {type: [string, "null"], description: The policy that decides without a forecast.}
     policy_fallback_reason: {type: [string, "null"]}

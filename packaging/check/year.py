@@ -150,6 +150,19 @@ class Year:
         host.follow("operating.md", "backup")
         self.backups[host.name] = (host.root / BACKUP).read_bytes()
 
+    def enable_backups(self, host: Host) -> None:
+        host.follow("operating.md", "timer")
+        assert "hokmd-backup.service" in host.run("systemctl", "list-timers")
+        folder = "/var/backups/hokmd"
+        host.run("mkdir", "-p", folder)
+        host.run("touch", "--date=16 days ago", f"{folder}/old-2020-01-01T030000Z.backup")
+        host.run("systemctl", "start", "hokmd-backup.service")
+        (name,) = host.run("ls", folder).split()
+        assert "is whole" in host.run("hokmd", "verify", f"{folder}/{name}")
+
+    def link_configuration(self, host: Host) -> None:
+        host.run("sh", "-c", "mv /etc/hokmd/hokmd.yaml /srv && ln -s /srv/hokmd.yaml /etc/hokmd")
+
     def restore(self, lost: Host, block: str = "restore") -> str:
         """The new machine has the address of the lost one, and another host name."""
         host = self.new_host(lost.host)
@@ -212,6 +225,9 @@ class Year:
             for host, servers in (first, 3), (second, 1), (third, 2):
                 self.edit_policy(host, servers)
                 self.back_up(host)
+            self.enable_backups(second)
+            self.link_configuration(first)
+            self.back_up(first)
             ports = re.findall(r"auto-\d+ +alive +ready .*?:(\d+) +\S+:(\d+)", first.run("hokmd", "members"))
             assert ports and all(7700 <= int(port) <= 7799 for pair in ports for port in pair), ports
         for host in [first, second, third] if earlier else [first]:

@@ -161,6 +161,13 @@ package enum Folder {
         try folder.sync()
     }
 
+    /// The space that this user may fill; nil if the file system does not tell.
+    package static func freeBytes(at path: String) -> Int? {
+        var status = statvfs()
+        guard statvfs(path, &status) == 0, status.f_blocks > 0 else { return nil }
+        return Int(clamping: status.f_bavail &* status.f_frsize)
+    }
+
     /// The folder that contains a file.
     package static func containing(_ path: String) -> String {
         path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."

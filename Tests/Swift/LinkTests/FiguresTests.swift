@@ -52,7 +52,7 @@ import Testing
 
     @Test func `fields and counts of a newer version are skipped`() throws {
         let newer = Self.golden(
-            storage: [0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 100, 2],
+            storage: [0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 100, 2, 1, 115, 1, 116],
             steering: [3, 97, 99, 116, 1, 112, 1, 114, 1, 115], author: [0], adding: [9, 9])
         var report = Self.report
         report.status.cluster?.steering = .init(
@@ -61,6 +61,7 @@ import Testing
         report.status.figures?.machine = 7
         report.status.figures?.database = .init(address: "d")
         report.status.figures?.database?.hasTLS = true
+        report.status.figures?.advice = .init(summary: "s", todo: "t")
         let encoded = report.encode()
         #expect(try NodeReport(decoding: encoded.span.bytes) == report)
         #expect(try NodeReport(decoding: newer.span.bytes) == report)

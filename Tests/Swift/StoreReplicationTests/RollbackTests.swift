@@ -28,37 +28,6 @@ import Testing
         expectWaitForThird(stage, keeping: "m1")
     }
 
-    @Test func `rolled-back replicas do not overwrite a newer unlisted disk`() {
-        let stage = StoreStage(seed: 1)
-        stage.run(for: 1_000)
-        let backup = stage.nodes[0].disk.contents
-        stage.post("m1")
-        stage.run(for: 1_000)
-        stage.choose(Array(stage.replicas.prefix(2)))
-        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, backup)
-        for node in stage.nodes { stage.restart(node) }
-        stage.run(for: 20_000)
-        #expect(!stage.isServing)
-        #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
-    }
-
-    @Test(arguments: [0, 10])
-    func `a damaged disk shows that the intact one was rolled back`(viewsBetween: Int) {
-        let stage = StoreStage(seed: 1)
-        stage.run(for: 1_000)
-        let backup = stage.nodes[0].disk.contents
-        for _ in 0..<viewsBetween { stage.choose(stage.replicas) }
-        if viewsBetween > 0 { stage.run(for: 1_000) }
-        stage.post("m1")
-        stage.run(for: 1_000)
-        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, .init())
-        stage.nodes[2].disk.contents.damage(stamp: 1) { _ in true }
-        for node in stage.nodes { stage.restart(node) }
-        stage.run(for: 20_000)
-        #expect(!stage.isServing)
-        #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
-    }
-
     @Test func `two restarted disks that do not confirm each other wait for the third`() {
         let stage = StoreStage(seed: 1)
         var backups: [MemoryStorage.Contents] = []
@@ -72,116 +41,31 @@ import Testing
         expectWaitForThird(stage, keeping: "m4")
     }
 
-    @Test(arguments: [false, true])
-    func `rolled-back replicas wait for a slow unlisted disk`(isOneEmpty: Bool) {
+    @Test func `a restarted replica waits for an absent one until that is forgotten`() {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)
-        let backup = stage.nodes[0].disk.contents
-        stage.post("m1")
-        stage.run(for: 1_000)
-        stage.choose(Array(stage.replicas.prefix(2)))
-        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (
-            backup, isOneEmpty ? .init() : backup
-        )
-        for node in stage.nodes { stage.restart(node) }
-        stage.nodes[2].asleepUntil = stage.now + (isOneEmpty ? 15_000 : 3_000)
-        stage.run(for: 2_000)
-        #expect(stage.nodes[0].machine.status.awaited == [stage.nodes[2].id])
-        stage.run(for: 18_000)
-        #expect(!stage.isServing)
-    }
-
-    enum Source: CaseIterable { case gossip, view }
-
-    @Test(arguments: Source.allCases)
-    func `a restarted replica without a second one waits for an absent disk until it is forgotten`(
-        knownFrom source: Source
-    ) {
-        let stage = StoreStage(seed: 1)
-        stage.run(for: 1_000)
-        let (only, absent) = (stage.nodes[0], stage.nodes[2])
+        let (first, absent) = (stage.nodes[0], stage.nodes[1])
         absent.asleepUntil = .never
-        switch source {
-        case .gossip: stage.failed = [absent.id]
-        case .view: (stage.unknown, stage.unlisted) = ([absent.id], [absent.id])
-        }
-        stage.choose([.init(node: only.id, instance: 1, state: .current)])
-        stage.restart(only)
+        stage.failed = [absent.id]
+        stage.choose([first, absent].map { .init(node: $0.id, instance: 1, state: .current) })
+        stage.restart(first)
         stage.run(for: 20_000)
-        #expect(!stage.isServing && only.machine.status.awaited == [absent.id])
-        only.machine.dismiss(absent.id, now: stage.now)
+        #expect(!stage.isServing && first.machine.status.stall?.awaited == [absent.id])
+        first.machine.dismiss(absent.id, now: stage.now)
         stage.run(for: 3_000)
         #expect(stage.isServing)
     }
 
-    /// Found by cluster seed 791627604238: a disk that no view named had the only intact copy.
-    @Test func `a disk gets no batch before a view names it`() {
+    @Test func `the only replica restarts without waiting for a disk that was removed`() {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)
-        let other = stage.nodes[2]
-        let before = other.disk.contents.state
-        stage.holdsRequests = true
-        stage.choose(stage.replicas.filter { $0.node != other.id })
-        stage.run(for: 500)
-        stage.post("m1")
-        stage.run(for: 5_000)
-        #expect(
-            stage.nodes[0].disk.contents.entries["m1"] != nil && other.disk.contents.state == before
-        )
-        stage.holdsRequests = false
-        stage.choose(stage.replicas)
-        stage.run(for: 5_000)
-        #expect(other.disk.contents.entries["m1"] != nil && stage.replicas.count == 3)
-    }
-
-    /// Found by cluster seed 791599604091.
-    @Test func `the store waits for the view that records a rollback`() {
-        let stage = StoreStage(seed: 1)
-        stage.run(for: 1_000)
-        let (rolledBack, other) = (stage.nodes.prefix(2), stage.nodes[2])
-        let backup = stage.nodes[0].disk.contents
-        for key in ["m1", "m2", "m3"] {
-            stage.post(key)
-            stage.run(for: 500)
-        }
-        stage.holdsRequests = true
-        stage.choose(stage.replicas.filter { $0.node != other.id })
-        for node in rolledBack {
-            node.disk.contents = backup
-            stage.restart(node)
-        }
-        stage.run(for: 3_000)
-        var roster = StoreRoster()
-        var metadata = Metadata(
-            modes: .balancer, state: .ready, version: "0.4.0", disk: 1, lineage: stage.view.lineage)
-        metadata.capabilities.insert(.store)
-        for node in rolledBack { roster.update(node.id, instance: node.instance, .alive, metadata) }
-        for node in rolledBack {
-            node.machine.update(
-                view: stage.view, roster: roster, seesMajority: true, now: stage.now)
-        }
-        stage.run(for: 20_000)
-        #expect(!stage.isServing)
-    }
-
-    @Test func `a rollback stays known when the disk that shows it has gone`() {
-        let stage = StoreStage(seed: 1)
-        stage.run(for: 1_000)
-        let (only, other) = (stage.nodes[0], stage.nodes[2])
-        let backup = only.disk.contents
-        for key in ["m1", "m2", "m3"] {
-            stage.post(key)
-            stage.run(for: 500)
-        }
-        stage.choose([.init(node: only.id, instance: 1, state: .current)])
-        only.disk.contents = backup
+        let only = stage.nodes[0]
+        for node in stage.nodes.dropFirst() { node.asleepUntil = .never }
+        stage.failed = stage.nodes.dropFirst().map(\.id)
+        stage.choose([.init(node: only.id, instance: 1, state: .current)], minimum: 1)
         stage.restart(only)
-        stage.run(for: 5_000)
-        for node in [stage.nodes[1], other] { node.asleepUntil = .never }
-        stage.unknown = [stage.nodes[1].id, other.id]
-        stage.restart(only)
-        stage.run(for: 20_000)
-        #expect(!stage.isServing)
+        stage.run(for: 1_000)
+        #expect(stage.isServing)
     }
 
     @Test func `two disks with the same rollback wait for a third that gossip does not know yet`() {
@@ -328,23 +212,5 @@ import Testing
         let choice = ReplicaChoice(list, in: stage.view, StoreRoster()) { _ in true }
         let next = choice.next(synced: [list.replicas[0].node: 1], blocking: []) { _ in false }
         #expect(next?.minimum == listed)
-    }
-
-    @Test(arguments: [true, false])
-    func `a single replica commits nothing alone beside two other machines`(canRequest: Bool) {
-        let stage = StoreStage(seed: 1)
-        stage.run(for: 3_000)
-        (stage.holdsRequests, stage.seesMajority, stage.unlisted) = (true, canRequest, [])
-        stage.choose([stage.replicas[0]], minimum: 1)
-        stage.run(for: 500)
-        stage.post("m1")
-        stage.run(for: 500)
-        #expect(stage.seen["m1"] == nil)
-        (stage.holdsRequests, stage.seesMajority) = (false, true)
-        stage.choose(stage.replicas)
-        stage.run(for: 3_000)
-        stage.post("m1")
-        stage.run(for: 500)
-        #expect(stage.seen["m1"] != nil)
     }
 }

@@ -51,7 +51,9 @@ final class StoreStage {
     var unknown: [NodeID] = []
     /// Gossip has declared these nodes failed.
     var failed: [NodeID] = []
-    var unlisted: [NodeID] = []
+    /// Whether the nodes have a webhook, and those whose requests fail.
+    var hasWebhooks = false
+    var cutOffFromSite: [NodeID] = []
     /// Whether the voters leave the primary's requests undecided.
     var holdsRequests = false
     /// Nodes learn this with the next view.
@@ -74,14 +76,14 @@ final class StoreStage {
         if view != nil { choose(replicas) }
     }
 
-    func choose(_ replicas: [StoreView.Replica], floor: StoreView.Floor = .init(), minimum: Int = 2)
-    {
+    func choose(
+        _ replicas: [StoreView.Replica], floor: StoreView.Floor = .init(), minimum: Int? = nil
+    ) {
         let renewed = replicas.map {
             node($0.node).instance == $0.instance
                 ? $0 : .init(node: $0.node, instance: node($0.node).instance, state: .restarted)
         }
-        var store = StoreView(replicas: renewed, minimum: minimum)
-        store.unlisted = unlisted
+        var store = StoreView(replicas: renewed, minimum: minimum ?? view?.store?.minimum ?? 2)
         store.floor = max(floor, view?.store?.floor ?? .init())
         if view?.store?.hasHadTwoDisks == true { store.hasHadTwoDisks = true }
         let next = View(
@@ -105,7 +107,8 @@ final class StoreStage {
                             modes: .balancer, state: .ready, version: "0.4.0", disk: 1,
                             lineage: next.lineage)
                     )
-                    metadata.capabilities.insert(.store)
+                    metadata.capabilities = .ours
+                    metadata.deliversResults = hasWebhooks
                     for each in nodes where !unknown.contains(each.id) {
                         roster.update(
                             each.id, instance: each.instance,
@@ -187,15 +190,16 @@ final class StoreStage {
                     nodes.filter { $0.asleepUntil < .never }.randomElement(using: &random)!,
                     { [unowned self] in
                         if request.view == view.number, !holdsRequests {
-                            unlisted = request.learners
-                            choose(request.replicas, floor: request.floor)
+                            choose(request.replicas, floor: request.floor, minimum: request.minimum)
                         }
                     }
                 ))
         case .deliver(let entry):
             see(entry)
-            if siteAnswer == .accepted { delivered.insert(entry.key) }
-            own.machine.delivered(entry.key, siteAnswer, now: now)
+            let isCutOff = cutOffFromSite.contains(own.id)
+            let answer = isCutOff ? .failed(reason: "no route", retryAfter: nil) : siteAnswer
+            if answer == .accepted { delivered.insert(entry.key) }
+            own.machine.delivered(entry.key, answer, now: now)
         case .answered(let number, let reply): reply.map(checks[Int(number)])
         case .link, .fetchView: break
         }

@@ -4,6 +4,7 @@ import Logging
 import Mocks
 import NIOCore
 import Platform
+import StoreMessages
 import TestSupport
 import Testing
 

@@ -99,36 +99,6 @@ import Testing
         #expect(alarms.map(\.severity) == [.warning, .info])
     }
 
-    @Test func `the advice says how many voters restore the majority`() {
-        let snapshot = snapshot(
-            (1...5).map { member("s\($0)", .server, $0 > 2 ? .failed : .alive) }, quorum: false)
-        let causes = ClusterCauses(
-            snapshot: snapshot, load: ClusterLoad(of: [], on: ReportStore()),
-            scaler: ScalerPresence(snapshot: snapshot, acting: nil), founders: 0)
-        #expect(
-            causes.all.first?.alarm.todo
-                == "Bring back 1 of s3, s4, s5. If they are gone for good, run `hokmd recover`.")
-    }
-
-    @Test func `a voter that is back with another disk is missing`() {
-        var snapshot = snapshot([member("s1", .server), member("s2", .server)], quorum: false)
-        let voters = Voters([VoterID(node: NodeID(name: "s2"), disk: 2)])
-        snapshot.view = View(
-            number: 2, lineage: GossipLimits.lineageMin, servers: [], voters: voters)
-        #expect(causes(snapshot)["no_quorum"]?.contains("(1 of 1 are missing: s2)") == true)
-    }
-
-    @Test func `missing voters are named`() {
-        let members = [
-            member("s1", .server), member("s2", .server, .failed), member("s3", .server, .failed),
-        ]
-        #expect(
-            causes(snapshot(members, quorum: false))["no_quorum"]
-                == "Too few voters are reachable (2 of 3 are missing: s2, s3), so no server is added or "
-                + "replaced. Bring back 1 of s2, s3. If they are gone for good, run `hokmd recover`."
-        )
-    }
-
     /// Only what its nodes are shows that a cluster is to have a scaler.
     @Test func `a cluster that had a scaler misses it, and one without needs none`() {
         let (balancer, server) = (member("b1", .balancer), member("s1", .server))

@@ -46,22 +46,12 @@ import Testing
                 == "A bug has ended 2 rooms on s1. The broken rule: a card has one holder.")
     }
 
-    @Test mutating func `rooms are not stored only if no replica works`() {
-        rooms?.lateReplicas = [b1]
-        let text = "No disk stores the rooms of s1 (b1: slow or failing disk)."
-        #expect(summaries == ["rooms_not_stored": text])
-        rooms?.replicas = [NodeID(name: "b2")]
+    @Test mutating func `rooms are not stored if the cluster has a store that does not answer`() {
+        rooms?.isStalled = true
         #expect(summaries == [:])
-    }
-
-    @Test mutating func `a disk that is unlinked or has left is named, a node without one is not`()
-    {
-        let unreached = ["rooms_not_stored": "No disk stores the rooms of s1 (b1: out of reach)."]
-        rooms?.unlinkedReplicas = [b1]
-        #expect(summaries == unreached)
-        (members[1], rooms) = (Self.member("b1", .left, disk: 1), StorageStatus())
-        #expect(summaries == unreached)
-        members[1] = Self.member("b1", .left, disk: 0)
+        rooms?.replicas = [b1]
+        #expect(summaries == ["rooms_not_stored": "No disk stores the rooms of s1."])
+        rooms?.isStalled = false
         #expect(summaries == [:])
     }
 

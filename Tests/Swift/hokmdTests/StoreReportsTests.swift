@@ -1,5 +1,4 @@
 import Core
-import StoreReplication
 import Testing
 
 @testable import Admin
@@ -39,32 +38,6 @@ import Testing
             voters: Voters(members.map { VoterID(node: $0.id, disk: 1) }),
             store: phase.map { _ in store })
         return snapshot
-    }
-
-    @Test func `each node names the absent replicas, also if none is present`() {
-        func summary(failed: String) -> String? {
-            StoreCauses(snapshot: cluster(replicas: "bc", failed: failed), status: nil).ofCluster?
-                .alarm.summary
-        }
-        #expect(summary(failed: "") == nil)
-        #expect(summary(failed: "bc") == "The store waits for b, c: out of reach.")
-    }
-
-    @Test func `a stalled primary names the present replicas that it waits for`() {
-        var status = StoreStatus()
-        func summary(failed: String = "") -> String? {
-            StoreCauses(snapshot: cluster(replicas: "ab", failed: failed), status: status).ofNode?
-                .alarm.summary
-        }
-        (status.stalledFor, status.awaited) = (.milliseconds(20), [NodeID(name: "b")])
-        #expect(summary() == nil)
-        status.stalledFor = .seconds(5)
-        #expect(summary() == "The store waits for b: slow or failing disk, or no link.")
-        #expect(summary(failed: "b") == nil)
-        status.awaited = [NodeID(name: "c")]
-        #expect(summary(failed: "c") == "The store waits for c: may have newer data.")
-        status.awaited = []
-        #expect(summary() == "The store waits for a, b: too few working disks with its data.")
     }
 
     @Test func `an import names what it waits for`() {

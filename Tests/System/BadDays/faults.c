@@ -1,7 +1,8 @@
 // Lets a test break the disk and the network of a process, when it is loaded with LD_PRELOAD.
 //
 // While the file HUNG_FILE exists, no sync returns. While FULL_FILE exists, writes to the store's files
-// fail with ENOSPC. All sockets get the mark SOCKET_MARK, by which a packet filter finds them.
+// fail with ENOSPC, and while NO_DRAFT_FILE exists, those of a refill do.
+// All sockets get the mark SOCKET_MARK, by which a packet filter finds them.
 #define _GNU_SOURCE
 #include <errno.h>
 #include <stdio.h>
@@ -26,14 +27,16 @@ int fsync(int descriptor) { return sync_later(SYS_fsync, descriptor); }
 
 int fdatasync(int descriptor) { return sync_later(SYS_fdatasync, descriptor); }
 
-static int is_store(int descriptor) {
+static int is_file(int descriptor, const char *name) {
     char link[32], path[512] = "";
     snprintf(link, sizeof link, "/proc/self/fd/%d", descriptor);
-    return readlink(link, path, sizeof path - 1) > 0 && strstr(path, "/store.db");
+    return readlink(link, path, sizeof path - 1) > 0 && strstr(path, name);
 }
 
 ssize_t pwrite64(int descriptor, const void *bytes, size_t count, off_t offset) {
-    if (!exists("FULL_FILE") || !is_store(descriptor)) return syscall(SYS_pwrite64, descriptor, bytes, count, offset);
+    const int fails = (exists("FULL_FILE") && is_file(descriptor, "/store.db")) ||
+                      (exists("NO_DRAFT_FILE") && is_file(descriptor, "/store.db.new"));
+    if (!fails) return syscall(SYS_pwrite64, descriptor, bytes, count, offset);
     errno = ENOSPC;
     return -1;
 }

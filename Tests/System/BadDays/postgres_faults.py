@@ -243,3 +243,22 @@ def test_matches_go_on_through_pgbouncer_and_the_death_of_the_primary(world: Wor
     primary.kill()
     matches.expect_one_result_each()
     assert stored_results(database) == matches.seen.keys()
+
+
+def test_a_dump_is_restored_beside_a_running_node(world: World) -> None:
+    database, node = run_one(world)
+    world.site.answer_all(503)
+    owed = node.finish("owed", 3)
+    dump = database.dump()
+    node.finish("lost", 1)
+    database.sql("DROP SCHEMA hokmd CASCADE")
+    node.wait_for_alarm("it is empty")
+    assert database.sql("SELECT count(*) FROM pg_namespace WHERE nspname = 'hokmd'").strip() == "0"
+    database.restore(dump, "pre-data", "data")
+    node.wait_for_alarm("a restore of it has not finished")
+    command(node, "recover", "--database", fails=True)
+    database.restore(dump, "post-data")
+    node.follow_advice("store_not_writable", "recover --database")
+    node.wait_for_backlog(len(owed))
+    world.site.answer_all(200)
+    world.site.wait_for(owed)

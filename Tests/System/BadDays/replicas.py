@@ -12,7 +12,8 @@ from world import SiteNode, World
 def add_node(world: World, settings: dict[str, object] | None = None) -> SiteNode:
     number = len(world.nodes) + 1
     node = world.node({"machine": f"m{number}", **(settings or {})})
-    node.preload("faults", HUNG_FILE=f"{node.state}.hung", FULL_FILE=f"{node.state}.full", SOCKET_MARK=number)
+    node.preload("faults", HUNG_FILE=f"{node.state}.hung", FULL_FILE=f"{node.state}.full", SOCKET_MARK=number,
+                 NO_DRAFT_FILE=f"{node.state}.no_draft")
     return node
 
 
@@ -30,7 +31,7 @@ def wait_for_replicas(nodes: Sequence[SiteNode]) -> list[SiteNode]:
 
 
 @contextlib.contextmanager
-def broken_disk(node: SiteNode, fault: Literal["hung", "full"]) -> Iterator[None]:
+def broken_disk(node: SiteNode, fault: Literal["hung", "full", "no_draft"]) -> Iterator[None]:
     file = node.state.with_suffix(f".{fault}")
     file.touch()
     try:

@@ -1,13 +1,12 @@
 """A disk returns with results that the store has continued without."""
 
-import subprocess
 from pathlib import Path
 
 from damage import pay_and_owe
 from replicas import wait_for_replicas
 from store import run_three
 from support.paths import BINARY
-from support.waiting import PATIENCE, wait
+from support.waiting import wait
 from world import SiteNode, World
 
 
@@ -62,6 +61,5 @@ def test_a_replica_that_was_declared_lost_adds_its_results(world: World) -> None
         for path in node.state.glob("store.db*"):
             path.unlink()
         node.start(BINARY)
-    recover = [BINARY, "recover", "--lost", "a1,a2,a3", "--admin", emptied[0].admin_address]
-    wait("the store is recovered", lambda: subprocess.run(recover, check=False, timeout=PATIENCE).returncode == 0)
+    emptied[0].follow_advice("results_waiting", "recover --lost a1,a2,a3")
     expect_results_back(world, absent, emptied[0], paid, owed)

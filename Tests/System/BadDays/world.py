@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 import shutil
 import socket
 import sqlite3
@@ -108,6 +109,17 @@ class SiteNode(BareNode):
 
     def wait_for_alarm(self, text):
         wait(f"an alarm with: {text}", lambda: text in self.alarms(), details=self.alarms)
+
+    def follow_advice(self, alarm, expected):
+        """Waits until this alarm has the command `hokmd EXPECTED`, and runs that as it is printed."""
+        def advised():
+            todos = [each["todo"] for each in self.get("/v1/status")["alarms"] if each["name"] == alarm]
+            return todos and all(re.findall("`hokmd ([^`]*)`", todo) == [expected] for todo in todos)
+        wait(f"{alarm} advises: {expected}", advised, details=self.alarms)
+        words = [BINARY, *expected.split(), "--admin", self.admin_address]
+        # A recovery is refused during the first seconds without a quorum.
+        wait(f"{expected} succeeds", lambda: not subprocess.run(words, check=False, timeout=PATIENCE).returncode,
+             pause=1)
 
     def wait_for_log(self, text):
         self.process.wait_until(f"it logs: {text}", lambda: text in self.process.text())

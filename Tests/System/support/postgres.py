@@ -90,6 +90,14 @@ class Postgres:
         """Runs as the superuser. Each row is a line, with bars between its columns."""
         return self._run("psql", *self._login(), "--no-psqlrc", "-qAt", "--command", statement, database)
 
+    def dump(self) -> Path:
+        file = self.folder / "dump"
+        self._run("pg_dump", *self._login(), "--format=custom", "--schema=hokmd", "--file", file, "site")
+        return file
+
+    def restore(self, dump: Path, *sections: str) -> None:
+        self._run("pg_restore", *self._login(), "--dbname=site", *(f"--section={each}" for each in sections), dump)
+
     def url(self, *ports: int, database: str = "site") -> str:
         hosts = ",".join(f"127.0.0.1:{port}" for port in ports or [self.port])
         return f"postgresql://games:{self.password}@{hosts}/{database}"

@@ -181,6 +181,8 @@ package struct PowerRun: FaultRun {
         clients.storage.calmSince = min(clients.storage.calmSince, calm)
         pass(13_000...13_000)
         world.act(world.externalClients?.faultsEnded(now: world.now) ?? [])
+        // The operator recovers a cluster that has lost its quorum.
+        if !hasMajority || !world.isSurvivable { world.run(for: .seconds(30)) }
         guard hasMajority, world.isSurvivable, !waitForRooms(atMost: Self.restoreTimeMax) else {
             return
         }

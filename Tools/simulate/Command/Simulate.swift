@@ -48,6 +48,10 @@ struct Simulate: ParsableCommand {
     @Flag(help: "Clusters with one lasting fault of the network, during which games must continue.")
     var brokenPaths = false
 
+    @Flag(
+        help: "Three machines with one fault that never heals, during which the store must commit.")
+    var lastingFaults = false
+
     @Flag(help: "Clusters whose nodes all stop as planned and start again, in any order.")
     var restarts = false
 
@@ -113,11 +117,12 @@ struct Simulate: ParsableCommand {
 
     mutating func run() throws {
         setenv(Invariants.variable, "1", 1)
-        if brokenPaths || restarts {
+        if brokenPaths || lastingFaults || restarts {
             let first = seed ?? UInt64.random(in: 1...(1 << 40))
             let range = first..<first + (seeds ?? (trace ? 1 : 100))
             if restarts { return try RestartCommand(seeds: range, isTraced: trace).run() }
-            return try BrokenPathCommand(seeds: range, isTraced: trace).run()
+            let command = LastingCommand(seeds: range, isTraced: trace)
+            return try brokenPaths ? command.runBrokenPaths() : command.runLastingFaults()
         }
         if findBugs, bug == "list" {
             return print(

@@ -38,6 +38,8 @@ package protocol ExternalClients: AnyObject {
     var lossDetectionTime: Duration? { get }
     /// By when the players of the room that was restored last must be back in it.
     var rejoinDeadline: Instant { get }
+    /// When the store last did something for which the agreement may have to wait.
+    var busyAt: Instant { get }
     /// Describes the first problem that remains after the faults have ended; nil if there is none.
     func remainingProblem(in world: World) -> String?
 }

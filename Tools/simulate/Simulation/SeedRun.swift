@@ -46,6 +46,8 @@ package struct SeedRun: FaultRun {
     package static let recoveryMax: Duration = .seconds(30)
     /// A server that has returned to the view may then get its weight in steps for this long.
     private static let rampMax: Duration = .seconds(20)
+    /// Both times begin anew with an operator's command, a refill or a replica's drain, but only for this long.
+    private static let busyMax: Duration = .seconds(100)
     /// All nodes must then continue to agree for this time.
     package static let restAfter: Duration = .seconds(4)
 
@@ -163,7 +165,14 @@ package struct SeedRun: FaultRun {
     private mutating func wait(atMost limit: Duration, forEndOf problem: (World) -> String?)
         -> Duration?
     {
-        let took = world.run(atMost: limit, step: .milliseconds(250)) { problem($0) == nil }
+        let began = world.now
+        var isSolved = false
+        let waited = world.run(atMost: limit + Self.busyMax, step: .milliseconds(250)) { world in
+            isSolved = problem(world) == nil
+            return isSolved
+                || max(began, world.externalClients?.busyAt ?? began) + limit <= world.now
+        }
+        let took = isSolved ? waited : nil
         if took == nil, world.isSurvivable {
             world.fail((.agreement, problem(world) ?? "it took too long"))
         }

@@ -38,6 +38,8 @@ package final class SimulatedNode {
     package internal(set) var isAbandoned = false
     /// Whether the node leaves without a plan to start it again.
     package var isRetiring = false
+    /// What the node stores before it ends, because a recovery has shut it out.
+    var shutOutWith: Promises?
     package internal(set) var swim: SWIM
     package internal(set) var views: ViewMachine
     package var clock: SimulatedClock

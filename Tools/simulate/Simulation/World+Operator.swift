@@ -21,6 +21,30 @@ extension World {
         runUntilIdle(index)
     }
 
+    /// A running node with a later view would be a second cluster.
+    mutating func checkRecovery(from former: View) {
+        viewCheck.recovered(from: former)
+        for node in nodes where node.isUp {
+            guard let view = node.views.installed, view.lineage == former.lineage,
+                view.number > former.number
+            else { continue }
+            fail((.oneDocument, "node \(node.index) has view \(view.number) beside a recovery"))
+        }
+    }
+
+    /// Restarts the nodes that a recovery has shut out, as their service managers do.
+    package mutating func restartShutOutNodes() {
+        for node in nodes {
+            guard let promises = node.shutOutWith.take(), node.isAlive else { continue }
+            node.lifecycle = .leaving
+            crash(node.index)
+            node.disk.write(promises, token: 0)
+            node.disk.complete(0)
+            viewCheck.lostDisk(node.index)
+            start(node.index)
+        }
+    }
+
     /// Starts a node with a copy of another node's key file.
     package mutating func start(_ index: Int, withKeysOf other: Int) {
         nodes[index].keyring = nodes[other].keyring

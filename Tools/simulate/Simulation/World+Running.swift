@@ -215,7 +215,18 @@ extension World {
         case .offer(let disk):
             trace.log(now, "n\(index): \(effect)")
             offerVote(disk: disk, at: index)
-        case .majority, .foreign, .opposed, .refounded, .recovery, .recovered, .shutOut:
+        case .diskPace(let pace):
+            trace.log(now, "n\(index): \(effect)")
+            var metadata = nodes[index].swim.own.metadata
+            metadata.diskPace = pace
+            nodes[index].swim.update(metadata, now: local(index))
+        case .recovered(let number):
+            trace.log(now, "n\(index): \(effect)")
+            if let former = viewCheck.documents[number] { checkRecovery(from: former) }
+        case .shutOut(let promises):
+            trace.log(now, "n\(index) is shut out")
+            nodes[index].shutOutWith = promises
+        case .majority, .foreign, .opposed, .refounded, .recovery:
             trace.log(now, "n\(index): \(effect)")
             if case .majority = effect { sendReachability(index) }
         }

@@ -88,9 +88,6 @@ public struct View: Equatable, Sendable {
         serversAndVoters.union(store?.replicas.map(\.node) ?? [])
     }
 
-    /// `nodes` and the removed replicas: the nodes that an operator may have to name.
-    public var namedNodes: Set<NodeID> { nodes.union(store?.unlisted ?? []) }
-
     func fences(_ id: NodeID) -> Bool { store?.fenced.contains(id) ?? false }
 
     var serversAndVoters: Set<NodeID> { Set(servers.map(\.id)).union(voters.members.map(\.node)) }

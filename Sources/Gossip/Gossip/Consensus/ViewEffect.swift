@@ -32,6 +32,8 @@ public enum ViewEffect: Equatable, Sendable {
     /// The node's metadata MUST contain this disk id from now on. 0 means that the node does not
     /// offer its vote.
     case offer(disk: UInt64)
+    /// The new value of `Metadata.diskPace`.
+    case diskPace(DiskPace)
     /// The disk failed, so this node does not vote any more.
     case votingDisabled
 }

@@ -20,6 +20,9 @@ public struct ViewMachine: Sendable {
         public var hasSeeds = false
         /// Whether a scaler launched this node (`LaunchedServer`).
         public var isLaunched = false
+        /// The other members that the node's files name, if it has lost its view. It then founds a cluster
+        /// only on an operator's order.
+        public var formerMembers: Set<NodeID> = []
         public var timing = ViewTiming()
 
         public init(id: NodeID, founders: Int) {
@@ -127,6 +130,7 @@ public struct ViewMachine: Sendable {
     /// After its disk has failed, the node sends nothing that would bind it, and follows the other
     /// nodes' views like a node without a state directory.
     private var isVotingDisabled: Bool { writes.hasFailed }
+    var formerMembers: Set<NodeID> { view == nil ? configuration.formerMembers : [] }
     private var voterID: VoterID { VoterID(node: configuration.id, disk: disk) }
     var number: UInt64 { view?.number ?? 0 }
     var lineage: UInt64 { view?.lineage ?? UInt64(configuration.founders) }
@@ -139,6 +143,7 @@ public struct ViewMachine: Sendable {
     ) -> [ViewEffect] {
         guard !recovery.isShutOut else { return [] }
         defer { effects = [] }
+        let formerPace = writes.pace
         if nextDeadline < now, nextDeadline.duration(to: now) > timing.lateness {
             evidence.discount(since: nextDeadline, now: now)
             writes.resetClock()
@@ -152,10 +157,11 @@ public struct ViewMachine: Sendable {
         if now >= search.deadline { resumeSingleNodeCluster(now: now) }
         if now >= writes.installDeadline, let view { install(view) }
         runDueActions(now: now, using: &generator)
-        writes.startClock(now: now)
+        let diskDeadline = writes.measure(limit: timing.diskWaitMax, now: now)
+        if writes.pace != formerPace { effects.append(.diskPace(writes.pace)) }
         nextDeadline = min(
             plan.deadline, schedule.deadline, proposer?.resendDeadline ?? .never,
-            viewGossip.deadline, confirmations.deadline,
+            viewGossip.deadline, confirmations.deadline, diskDeadline,
             writes.installDeadline, search.deadline, recovery.deadline, storeChanges.deadline)
         return effects
     }
@@ -377,7 +383,7 @@ public struct ViewMachine: Sendable {
         evidence.nextRampStep = now.advanced(by: timing.rampPause)
         expectServers(now: now)
         // It is useless to wait for a disk that takes longer than the limit.
-        let wait = writes.writeTime > timing.diskWaitMax ? .zero : timing.diskWaitMax
+        let wait = writes.pace == .quick ? timing.diskWaitMax : .zero
         writes.installDeadline = min(writes.installDeadline, now.advanced(by: wait))
         write(then: .install(newer))
     }
@@ -525,16 +531,12 @@ public struct ViewMachine: Sendable {
     /// A plan that was made without a quorum is out of date when it is chosen, because some of the
     /// missing voters have returned by then.
     ///
-    /// After one voter has failed, another may have failed unnoticed. If that one got the casting
-    /// vote, the others would be no quorum. So only the voter that gets it proposes this step.
+    /// A voter may have died unnoticed, or its disk may hang. If that one got the casting vote, the
+    /// others would be no quorum. So only the voter that gets it proposes this step, for which it
+    /// must write its own promise. The same holds for the casting voter's partner in a pair.
     private func mayPropose(_ next: Voters, after voters: Voters) -> Bool {
-        let stop = PlannedStop(evidence: evidence)
-        guard voters.isQuorum(stop.canVote) else { return false }
-        guard let casting = next.casting, casting != voters.casting, casting != configuration.id
-        else { return true }
-        return voters.members.allSatisfy {
-            stop.canVote($0) || evidence.member($0.node)?.status == .left
-        }
+        guard voters.isQuorum(PlannedStop(evidence: evidence).canVote) else { return false }
+        return next.newKeyVoter(after: voters).map { $0 == configuration.id } ?? true
     }
 
     /// The plan with the voters of `view`. Nil if nothing else changes or was requested.
@@ -595,6 +597,12 @@ public struct ViewMachine: Sendable {
     /// How long this node waits before it proposes: the present voter with the lowest id goes
     /// first.
     private func delay(of plan: View) -> Duration {
+        if let view, plan.voters.newKeyVoter(after: view.voters) == configuration.id,
+            plan.servers == view.servers, plan.store == view.store
+        {
+            // No other voter proposes anything.
+            return .zero
+        }
         let rank = electors.count { evidence.isPresent($0) && $0 < configuration.id }
         // Both lists are in ascending order of id.
         var planned = plan.servers[...]
@@ -857,13 +865,33 @@ public struct ViewMachine: Sendable {
     private mutating func startRecovery(
         without lost: Set<NodeID>, now: Instant, using generator: inout some RandomNumberGenerator
     ) {
-        guard let node = standpoint(now: now) else { return report(.noCluster) }
+        guard let node = standpoint(now: now) else {
+            return foundAnew(without: lost, now: now, using: &generator)
+        }
         let lineage = Lineage.next(after: node.view.lineage, using: &generator)
         if seesMajority, node.view.store != nil {
             report(storeChanges.recover(without: lost, at: node))
         } else {
             report(recovery.start(lineage, without: lost, at: node))
         }
+    }
+
+    /// Founds a cluster because an operator has declared the votes of all former members lost.
+    private mutating func foundAnew(
+        without lost: Set<NodeID>, now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        if let refusal = recovery.refusal(
+            toFoundWithout: lost, as: configuration, evidence: evidence, now: now)
+        {
+            return report(refusal)
+        }
+        let lineage = UInt64.random(in: GossipLimits.lineageMin...(.max), using: &generator)
+        guard let first = ViewPlan(evidence: evidence, now: now).founding(lineage: lineage) else {
+            return report(.cannotVote)
+        }
+        adopt(first, now: now)
+        sendToOthers(.chosen(first), among: evidence.presentIDs)
+        effects.append(.recovery(.success(first)))
     }
 
     private mutating func advanceRecovery(now: Instant) {

@@ -33,7 +33,7 @@ public struct ViewTiming: Sendable {
     /// detected the failure later. It doubles with later repetitions, up to `resend`.
     public var retry: Duration = .milliseconds(25)
     /// How long a new view waits for the disk. After this time it is in force without being on
-    /// disk.
+    /// disk, and the node announces that its disk is slow or hangs.
     public var diskWaitMax: Duration = .milliseconds(500)
     /// The unit of the random delay after an attempt that was outbid: the node waits 1–4 times
     /// this.

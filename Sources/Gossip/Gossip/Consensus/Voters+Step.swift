@@ -55,6 +55,14 @@ extension Voters {
         return nil
     }
 
+    /// The voter on which this step makes the quorum depend: the one that gets the casting vote, or the one
+    /// whose partner gives it up. Nil if there is none among the `former` voters.
+    func newKeyVoter(after former: Voters) -> NodeID? {
+        guard casting != former.casting else { return nil }
+        let partner = isPairWithoutCastingVote ? members.first { $0.node != former.casting } : nil
+        return (casting ?? partner?.node).flatMap { former.contains($0) ? $0 : nil }
+    }
+
     private var isPairWithoutCastingVote: Bool { members.count == 2 && casting == nil }
 
     /// Whether the members are `goal` and the casting vote is as it should be in the end: none in

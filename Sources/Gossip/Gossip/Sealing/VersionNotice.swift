@@ -11,6 +11,8 @@ package struct VersionNotice: Equatable, Sendable {
     var release: String
     /// The versions of packets that the node reads.
     var versions = VersionNotice.ownVersions
+    /// Whether the node still waits for its first view. Release 0.4.0 lacks this field.
+    var isWithoutCluster = false
 
     static let packetVersion: UInt8 = 0
     static let ownVersions = UInt16(PacketHeader.version)...UInt16(PacketHeader.version)
@@ -21,6 +23,7 @@ package struct VersionNotice: Equatable, Sendable {
         writer.fixed(versions.upperBound)
         writer.text(node)
         writer.text(release)
+        if isWithoutCluster { writer.byte(1) }
         return writer.bytes
     }
 
@@ -45,6 +48,7 @@ extension VersionNotice {
             node: try reader.text(maxBytes: GossipLimits.nameBytesMax),
             release: try reader.text(maxBytes: GossipLimits.versionBytesMax),
             versions: oldest...newest)
+        if reader.remaining > 0 { isWithoutCluster = try reader.byte() == 1 }
     }
 
     /// Returns the notice and the key that sealed it; nil unless it is a notice of this cluster.

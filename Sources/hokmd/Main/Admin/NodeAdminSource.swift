@@ -116,7 +116,8 @@ final class NodeAdminSource: AdminSource {
             cluster: snapshot.cluster, ownName: name, version: Hokmd.version,
             mode: settings.mode.text, uptimeSeconds: Int(history.uptime / .seconds(1)),
             ready: unreadyReason == nil, unreadyReason: unreadyReason,
-            quorum: snapshot.seesMajority,
+            quorum: snapshot.seesMajority
+                && !alarms.ofCluster.contains { $0.name == AlarmKind.noQuorum.rawValue },
             view: snapshot.view.map { summary(of: $0, in: snapshot) },
             nodes: snapshot.members.map { summary(of: $0) },
             rooms: StatusReport.Rooms(
@@ -128,6 +129,7 @@ final class NodeAdminSource: AdminSource {
             now: RFC3339.text(nanoseconds: now))
         let (seats, today) = history.read { $0.overview(reading) }
         status.addOverview(reading, seats: seats, today: today)
+        status.backupAgeSeconds = game.store?.meter.totals.backupAgeSeconds
         return status
     }
 

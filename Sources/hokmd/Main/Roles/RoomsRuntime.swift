@@ -63,7 +63,7 @@ struct RoomsRuntime {
     var mustParkFirst: Bool {
         get async {
             guard !gossip.snapshot.hasOtherServer else { return false }
-            return (try? await service.totals().get())?.storage.replicas.isEmpty == false
+            return (try? await service.totals().get())?.storage.isStoring == true
         }
     }
 

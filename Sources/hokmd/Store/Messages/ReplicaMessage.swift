@@ -8,6 +8,9 @@ package enum ReplicaMessage: Equatable, Sendable {
     /// The last primary has stopped, so its backups may stop too.
     case closed
     case report(DatabaseReport)
+    /// Asks a node with `Capabilities.courier` to post an event to the site.
+    case post(SiteEntry)
+    case posted(key: String, DeliveryOutcome)
 }
 
 /// Asks for a disk's progress, after an update if there is one. The answer also confirms that the

@@ -18,8 +18,15 @@ enum PostgresSchema {
         """
 
     /// Brings the schema to the present version, in the caller's transaction.
-    static func migrate(on connection: PostgresConnection) throws(StoreFailure) {
-        guard try version(on: connection) != migrations.count else { return }
+    ///
+    /// - Parameter mayCreate: false leaves an empty database empty, because `pg_restore` may be about to fill it.
+    /// - Returns: whether there is a schema.
+    @discardableResult
+    static func migrate(on connection: PostgresConnection, mayCreate: Bool = true)
+        throws(StoreFailure) -> Bool
+    {
+        let found = try version(on: connection)
+        guard found != migrations.count else { return true }
         guard connection.majorVersion >= serverVersionMin else {
             throw StoreFailure("hokmd needs PostgreSQL \(serverVersionMin) or later")
         }
@@ -27,6 +34,7 @@ enum PostgresSchema {
         guard encoding == "UTF8" else {
             throw StoreFailure("its encoding is \(encoding), but hokmd needs UTF8")
         }
+        guard found > 0 || mayCreate else { return false }
         try connection.query("SELECT pg_advisory_xact_lock($1)", [.integer(advisoryLock)])
         // `IF NOT EXISTS` would need the right to create schemas, even if an administrator has made this one.
         if try connection.query("SELECT FROM pg_namespace WHERE nspname = 'hokmd'").isEmpty {
@@ -36,6 +44,7 @@ enum PostgresSchema {
             try connection.execute(script, within: scriptTimeMax)
         }
         try connection.query("UPDATE hokmd.store SET version = $1", [.integer(migrations.count)])
+        return true
     }
 
     static func requireKnown(_ version: Int64) throws(StoreFailure) {
@@ -50,10 +59,16 @@ enum PostgresSchema {
         let tables = try connection.query(
             "SELECT FROM pg_tables WHERE schemaname = 'hokmd' AND tablename = 'store'")
         guard !tables.isEmpty else { return 0 }
-        guard let row = try connection.query("SELECT version FROM hokmd.store").first else {
-            throw .damaged("store")
+        let row = try connection.query("SELECT version FROM hokmd.store").first
+        try requireKnown(row?.integer(0) ?? 0)
+        // A restore adds a table's primary key only after all its rows.
+        let keys = try connection.query(
+            "SELECT FROM pg_constraint WHERE contype = 'p' AND connamespace = 'hokmd'::regnamespace"
+        )
+        guard keys.count >= PostgresSchema1.tableCount else {
+            throw StoreFailure("a restore of it has not finished: a table lacks its primary key")
         }
-        try requireKnown(row.integer(0))
+        guard let row else { throw .damaged("store") }
         return Int(row.integer(0))
     }
 }

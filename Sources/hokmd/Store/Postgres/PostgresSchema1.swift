@@ -13,6 +13,8 @@
 enum PostgresSchema1 {
     static let script = [tables, views, fence, commits].joined(separator: "\n")
 
+    static let tableCount = 7
+
     /// By default, millions of results would delay the vacuum of the small partial indexes for days.
     private static let tables = """
         CREATE TABLE hokmd.store (

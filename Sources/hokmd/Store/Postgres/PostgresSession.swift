@@ -8,6 +8,8 @@ package final class PostgresSession {
     private var url: PostgresURL
     private let timeLimit: Duration
     private var connection: PostgresConnection?
+    /// Whether that connection has found the schema.
+    private var hasSchema = false
     private var refusal: (failure: StoreFailure, until: ContinuousClock.Instant)?
 
     /// A node gives a server up after this time, and tries the URL's other hosts.
@@ -47,15 +49,27 @@ package final class PostgresSession {
         return rows
     }
 
+    /// Returns whether the database has the schema.
+    func findSchema(mayCreate: Bool) throws(StoreFailure) -> Bool {
+        let open = try takeConnection()
+        if !hasSchema { try migrate(on: open, mayCreate: mayCreate) }
+        connection = open
+        return hasSchema
+    }
+
+    private func migrate(on open: PostgresConnection, mayCreate: Bool) throws(StoreFailure) {
+        try open.execute(PostgresSchema.begin)
+        hasSchema = try PostgresSchema.migrate(on: open, mayCreate: mayCreate)
+        try open.execute("COMMIT")
+    }
+
     private func takeConnection() throws(StoreFailure) -> PostgresConnection {
         if let open = connection.take() { return open }
         if let refusal, .now < refusal.until { throw refusal.failure }
         do {
             url = url.renewed
             let new = try PostgresConnection(url, timeLimit: timeLimit)
-            try new.execute(PostgresSchema.begin)
-            try PostgresSchema.migrate(on: new)
-            try new.execute("COMMIT")
+            try migrate(on: new, mayCreate: false)
             return new
         } catch {
             refusal = (error, .now + Self.refusedFor)

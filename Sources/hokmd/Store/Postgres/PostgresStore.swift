@@ -35,6 +35,11 @@ package final class PostgresStore: SharedStorage {
     package var isCopy: Bool { record.summary.isCopy }
 
     package func inspect() throws(StoreFailure) -> DatabaseState {
+        guard try session.findSchema(mayCreate: false) else {
+            isClaimed = false
+            record = StoreRecord()
+            return record.state
+        }
         let rows = try session.query(
             """
             SELECT \(StoreRecord.columns), hokmd.size(), current_setting('transaction_read_only')
@@ -57,6 +62,7 @@ package final class PostgresStore: SharedStorage {
         isClaimed = false
         cache = RowCache()
         needsReseal = true
+        _ = try session.findSchema(mayCreate: true)
         let numbers = [
             former.lineage, former.view, owner.lineage, owner.view, .random(in: 1..<1 << 62),
         ]

@@ -3,7 +3,7 @@ package import Monitoring
 extension StoreService {
     package var families: [MetricFamily] {
         let totals = meter.totals
-        let storage = [
+        var storage = [
             MetricFamily(
                 "hokmd_results_bytes", .gauge, "The size of this node's stored results.",
                 Double(totals.bytes)),
@@ -12,6 +12,12 @@ extension StoreService {
                 "Results and events that were deleted for their age or for space.",
                 Double(totals.pruned)),
         ]
+        if let age = totals.backupAgeSeconds {
+            storage.append(
+                MetricFamily(
+                    "hokmd_backup_age_seconds", .gauge, "The age of this node's latest backup.",
+                    Double(age)))
+        }
         guard site != nil else { return storage }
         return storage + [
             MetricFamily(

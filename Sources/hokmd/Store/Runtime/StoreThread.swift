@@ -59,7 +59,7 @@ package final class StoreThread: Sendable {
         timer = DispatchSource.makeTimerSource(queue: queue)
         timer.setEventHandler { [weak self] in
             self?.site?.sender.reloadSecrets()
-            self?.work { _ in }
+            self?.work { _ in self?.inspectFolder() }
         }
         timer.activate()
     }
@@ -81,7 +81,7 @@ package final class StoreThread: Sendable {
                         "store opened", metadata: ["rooms": "\(rooms)", "milliseconds": "\(time)"])
                 } catch { meter.update { $0.failure = error } }
             }
-            timer.schedule(deadline: .now() + 1, repeating: 1)
+            timer.schedule(deadline: .now(), repeating: 1)
             completion()
         }
     }
@@ -127,6 +127,16 @@ package final class StoreThread: Sendable {
     }
 
     func resumeDeliveries() { submit { $0.resumeDeliveries() } }
+
+    private func inspectFolder() {
+        let state = StoredState(folder: meter.totals.folder)
+        let spareBytes = meter.database == nil ? state.spareBytes : nil
+        let backupAge = state.backupAgeSeconds
+        meter.update {
+            $0.spareBytes = spareBytes
+            $0.backupAgeSeconds = backupAge
+        }
+    }
 
     private func submit(_ body: @escaping @Sendable (any StoreBackend) -> Void) {
         queue.async { self.work(body) }

@@ -5,6 +5,10 @@ package struct StoreTotals: Equatable, Sendable {
     var folder: String
     package var bytesMax: Int
     package var bytes = 0
+    /// The space for another copy of the file; nil with a database.
+    var spareBytes: Int?
+    /// The time since the latest complete backup of this node began.
+    package var backupAgeSeconds: Int?
     package var rooms = 0
     /// Whether the view lists the node as a replica, and whether as the primary.
     package var isListed = false

@@ -17,6 +17,19 @@ package struct StoredState: Sendable {
     private var storePath: String { "\(folder)/\(ReplicaFile.name)" }
     package var hasStoreFile: Bool { (try? File.exists(storePath)) == true }
 
+    /// The free space, and that of the files which a refill deletes first. Nil if it is unknown.
+    var spareBytes: Int? {
+        Folder.freeBytes(at: folder).map { $0 + DatabaseFiles(path: storePath).disposableBytes }
+    }
+
+    /// The file in which `hokmd backup` records the time of its latest success, in seconds since 1970.
+    package var backupPath: String { "\(folder)/backed-up" }
+    var backupAgeSeconds: Int? {
+        UInt32(File.content(backupPath, bytesMax: 20)).map {
+            max(0, Int(SystemClock.seconds) - Int($0))
+        }
+    }
+
     /// Gossip handles unreadable files.
     private var promises: Promises? {
         try? Promises(

@@ -107,6 +107,13 @@ struct ViewCluster {
         }
     }
 
+    /// Spreads a change of a node's metadata.
+    mutating func announce(at index: Int, _ change: (inout Metadata) -> Void) {
+        var record = member(index)
+        change(&record.metadata)
+        submit(nodes.indices.map { (.member(record, receivedAt: now), $0) })
+    }
+
     mutating func crash(_ index: Int) {
         guard nodes[index].isUp else { return }
         nodes[index].isUp = false
@@ -213,7 +220,7 @@ struct ViewCluster {
                 }
             case .install(let view): check(view, at: index)
             case .majority, .foreign, .opposed, .adoptNewerInstance, .votingDisabled, .offer,
-                .refounded, .recovery, .recovered, .shutOut:
+                .refounded, .recovery, .recovered, .shutOut, .diskPace:
                 break
             }
         }

@@ -48,7 +48,7 @@ import Testing
     func `a view with a store keeps its format`(format: Int, removed: [NodeID]) throws {
         let golden = try File.read("\(Checkout.fixtures)/Formats/view-\(format)", bytesMax: 1_024)
         var (store, writer) = (store, WireWriter(reserving: 128))
-        store.unlisted = removed
+        store.learners = removed
         if format == 6 { store.fenced = [NodeID(rawValue: 7)] }
         (store.serverChanges, store.stopping) = ([4, 8], [NodeID(rawValue: 3)])
         withStore(store).encode(into: &writer)

@@ -27,7 +27,7 @@ import Testing
                 versions: oldest...UInt16.random(in: oldest...(.max), using: &random))
             let bytes = notice.encode()
             let part = Array(bytes[..<Int.random(in: bytes.indices, using: &random)])
-            #expect(try VersionNotice(decoding: bytes + part) == notice, "SEED=\(seed)")
+            #expect(try VersionNotice(decoding: bytes + [0] + part) == notice, "SEED=\(seed)")
             #expect((try? VersionNotice(decoding: part)) == nil, "SEED=\(seed)")
             var packet = notice.sealed(cluster: "c", key: TestCluster.key, using: &random)
             #expect(open(packet) == notice && open(packet, cluster: "d") == nil, "SEED=\(seed)")

@@ -153,18 +153,14 @@ import Testing
         #expect(nodes.replicas != list)
     }
 
-    @Test
-    func `a removed replica is named until the floor rises, and a disk that catches up also then`()
-    {
+    @Test func `the views name the disks that a primary of the previous release asks for`() {
         let nodes = StoreNodes()
         nodes.fail([7])
-        #expect(nodes.replicas == [5, 6] && nodes.store.unlisted == [nodes.members[7].id])
-        nodes.request([5, 6])
-        #expect(nodes.store.unlisted == [nodes.members[7].id])
-        nodes.request([5, 6], floor: .init(view: 99, number: 1))
-        #expect(nodes.store.unlisted.isEmpty)
-        nodes.request([5, 6], floor: .init(view: 99, number: 2), learners: [8])
-        #expect(nodes.store.unlisted == [nodes.members[8].id])
+        #expect(nodes.replicas == [5, 6] && nodes.store.learners.isEmpty)
+        nodes.request([5, 6], learners: [8])
+        #expect(nodes.store.learners == [nodes.members[8].id])
+        nodes.request([5, 6, 8])
+        #expect(nodes.store.learners.isEmpty)
     }
 
     @Test func `a gone replica stays unless current ones are on two machines`() {

@@ -80,7 +80,6 @@ final class StageStore {
         var list = view?.store ?? StoreView(replicas: [], minimum: 1, departed: [])
         if let request = request.take(), request.view == view?.number {
             (list.replicas, list.minimum) = (request.replicas, request.minimum)
-            list.unlisted = request.learners
             if request.endsImport { phase = .inUse }
         }
         (list.phase, list.hasHadTwoDisks) = (phase, disks.count > 1)

@@ -177,7 +177,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             links.adoptNewerInstance(instance.instance, now: now, using: &generator)
         }
         if member.metadata.state == .draining {
-            if store != nil { clients.store.disks.allowOneMachine() }
+            if store != nil { clients.store.disks.stopBegan() }
             if gateway?.isDraining == false { gateway?.drain(over: .seconds(2), now: now) }
         }
     }

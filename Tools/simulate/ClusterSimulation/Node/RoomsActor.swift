@@ -79,7 +79,7 @@ final class RoomsActor {
 
     var isDrained: Bool { manager.isDrained(hasOtherServer: hasOtherServer) || manager.isParked }
     /// Whether a stop stores the rooms before it closes the players' sockets.
-    var parksAtOnce: Bool { !hasOtherServer && !server.storageStatus.replicas.isEmpty }
+    var parksAtOnce: Bool { !hasOtherServer && server.storageStatus.isStoring }
     var hasParked: Bool { server.hasParked }
 
     /// The change of the node's metadata for a `ready` effect.

@@ -289,6 +289,7 @@ package final class SimulatedPlayers: ExternalClients {
     }
 
     package var rejoinDeadline: Instant { store.rooms.rejoinDeadline }
+    package var busyAt: Instant { store.busyAt }
 
     package var lossDetectionTime: Duration? {
         guard canServe else { return nil }

@@ -14,8 +14,7 @@ enum Limit: String {
     case disksLost = "limit_disks_lost"
 }
 
-/// Tracks what the disks really hold, and what faults have taken from the last disk that had it. It
-/// does not read the list of replicas.
+/// Tracks what the disks really hold, and what faults have taken from the last replica that had it.
 final class DiskEvidence {
     /// An order or a result that a disk has had.
     struct Fact {
@@ -27,13 +26,16 @@ final class DiskEvidence {
 
     private unowned let run: StoreRun
     private(set) var facts: [String: [Fact]] = [:]
-    private(set) var lostRooms: Set<RoomCode> = []
+    /// The rooms that were lost and not stored again, each with the time of the loss.
+    private var lostRooms: [RoomCode: Instant] = [:]
     /// The keys of the lost orders and results.
     private(set) var lostEntries: Set<String> = []
     /// Whether a fault has hit the only disk with the newest batch.
     private(set) var hasLostCommits = false
     /// The contents of disks before their faults.
     private var wrecks: [MemoryStorage.Contents] = []
+    /// The newest view that a node with a disk has installed.
+    private var view: View?
     private var retiredCount = 0
     /// Since when three machines have had working disks, and since when a commit needs two of them.
     private var threeMachinesSince = Instant.never
@@ -41,6 +43,8 @@ final class DiskEvidence {
 
     /// The time in which the store makes use of a third machine.
     private static let spreadTime = Duration.seconds(10)
+    /// The time in which the primary learns of a node that has started.
+    private static let noticeTime = Duration.seconds(1)
 
     init(in run: StoreRun) { self.run = run }
 
@@ -61,6 +65,8 @@ final class DiskEvidence {
         }
     }
 
+    func isLost(_ room: RoomCode) -> Bool { lostRooms[room] != nil }
+
     /// Describes why none of these facts may be shown yet; nil if one may.
     func weakness(of facts: [Fact]) -> String? {
         guard !facts.isEmpty else { return "no disk has it" }
@@ -70,10 +76,37 @@ final class DiskEvidence {
             ? nil : "only one machine of three has it"
     }
 
-    /// Call this when a node with a disk begins to stop, or the operator gives disks up.
-    func allowOneMachine() {
+    /// Call this when a node with a disk begins to stop. A commit still needs two machines if three stay.
+    func stopBegan() {
+        let now = run.clients.now
+        let staying = run.files.filter {
+            $0.actor != nil && $0.node.lifecycle == .staying && $0.openedAt + Self.noticeTime <= now
+        }
+        if Set(staying.map(\.machine)).count < 3 || now < run.faults.calmSince { allowOneMachine() }
+    }
+
+    private func allowOneMachine() {
         threeMachinesSince = .never
         needsTwoSince = .never
+    }
+
+    func installed(_ newer: View) {
+        guard newer.number > view?.number ?? 0 else { return }
+        view = newer
+        for wreck in wrecks { recordLosses(of: wreck) }
+        let machines = Set(run.files.filter(isListed).map(\.machine))
+        run.clients.expect(
+            needsTwoSince == .never || machines.count >= 2 || run.database != nil, .stored,
+            "view \(newer.number) lists one machine of three")
+    }
+
+    private func isListed(_ file: SimulatedReplica) -> Bool {
+        view?.store?.replicas.contains { $0.node == file.node.id } ?? true
+    }
+
+    /// Call this when the store has committed a room's state, which its server has sent at that time.
+    func stored(_ room: RoomCode, sentAt: Instant) {
+        if let lostAt = lostRooms[room], lostAt < sentAt { lostRooms[room] = nil }
     }
 
     /// Failures never lower the number of machines that a commit needs. Clean stops do.
@@ -84,14 +117,14 @@ final class DiskEvidence {
             for wreck in wrecks { recordLosses(of: wreck) }
         }
         let isStopping = run.files.contains { $0.node.isAlive && $0.node.lifecycle != .staying }
-        if isStopping { allowOneMachine() }
+        if isStopping { stopBegan() }
         guard needsTwoSince == .never, !isStopping else { return }
         let running = run.files.filter { $0.node.isUp }
         let work = running.allSatisfy {
             $0.condition == .healthy && $0.node.disk.delay.upperBound < .seconds(1)
         }
         guard work, running.count >= 3, Set(running.map(\.machine)).count >= 3, !hasLostCommits,
-            world.disagreement == nil
+            run.refilledAt + .seconds(1) < world.now, world.disagreement == nil
         else {
             threeMachinesSince = .never
             return
@@ -138,10 +171,17 @@ final class DiskEvidence {
         for wreck in wrecks { recordLosses(of: wreck) }
     }
 
-    /// Compares a wreck with the newest disk that is left. A damaged one counts only if none is intact.
+    /// The store continues from a replica or, after a recovery, from any disk that is left.
     private func recordLosses(of wreck: MemoryStorage.Contents) {
-        let left = run.files.filter { !$0.isRetired && $0.contents.state.position != nil }.map(
-            \.contents)
+        let files = run.files.filter { !$0.isRetired && $0.contents.state.position != nil }
+        recordLosses(of: wreck, beside: files.filter(isListed).map(\.contents))
+        recordLosses(of: wreck, beside: files.map(\.contents))
+    }
+
+    /// Compares a wreck with the newest of these disks. A damaged one counts only if none is intact.
+    private func recordLosses(
+        of wreck: MemoryStorage.Contents, beside left: [MemoryStorage.Contents]
+    ) {
         let intact = left.filter { !$0.state.isDamaged }
         guard wreck.state.position != nil, !intact.contains(where: { $0.rank >= wreck.rank }) else {
             return
@@ -151,17 +191,20 @@ final class DiskEvidence {
         for newest in intact.isEmpty && !left.isEmpty ? left : [best] {
             for code in Set(wreck.rooms.keys).union(newest.rooms.keys)
             where wreck.rooms[code] != newest.rooms[code] {
-                lostRooms.insert(RoomCode(code))
+                lose(RoomCode(code))
             }
             for (key, stored) in wreck.entries where stored.entry.isOrder || stored.entry.isResult {
                 guard newest.entries[key]?.entry.covers(stored.entry) != true else { continue }
                 lostEntries.insert(key)
-                if let room = stored.entry.room { lostRooms.insert(RoomCode(room)) }
+                if let room = stored.entry.room { lose(RoomCode(room)) }
             }
         }
         run.trace(
-            "lost with disks so far: \(lostRooms.map { "\($0)" }.sorted()) \(lostEntries.sorted())")
+            "lost with disks so far: \(lostRooms.keys.map { "\($0)" }.sorted()) \(lostEntries.sorted())"
+        )
     }
+
+    private func lose(_ room: RoomCode) { lostRooms[room] = run.clients.now }
 }
 
 extension SiteEntry {

@@ -38,6 +38,12 @@ final class ResultPromise {
         if excused.insert(match).inserted { run.count(Limit.disksLost.rawValue) }
     }
 
+    /// When the oldest result that the site has not taken was stored.
+    var undeliveredSince: Instant? {
+        run.disks.facts.filter { !hasResult($0.key) }.values.joined().filter(\.entry.isResult)
+            .map(\.writtenAt).min()
+    }
+
     func hasResult(_ id: String) -> Bool { taken[id] != nil }
     func mayBePruned(_ id: String) -> Bool {
         run.sizes.entries < StoreRun.plentyBytes && hasResult(id)
@@ -91,7 +97,7 @@ final class ResultPromise {
             expectNoOtherMatch(than: match, in: result["room"])
         }
         if result["reason"] == "lost" {
-            guard room.map(run.disks.lostRooms.contains) != true else {
+            guard room.map(run.disks.isLost) != true else {
                 return countExcuse(of: match)
             }
             expect(

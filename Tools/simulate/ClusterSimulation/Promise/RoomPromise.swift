@@ -128,7 +128,7 @@ final class RoomPromise {
         else { return }
         let shown = room.latest?.version ?? 0
         let isContinued = areOfOneHistory(status.version, shown)
-        if run.disks.lostRooms.contains(room.code) {
+        if run.disks.isLost(room.code) {
             excuse(&room, by: .disksLost)
             room.latest = nil
             room.owed = nil
@@ -172,7 +172,7 @@ final class RoomPromise {
             || instances.allSatisfy { instance in
                 guard var room = rooms[instance] else { return true }
                 defer { rooms[instance] = room }
-                if run.disks.lostRooms.contains(room.code) {
+                if run.disks.isLost(room.code) {
                     excuse(&room, by: .disksLost)
                 } else if room.hasPlayedOn, room.owed == nil {
                     excuse(&room, by: .playedOn)
@@ -193,7 +193,7 @@ final class RoomPromise {
     func mustReturn(_ instance: UInt64) -> Bool {
         guard let room = rooms[instance] else { return false }
         return room.stage == .running && room.owed != nil
-            && !run.disks.lostRooms.contains(room.code)
+            && !run.disks.isLost(room.code)
     }
 }
 

@@ -136,6 +136,7 @@ final class SimulatedSite: ExternalClients {
     var fault: (Violation.Invariant, String)? { players.fault }
     var lossDetectionTime: Duration? { players.lossDetectionTime }
     var rejoinDeadline: Instant { players.rejoinDeadline }
+    var busyAt: Instant { players.busyAt }
 
     func wake(now: Instant) -> [ClientEffect] {
         players.wake(now: now) + takeEffects(after: { if deadline <= now { advance() } }, at: now)

@@ -1,7 +1,7 @@
 internal import Core
 internal import Gossip
 internal import Simulation
-internal import StoreReplication
+internal import StoreMessages
 
 /// The site's receiver of webhooks, with its faults.
 final class WebhookEndpoint {
@@ -20,7 +20,10 @@ final class WebhookEndpoint {
     private var random: Randomness
     private var condition = Condition.healthy
     private var changesAt = Instant.origin
-    private let faultShare: Double
+    /// The share of the time in which the site has a fault.
+    var faultShare: Double
+    /// The nodes whose requests are dropped for good.
+    var blocked: Set<Int> = []
 
     /// The product's limit for a request.
     private static let timeMax = Duration.seconds(15)
@@ -49,6 +52,9 @@ final class WebhookEndpoint {
         let isTaken: Bool
         defer { oracle.posted(body, id: id, isTaken: isTaken) }
         switch condition {
+        case _ where blocked.contains(node):
+            isTaken = false
+            return timeout
         case .down, .failing:
             isTaken = condition == .failing && random.chance(0.5)
             return (isTaken ? .accepted : .failed(reason: "500", retryAfter: nil), drawDelay())

@@ -5,7 +5,7 @@ internal import Simulation
 /// Injects faults into the store's disks, in addition to all other faults of a run.
 final class DiskFaults {
     enum Kind: String, CaseIterable {
-        case full, slow, hung, flaky
+        case full, slow, hung, flaky, cramped
         /// The node restarts with another file. Its votes stay.
         case emptied, damaged, rolledBack = "rolled_back"
         /// All nodes of a machine end for good, and new ones join later.
@@ -34,7 +34,12 @@ final class DiskFaults {
     var nodeChangedAt = Instant.origin
     /// The latest time at which a disk had a fault, or a node with a disk was down after a crash.
     private(set) var lastActiveAt = Instant.origin
+    /// The latest time at which all disks were stopped, or some had not returned from that.
+    private var allStoppedAt = Instant.origin
+    private var isRestarting = true
 
+    /// The store commits again this long after its disks have started.
+    private static let restartTimeMax = Duration.seconds(8)
     /// Links, views and replicas are in order this long after a fault.
     private static let calmAfter = Duration.seconds(20)
 
@@ -57,12 +62,13 @@ final class DiskFaults {
             last == .origin ? last : last.advanced(by: Self.calmAfter))
     }
 
-    /// Whether a fault or a stop may keep the store from committing.
+    /// Whether a fault, or a stop of all disks, may keep the store from committing. No other stop or start may.
     func mayStopCommits(at now: Instant) -> Bool {
-        now < max(calmSince, nodeChangedAt.advanced(by: Self.calmAfter))
-            || run.files.contains {
-                $0.node.lifecycle != .staying && !($0.isDiscarded && $0.isRetired)
-            }
+        now < max(calmSince, allStoppedAt + Self.restartTimeMax) || isEveryDiskStopping
+    }
+
+    private var isEveryDiskStopping: Bool {
+        !run.files.contains { $0.actor != nil && $0.node.lifecycle == .staying }
     }
 
     func advance(_ world: inout World) {
@@ -75,6 +81,11 @@ final class DiskFaults {
             nextAt = now.advanced(by: .milliseconds(random.pick(0...pauseMax)))
             inject(kind, in: &world)
         }
+        isRestarting =
+            isEveryDiskStopping
+            || isRestarting
+                && run.files.contains { $0.node.lifecycle != .staying && !$0.isDiscarded }
+        if isRestarting { allStoppedAt = now }
         let isActive = run.files.contains {
             $0.condition != .healthy || $0.isDestroyed || !$0.node.isAlive && !$0.node.hasGone
         }
@@ -105,6 +116,7 @@ final class DiskFaults {
         case .slow: spoil(file, .slow, in: world)
         case .hung: spoil(file, .hung, in: world)
         case .flaky: spoil(file, .flaky, in: world)
+        case .cramped: spoil(file, .cramped, in: world)
         case .emptied, .damaged, .rolledBack:
             world.crash(file.node.index, isMachineUp: random.chance(0.5))
             var contents =

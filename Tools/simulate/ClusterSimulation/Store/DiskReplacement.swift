@@ -25,7 +25,10 @@ final class DiskReplacement {
     }
 
     func advance(_ world: inout World) {
-        let isCalm = run.faults.calmSince <= world.now
+        // The loss of votes that were only in memory lasts until the operator steps in.
+        let isCalm =
+            run.faults.calmSince <= world.now
+            && world.nodes.contains { $0.isUp && $0.views.seesMajority }
         switch step {
         case .idle:
             guard let old = waiting.popLast(), old.node.lifecycle == .staying else { return }

@@ -54,6 +54,7 @@ final class DiskThread {
                 ? .milliseconds(400)...(.seconds(4)) : run.clients.storage.syncTime
             time += random.duration(in: file.node.disk.delay) + random.duration(in: sync)
         }
+        if job.isRefill { time += random.duration(in: run.refillStepMax / 2...run.refillStepMax) }
         nextDeadline = now.advanced(by: time)
     }
 
@@ -85,6 +86,11 @@ final class DiskThread {
         let isFull = file.condition == .full || file.node.disk.isBroken
         let isDropped = isFull && run.clients.bug == .fullDiskAgrees
         storage.writeFailure = isFull && !isDropped ? StoreFailure("the disk is full") : nil
+        storage.hasSpareSpace = file.condition != .cramped
+        if job.isRefill {
+            run.refilledAt = run.clients.now
+            file.refillSteps += 1
+        }
         if file.condition == .flaky, random.chance(0.3) {
             if job.isWrite, random.chance(0.5) { _ = disk.run(job, now: now.roundedToMilliseconds) }
             storage.readFailure = StoreFailure("input/output error")

@@ -13,6 +13,8 @@ final class SimulatedReplica {
         case hung
         /// Some reads and writes fail. Such a write may have happened.
         case flaky
+        /// There is space for commits, but not for a refill.
+        case cramped
     }
 
     /// The world owns the node.
@@ -30,6 +32,8 @@ final class SimulatedReplica {
     var isDiscarded = false
     /// Whether a fault has ended the node for good.
     var isDestroyed = false
+    var openedAt = Instant.origin
+    var refillSteps = 0
     /// The process that has the file open.
     var actor: StoreActor?
 

@@ -93,6 +93,7 @@ final class StoreActor {
     }
 
     func install(_ view: View, now: Instant) {
+        run.disks.installed(view)
         cluster.view = bug.passingToStore(
             view, after: cluster.view, at: cluster.own, isPresent: cluster.roster.isPresent)
         updateCluster(now: now)

@@ -2,26 +2,17 @@ internal import Core
 internal import Game
 internal import Gossip
 internal import Simulation
+internal import StoreReplication
 
-/// The operator after the faults. It tests that the store commits, and steps in only where the store
-/// is meant to wait:
-///
-/// | state | command |
-/// |---|---|
-/// | no running replica has data since the view's floor | `recover` |
-/// | those that have are damaged, and there is another disk | `recover` |
-/// | all intact replicas have restarted, and another disk is ahead of them | `recover` |
-/// | a disk is gone, and no two restarted replicas confirm each other | `forget` |
-/// | fewer machines run than a commit needs, or would after a replica's drain | `forget` |
-///
-/// With a database, the store waits only while no replica runs.
-/// If one of the absent replicas has only been retired, the operator starts it again instead.
+/// The operator after the faults. It tests that the store commits. If not, it reads the product's `Diagnosis`
+/// at one node, and does only what that says. It looks at no disk.
 final class StoreOperator {
     private unowned let run: StoreRun
     /// When the store last answered a command.
     var committedAt = Instant.origin
+    private(set) var actedAt = Instant.origin
     private var probeAt = Instant.origin
-    private var actedAt = Instant.origin
+    private var readAt = Instant.origin
 
     private static let probeInterval = Duration.seconds(1)
     /// A probe may wait for the primary's next turn, a change of views, and distant replicas.
@@ -35,10 +26,10 @@ final class StoreOperator {
         guard committedAt > run.faults.nodeChangedAt,
             committedAt.duration(to: world.now) < Self.patience * 2
         else {
-            let states = running.map {
-                "n\($0.node.index) \(brief($0.contents.state)) \(brief($0.actor?.status as Any))"
-            }
-            return "the store does not commit: \(states.joined(separator: "; "))"
+            let states = running.map { "n\($0.node.index) \(brief($0.contents.state))" }
+            let diagnosis = console(in: world).flatMap(diagnosis(at:))
+            return
+                "the store does not commit: \(states.joined(separator: "; ")); \(brief(diagnosis as Any))"
         }
         return run.disks.difference
     }
@@ -47,68 +38,66 @@ final class StoreOperator {
         guard probeAt <= world.now else { return }
         probeAt = world.now.advanced(by: Self.probeInterval)
         run.probe()
-        // A replica that drains stays while the store needs it, so commits go on.
-        let isDraining = run.files.contains { $0.actor != nil && $0.node.lifecycle != .staying }
-        let since = max(
-            isDraining ? .origin : committedAt, actedAt, run.clients.faultsEndedAt ?? .origin)
-        guard since.duration(to: world.now) >= Self.patience,
-            let list = world.viewCheck.latest?.store
+        world.restartShutOutNodes()
+        guard max(readAt, run.clients.faultsEndedAt ?? .origin) + Self.patience <= world.now,
+            let console = console(in: world), let diagnosis = diagnosis(at: console),
+            committedAt + Self.patience <= world.now || !console.views.seesMajority
         else { return }
-        actedAt = world.now
-        act(on: list, in: &world)
+        readAt = world.now
+        run.trace("n\(console.index) diagnoses \(brief(diagnosis))")
+        follow(diagnosis, at: console.index, in: &world)
     }
 
-    private func act(on list: StoreView, in world: inout World) {
-        let running = run.files.filter { $0.actor != nil }
-        let listed = run.files.filter { file in list.replicas.contains { $0.node == file.node.id } }
-        let absent = listed.filter { $0.actor == nil }
-        let filled = listed.filter {
-            $0.actor != nil && $0.contents.state.position != nil
-                && $0.contents.rank >= (list.floor.view, list.floor.number)
+    /// All nodes print what the primary has found. Without it, any node with a disk will do.
+    private func console(in world: World) -> SimulatedNode? {
+        let running = run.files.filter { $0.actor != nil && $0.node.isUp }
+        return (running.first { $0.actor?.status.isPrimary == true } ?? running.first)?.node
+    }
+
+    private func diagnosis(at node: SimulatedNode) -> Diagnosis? {
+        var roster = StoreRoster()
+        for member in node.swim.table.entries.map(\.member) {
+            roster.update(
+                member.id, instance: member.incarnation.instance, member.status, member.metadata)
         }
-        let intact = filled.filter { !$0.contents.state.isDamaged }.map(\.node.id)
-        let isSure =
-            list.replicas.allSatisfy { $0.state == .founding }
-            || list.replicas.contains { $0.state == .current && intact.contains($0.node) }
-        let sources = filled.filter { intact.isEmpty || intact.contains($0.node.id) }
-        let isOutdated = running.contains { other in
-            sources.allSatisfy { $0.contents.rank < other.contents.rank }
+        var state = Diagnosis.State(
+            view: node.views.installed, roster: roster, seesMajority: node.views.seesMajority)
+        state.stall = run.file(of: node.index)?.actor?.status.stall
+        return Diagnosis(of: state)
+    }
+
+    private func follow(_ diagnosis: Diagnosis, at console: Int, in world: inout World) {
+        let ids = world.nodes.map(\.id)
+        func indices(_ nodes: [NodeID]) -> [Int] { nodes.compactMap(ids.firstIndex(of:)) }
+        let wanted = indices(diagnosis.wanted)
+        // Such a node is on its way back, or out.
+        guard !wanted.contains(where: { world.nodes[$0].isAlive }) else { return }
+        let files = wanted.compactMap(run.file(of:))
+        let listed = world.viewCheck.latest?.store?.replicas.map(\.node) ?? []
+        if let file = files.first(where: { $0.isDiscarded && listed.contains($0.node.id) }) {
+            return world.fail(
+                (.stored, "the store waits for n\(file.node.index), which was replaced cleanly"))
         }
-        // A database has the data, whichever replica runs.
-        if run.database != nil, absent.count < listed.count { return }
-        let lacksData =
-            !isSure && (intact.isEmpty && (filled.isEmpty || run.files.count > 1) || isOutdated)
-        let numbers = sources.map(\.contents.rank.1).sorted(by: >)
-        let isConfirmed = intact.count >= 2 && numbers[0] - numbers[1] <= 1
-        let others = run.files.filter { file in
-            file.actor == nil && !file.isDiscarded && !listed.contains { $0 === file }
+        if let retired = files.first(where: { !$0.isDestroyed && !$0.isDiscarded }) {
+            record("restart", in: world)
+            return world.start(retired.node.index, withKeysOf: console)
         }
-        let canSettle = isSure || !lacksData && (absent.isEmpty && others.isEmpty || isConfirmed)
-        let staying = running.filter { $0.node.lifecycle == .staying }
-        guard let console = running.first?.node.index,
-            !canSettle || Set(staying.map(\.machine)).count < list.minimum
-        else { return }
-        if let discarded = absent.first(where: \.isDiscarded) {
-            world.fail(
-                (
-                    .stored,
-                    "the store waits for n\(discarded.node.index), which was replaced cleanly"
-                ))
-        } else if let retired = absent.first(where: { !$0.isDestroyed }) {
-            guard !retired.node.isAlive else { return }
-            run.count("operator_restart")
-            world.start(retired.node.index, withKeysOf: console)
-        } else if lacksData {
-            run.count("operator_recover")
+        switch diagnosis.step {
+        case .forget(let nodes):
+            record("forget", in: world)
             run.disks.reviewLosses()
-            world.recover(without: listed.map(\.node.index), at: console)
-        } else {
-            run.count("operator_forget")
+            for index in indices(nodes) { world.forget(index) }
+        case .recover(let nodes):
+            record(diagnosis.cause == .votersMissing ? "recover_voters" : "recover", in: world)
             run.disks.reviewLosses()
-            for file in run.files where file.isDestroyed || others.contains(where: { $0 === file })
-            {
-                world.forget(file.node.index)
-            }
+            world.recover(without: indices(nodes), at: console)
+        // The faults have ended, so all disks work, and the console has one.
+        case .wait, .repair, .addDisk: break
         }
+    }
+
+    private func record(_ command: String, in world: World) {
+        run.count("operator_\(command)")
+        actedAt = world.now
     }
 }

@@ -12,6 +12,12 @@ final class StoreRun {
     var random: Randomness
     /// In bytes. A small log causes refills, and little space for entries causes pruning.
     var sizes: (log: Int, entries: Int)
+    /// The longest time for one step of a refill.
+    var refillStepMax: Duration
+    /// When a disk last took such a step.
+    var refilledAt = Instant.longAgo
+    /// When a node with a disk last ended as planned.
+    private var drainedAt = Instant.longAgo
     /// Nil for the built-in store. With a database, the files stay empty.
     private(set) var database: SimulatedDatabase?
     private(set) var files: [SimulatedReplica] = []
@@ -42,14 +48,20 @@ final class StoreRun {
             [1, 4_000, Self.plentyBytes][random.pick(0...2)],
             random.chance(0.3) ? random.pick(4_000...30_000) : Self.plentyBytes
         )
-        // With these entries, a refill takes several steps.
-        if random.chance(0.1) { commands = (0..<8).map { .post(Self.ballast($0)) } }
+        // A refill needs a log that outlasts one of its steps, as the product's 16 MiB do.
+        let stepMax = Duration.milliseconds([100, 700][random.pick(0...1)])
+        refillStepMax = sizes.log == Self.plentyBytes ? stepMax : .milliseconds(1)
+        let hasBallast = random.chance(0.1)
         self.clients = clients
         self.seed = seed
         self.random = random
         faultKinds = faults
         if hasDatabase { database = SimulatedDatabase(in: self) }
+        if hasBallast { addBallast(steps: 3) }
     }
+
+    /// Stores so much that a refill takes this many steps.
+    func addBallast(steps: Int) { commands = (0..<3 * steps).map { .post(Self.ballast($0)) } }
 
     /// An order without a room is neither delivered nor pruned.
     private static func ballast(_ number: Int) -> SiteEntry {
@@ -105,6 +117,7 @@ final class StoreRun {
         let file =
             file(of: node.index) ?? SimulatedReplica(on: node, machine: machineOfNode(node.index))
         if !files.contains(where: { $0 === file }) { files.append(file) }
+        file.openedAt = clients.now
         file.actor = StoreActor(own, on: file, links: links, rooms: rooms, in: self)
         return file.actor
     }
@@ -113,6 +126,7 @@ final class StoreRun {
         faults.nodeChangedAt = now
         guard let file = file(of: node) else { return }
         file.actor.take()?.thread.close()
+        if file.node.lifecycle != .staying { drainedAt = now }
         // A node that is killed after the faults never starts again.
         if clients.faultsEndedAt != nil, file.node.lifecycle == .staying { destroy(file) }
     }
@@ -137,7 +151,7 @@ final class StoreRun {
 
     var hasCommands: Bool { !commands.isEmpty }
 
-    func probe() { if commands.isEmpty { commands = [.barrier] } }
+    func probe(_ command: StoreCommand = .barrier) { if commands.isEmpty { commands = [command] } }
 
     func takeCommands() -> [(number: UInt64, command: StoreCommand)] {
         exchange(&commands, with: []).map {
@@ -147,6 +161,13 @@ final class StoreRun {
     }
 
     func committed() { admin.committedAt = clients.now }
+    var committedAt: Instant { admin.committedAt }
+
+    /// When the operator last stepped in, a refill went on, or a replica's drain waited for another disk.
+    var busyAt: Instant {
+        let isDraining = files.contains { $0.actor != nil && $0.node.lifecycle != .staying }
+        return isDraining ? clients.now : max(admin.actedAt, refilledAt, drainedAt)
+    }
 
     func remainingProblem(in world: World) -> String? { admin.remainingProblem(in: world) }
 }

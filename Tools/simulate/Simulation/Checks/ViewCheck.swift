@@ -14,6 +14,8 @@ package struct ViewCheck: Sendable {
         _ view: View, at node: Int
     ) -> (Violation.Invariant, String)? {
         if let known = documents[view.number], known != view {
+            // That node has missed a recovery, which will shut it out.
+            if Lineage.supersedes(known.lineage, view.lineage) { return nil }
             return (.oneDocument, "node \(node) has another view \(view.number)")
         }
         documents[view.number] = view
@@ -33,6 +35,11 @@ package struct ViewCheck: Sendable {
         }
         highest[node] = view.number
         return nil
+    }
+
+    /// Drops the views after the one from which a cluster was recovered. Only lost nodes had them.
+    mutating func recovered(from view: View) {
+        documents = documents.filter { $0 <= view.number || $1.lineage != view.lineage }
     }
 
     /// Lowers the expected number of a restarted node. If its disk failed or did not respond, the

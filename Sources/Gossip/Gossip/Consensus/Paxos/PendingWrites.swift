@@ -27,6 +27,7 @@ struct PendingWrites: Sendable {
     private(set) var writeTime = Duration.zero
     /// When the write in progress began.
     private var busySince: Instant?
+    private(set) var pace = DiskPace.quick
 
     var isFull: Bool { pending.count >= GossipLimits.unwrittenMax }
 
@@ -50,9 +51,16 @@ struct PendingWrites: Sendable {
         return true
     }
 
-    /// Starts to measure a write that has just begun.
-    mutating func startClock(now: Instant) {
+    /// Starts to measure a write that has just begun, and updates `pace`.
+    ///
+    /// - Returns: when the write will count as hung.
+    mutating func measure(limit: Duration, now: Instant) -> Instant {
         if !pending.isEmpty, busySince == nil { busySince = now }
+        let end = busySince.map { $0.advanced(by: max(limit, writeTime * 2)) } ?? .never
+        if pending.isEmpty || pace != .hung {
+            pace = !pending.isEmpty && end <= now ? .hung : writeTime > limit ? .slow : .quick
+        }
+        return pace == .hung || pending.isEmpty ? .never : end
     }
 
     /// Discards the current measurement, because this node did not run for a while.
@@ -69,6 +77,7 @@ struct PendingWrites: Sendable {
     mutating func complete(through token: UInt64, now: Instant) -> [Write] {
         if let busySince { writeTime = busySince.duration(to: now) }
         busySince = nil
+        if pace == .hung { pace = .slow }
         let completed = Array(pending.prefix { $0.token <= token })
         pending.removeFirst(completed.count)
         return completed

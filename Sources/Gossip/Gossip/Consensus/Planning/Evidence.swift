@@ -169,6 +169,15 @@ struct Evidence: Sendable {
     /// Whether a scaler launched the node.
     func isLaunched(_ id: NodeID) -> Bool { known[id]?.isLaunched ?? false }
 
+    /// Whether another node that could take this one's vote has a quicker disk.
+    func isDiskLate(_ id: NodeID) -> Bool {
+        guard let pace = known[id]?.member.metadata.diskPace, pace != .quick else { return false }
+        return present.contains {
+            $0.metadata.diskPace.rawValue < pace.rawValue && $0.metadata.disk != 0
+                && $0.metadata.state != .draining && !$0.isLaunched
+        }
+    }
+
     /// The members that take part now, in ascending order of id. Suspected members are included.
     var present: [Member] {
         presentIDs.compactMap { known[$0]?.member }

@@ -64,7 +64,7 @@ struct PlannedStop {
 
     /// Whether a node should not get the casting vote on the way to `target`.
     func avoids(_ id: NodeID, of voters: Voters, towards target: [VoterID]) -> Bool {
-        evidence.isLaunched(id)
+        evidence.isLaunched(id) || evidence.isDiskLate(id)
             || target.contains(where: isDurable)
                 && voters.members.contains { $0.node == id && $0.isVolatile }
     }
@@ -91,7 +91,9 @@ struct PlannedStop {
         for voter in order.isEmpty ? [nil] : order.map(Optional.some) {
             let next = voters.step(
                 adding: added, removing: voter,
-                avoiding: { id in !target.contains { $0.node == id && isDurable($0) } },
+                avoiding: { id in
+                    evidence.isDiskLate(id) || !target.contains { $0.node == id && isDurable($0) }
+                },
                 over: { option in
                     option.members.count <= GossipLimits.votersMax && option.isQuorum(mayReturn)
                         && option.isQuorum(canVote)

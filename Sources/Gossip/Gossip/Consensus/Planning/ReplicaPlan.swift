@@ -30,8 +30,7 @@ struct ReplicaPlan {
         // Before an import, disks may still have a store that the cluster has left under release 0.4.0.
         var floor = view.store?.floor ?? StoreView.Floor(view: view.number + 1)
         var next = view.store ?? StoreView()
-        var known = next.unlisted + listed.filter { $0.state != .founding }.map(\.node)
-        var learners: [NodeID] = []
+        var learners = next.learners
         switch change {
         case nil: next = adjusted(listed, minimum: next.minimum)
         case .replicas(let request):
@@ -41,18 +40,15 @@ struct ReplicaPlan {
         case .recovery(_, let lost):
             next = recovered(without: lost)
             floor = StoreView.Floor()
-            known = []
+            learners = []
         }
         precondition(
             change?.isRecovery == true || view.store.map { floor >= $0.floor } != false,
             "only a recovery lowers the floor")
         next.floor = floor
-        for node in (floor == view.store?.floor ? known : []) + learners {
-            next.unlisted.removeAll { $0 == node }
-            if !next.replicas.contains(where: { $0.node == node }) { next.unlisted.append(node) }
-        }
-        next.unlisted = next.unlisted.suffix(StoreView.unlistedMax)
-        let disks = next.replicas.map(\.node) + members.filter(\.metadata.hasStoreDisk).map(\.id)
+        let nodes = next.replicas.map(\.node)
+        next.learners = learners.filter { !nodes.contains($0) }
+        let disks = nodes + members.filter(\.metadata.hasStoreDisk).map(\.id)
         next.hasHadTwoDisks = view.store?.hasHadTwoDisks == true || Set(disks).count > 1
         return next
     }

@@ -21,9 +21,8 @@ struct VoterSelection {
         let lacksVoter = view.voters.members.contains(where: isMissing)
         // Until a missing voter is back or gone, the quorum may need each of the others.
         if lacksVoter, !removed.isEmpty, !removed.contains(where: isGone) { return nil }
-        let added =
-            lacksVoter
-            ? nil : target.first { !view.voters.contains($0) && !view.voters.contains($0.node) }
+        let newcomers = lacksVoter ? [] : target.filter { !view.voters.contains($0.node) }
+        let added = newcomers.first { !evidence.isDiskLate($0.node) } ?? newcomers.first
         let stop = PlannedStop(evidence: evidence)
         if let next = stop.step(from: view.voters, towards: target, adding: added, isGone: isGone) {
             return next
@@ -177,15 +176,24 @@ struct VoterSelection {
     }
 
     /// Sorts the candidates for `size` votes: nodes with long-lived modes, then current voters,
-    /// then the lowest id. In a regional view, an even spread over regions and zones comes first.
+    /// then disks that answer, then the lowest id. A late disk causes no change of the voters, but
+    /// its vote goes first when they become fewer.
+    ///
+    /// In a regional view, an even spread over regions and zones comes first.
     ///
     /// A single voter that can stay is replaced only if it is a server that a scaler launched. To
     /// replace it, the cluster would pass through a pair of voters without a casting vote.
     private func ranking(_ candidates: [VoterID], for size: Int, after view: View?) -> [VoterID] {
+        let isShrinking = size < view?.voters.members.count ?? 0
+        func standing(_ voter: VoterID) -> Int {
+            let isLate = evidence.isDiskLate(voter.node)
+            if view?.voters.contains(voter) == true, !isLate || !isShrinking { return 0 }
+            return isLate ? 2 : 1
+        }
         let ranked = candidates.map { voter in
             (
                 size == 1 ? (evidence.isLaunched(voter.node) ? 1 : 0) : rank(voter.node),
-                view?.voters.contains(voter) ?? false ? 0 : 1, voter
+                standing(voter), voter
             )
         }
         let sorted = ranked.sorted { $0 < $1 }.map(\.2)

@@ -83,6 +83,21 @@ struct Recovery: Sendable {
         return lost.isSuperset(of: missing) ? nil : .unconfirmed(missing: missing)
     }
 
+    /// Checks the order at a node that has lost its view. A member that has one would send it.
+    func refusal(
+        toFoundWithout lost: Set<NodeID>, as node: ViewMachine.Configuration, evidence: Evidence,
+        now: Instant
+    ) -> RecoveryRefusal? {
+        guard !node.formerMembers.isEmpty else { return .noCluster }
+        let alive = evidence.present.filter { $0.metadata.lineage != 0 }.map(\.id)
+        guard alive.isEmpty else { return .alive(alive) }
+        guard lost.isSuperset(of: node.formerMembers) else {
+            return .unconfirmed(missing: node.formerMembers.sorted())
+        }
+        let earliest = stalledSince.advanced(by: node.timing.recoveryWait)
+        return now < earliest ? .tooEarly(now.duration(to: earliest)) : nil
+    }
+
     /// Records a survivor's answer. Returns the refusal if the answer ends the recovery.
     mutating func recordAnswer(
         to lineage: UInt64, agrees: Bool, from source: NodeID, now: Instant

@@ -11,7 +11,7 @@ public struct ReplicaRequest: Equatable, Sendable {
     public var minimum: Int
     /// Raises `StoreView.floor`.
     public var floor = StoreView.Floor()
-    /// The unlisted disks that the primary wants to copy to. See `StoreView.unlisted`.
+    /// See `StoreView.learners`.
     public var learners: [NodeID] = []
     /// Whether the store has all that the nodes had in their files (`StorePhase.importing`).
     public var endsImport = false
@@ -24,6 +24,7 @@ public struct ReplicaRequest: Equatable, Sendable {
 
     /// An empty list would let the voters found a second store.
     var isWellFormed: Bool {
-        !replicas.isEmpty && StoreView(replicas: replicas, minimum: minimum).isWellFormed
+        !replicas.isEmpty && Set(learners).count == learners.count
+            && StoreView(replicas: replicas, minimum: minimum).isWellFormed
     }
 }

@@ -1,15 +1,15 @@
 internal import Core
 
 extension StoreView {
-    /// The formats of views with a store. The second adds `unlisted`, and the third also `fenced`.
+    /// The formats of views with a store. The second adds `learners`, and the third also `fenced`.
     static let formats: ClosedRange<UInt8> = 4...fencedFormat
-    private static let unlistedFormat: UInt8 = 5
+    private static let learnersFormat: UInt8 = 5
     private static let fencedFormat: UInt8 = 6
 
     /// The oldest format that can express this store.
     var format: UInt8 {
         guard fenced.isEmpty else { return Self.fencedFormat }
-        return unlisted.isEmpty ? Self.formats.lowerBound : Self.unlistedFormat
+        return learners.isEmpty ? Self.formats.lowerBound : Self.learnersFormat
     }
 
     func encode(into writer: inout WireWriter) {
@@ -23,7 +23,7 @@ extension StoreView {
         writer.count(serverChanges.count)
         for number in serverChanges { writer.varint(number) }
         writer.nodes(stopping)
-        if format >= Self.unlistedFormat { writer.nodes(unlisted) }
+        if format >= Self.learnersFormat { writer.nodes(learners) }
         if format >= Self.fencedFormat { writer.nodes(fenced) }
     }
 
@@ -40,7 +40,7 @@ extension StoreView {
             serverChanges.append(try reader.varint())
         }
         stopping = try reader.nodes(max: GossipLimits.serversMax)
-        if format >= Self.unlistedFormat { unlisted = try reader.nodes(max: Self.unlistedMax) }
+        if format >= Self.learnersFormat { learners = try reader.nodes(max: Self.learnersMax) }
         if format >= Self.fencedFormat { fenced = try reader.nodes(max: Self.fencedMax) }
         guard isWellFormed, format == self.format else { throw .badValue }
     }

@@ -57,8 +57,8 @@ public struct StoreView: Equatable, Sendable {
 
     /// Replicas in a view: after the loss of one, a commit still reaches two disks.
     public static let replicasMax = 3
-    /// All replicas and their successors. A request of the primary usually raises the floor, and empties the list.
-    static let unlistedMax = 4 * replicasMax
+    /// Release 0.4.0 also counts removed replicas among them.
+    static let learnersMax = 4 * replicasMax
     /// Departed servers in a view: all servers of the largest cluster, in 8 KB.
     static let departedMax = GossipLimits.serversMax
     /// Entries of `serverChanges`: a server that skips views needs only the latest ones.
@@ -76,10 +76,9 @@ public struct StoreView: Equatable, Sendable {
     public var departed: [Departed]
     /// A disk whose last batch is an earlier one does not have this store, or not all of it.
     public var floor = Floor()
-    /// The other disks that may have later batches than the floor, oldest first: the replicas that were removed
-    /// since it last rose (as in Kafka's KIP-966), and those that catch up. The primary copies to no other disk,
-    /// because gossip forgets absent nodes at a restart.
-    public var unlisted: [NodeID] = []
+    /// The unlisted disks that a primary of release 0.4.0 has asked for. It copies to no others. Later
+    /// releases only pass them on.
+    public var learners: [NodeID] = []
     /// Whether the cluster has had a second disk. Gossip forgets the absent ones at a restart, so the
     /// primary copies nothing to an unlisted disk before a view has recorded this.
     public var hasHadTwoDisks: Bool
@@ -105,7 +104,7 @@ public struct StoreView: Equatable, Sendable {
     var isWellFormed: Bool {
         replicas.count <= Self.replicasMax && Set(replicas.map(\.node)).count == replicas.count
             && (1...Self.minimumMax).contains(minimum)
-            && unlisted.count <= Self.unlistedMax && Set(unlisted).count == unlisted.count
+            && learners.count <= Self.learnersMax && Set(learners).count == learners.count
             && departed.count <= Self.departedMax && Set(departed).count == departed.count
             && serverChanges.count <= Self.serverChangesMax
             && zip(serverChanges, serverChanges.dropFirst()).allSatisfy(<)

@@ -59,6 +59,7 @@ public struct Metadata: Equatable, Sendable {
     /// Over how many views the server wants planned changes to be spread (`WeightRamp`). With 0 its own
     /// weight changes at once, whatever other servers want.
     public var rampSteps: UInt8 = 0
+    public var diskPace = DiskPace.quick
 
     /// The released format has these two flags in the byte of the modes.
     private static let deliversResultsBit: UInt8 = 0x80
@@ -122,7 +123,9 @@ public struct Metadata: Equatable, Sendable {
             body.fixed(adminPort)
             body.fixed(lineage)
             // The fields that release 0.3.0 lacks are left out if they add nothing.
-            var lastBytes = [wantsDowngrade ? 1 : 0, scalerRank?.rawValue ?? 0, rampSteps]
+            var lastBytes = [
+                wantsDowngrade ? 1 : 0, scalerRank?.rawValue ?? 0, rampSteps, diskPace.rawValue,
+            ]
             while lastBytes.last == 0 { lastBytes.removeLast() }
             let hasMore =
                 !lastBytes.isEmpty || !machine.isEmpty
@@ -170,5 +173,6 @@ public struct Metadata: Equatable, Sendable {
         if body.remaining > 0 { wantsDowngrade = try body.byte() == 1 }
         if body.remaining > 0 { scalerRank = ScalerRank(rawValue: try body.byte()) }
         if body.remaining > 0 { rampSteps = try body.byte() }
+        if body.remaining > 0 { diskPace = DiskPace(rawValue: try body.byte()) ?? .quick }
     }
 }

@@ -112,6 +112,8 @@ final class AddressDiscovery {
         }
         guard hasNewNames || peers != knownPeers else { return }
         knownPeers = peers
-        driver.store.save(peers: peers, names: Array(driver.names.byID.values))
+        // Stored names without a view prove that the node has lost one. Founders meet before their first.
+        let hasBeenMember = driver.views.view != nil || !driver.views.formerMembers.isEmpty
+        driver.store.save(peers: peers, names: hasBeenMember ? Array(driver.names.byID.values) : [])
     }
 }

@@ -1,7 +1,6 @@
 internal import Core
 internal import Glibc
 internal import NIOCore
-internal import NIOPosix
 
 /// Finds out why a node can't join through its seeds. The results are only shown to operators and
 /// do not change the node's behaviour.
@@ -103,7 +102,9 @@ final class SeedInquiry {
         guard driver.options.keyFile != nil || address.isLoopback else {
             return driver.eventLoop.assumeIsolated().execute { report(.needsKey) }
         }
-        request(inquiryPacket(driver: driver), to: address, driver: driver) { result in
+        let packet = NodeProbe.packet(
+            cluster: driver.options.cluster, key: driver.swim.keyring.primary)
+        request(packet, to: address, driver: driver) { result in
             let outcome = self.outcome(of: result, at: address, driver: driver)
             guard outcome == .refuses, !driver.isClosed else { return report(outcome) }
             // A seed that can't read this version of packets still answers a notice.
@@ -119,50 +120,12 @@ final class SeedInquiry {
         _ packet: [UInt8], to address: Address, driver: GossipDriver,
         _ report: @escaping (Result<[UInt8], any Error>) -> Void
     ) {
-        let answer = driver.eventLoop.makePromise(of: [UInt8].self)
         let limit = driver.options.timeScale.amount(SeedInquiry.answerMax)
-        let timer = driver.eventLoop.assumeIsolated().scheduleTask(in: limit) {
-            answer.fail(ChannelError.connectTimeout(limit))
-        }
-        answer.futureResult.assumeIsolated().whenComplete { result in
-            timer.cancel()
-            report(result)
-        }
-        guard driver.transport.sockets.reaches(address), let target = address.socketAddress else {
-            return answer.fail(ChannelError.connectTimeout(limit))
-        }
-        let meter = driver.transport.sockets.meter
-        ClientBootstrap(group: driver.eventLoop)
-            .connectTimeout(limit)
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandlers([
-                        meter, RequestHandler(packet) { answer.completeWith($0) },
-                    ])
-                }
-            }
-            .connect(to: target).assumeIsolated().whenComplete { result in
-                switch result {
-                case .failure(let error): answer.fail(error)
-                case .success(let channel):
-                    answer.futureResult.whenComplete { _ in channel.close(promise: nil) }
-                }
-            }
-    }
-
-    /// The packet has a random sender id, so that it changes nothing at the receiver.
-    private func inquiryPacket(driver: GossipDriver) -> [UInt8] {
-        var writer = WireWriter()
-        Message.ping(token: driver.generator.next(), target: nil, hash: 0, introduces: false)
-            .encode(into: &writer)
-        let key = driver.swim.keyring.primary
-        let header = PacketHeader(
-            keyID: key.id, sender: NodeID(rawValue: driver.generator.next()), instance: 1,
-            sequence: 1)
-        var packet: [UInt8] = []
-        var seal = Seal(cluster: driver.options.cluster)
-        seal.seal(writer.bytes, header: header, key: key, using: &driver.generator, into: &packet)
-        return packet
+        let sockets = driver.transport.sockets
+        NodeProbe.send(
+            packet, to: sockets.reaches(address) ? address.socketAddress : nil,
+            on: driver.eventLoop, limit: limit, meter: sockets.meter
+        ).assumeIsolated().whenComplete(report)
     }
 
     private func outcome(
@@ -175,7 +138,7 @@ final class SeedInquiry {
             return address == driver.swim.own.address ? .hasOurAddress : .answersByStreamOnly
         case .failure(let error as IOError) where error.errnoCode == ECONNREFUSED:
             return address.isLoopback ? .nothingListens : .nothingListensOnNetwork
-        case .failure(let error) where error is RequestHandler.NoAnswer || isReset(error):
+        case .failure(let error) where NodeProbe.isRefusal(error):
             // The seed may have sent packets to this node too, if it lists this node as a seed or
             // member. Those show which key it uses.
             guard let foreign = driver.swim.opener.foreign, foreign.address == address else {
@@ -186,9 +149,5 @@ final class SeedInquiry {
         case .failure:
             return .silent
         }
-    }
-
-    private func isReset(_ error: any Error) -> Bool {
-        (error as? IOError)?.errnoCode == ECONNRESET
     }
 }

@@ -3,8 +3,7 @@ package import Core
 /// A planned departure. The node first waits until the view no longer needs it, then announces that
 /// it leaves.
 package struct Departure: Sendable {
-    /// When the node leaves even if the view still needs it.
-    package let deadline: Instant
+    private let end: Instant
 
     /// A member that failed more recently than this may return soon, because only a link or a
     /// packet was lost.
@@ -16,14 +15,21 @@ package struct Departure: Sendable {
 
     package init(drainTime: Duration, views: ViewMachine, now: Instant) {
         let diskTime = min(views.writes.writeTime * Self.writesMax, Self.diskTimeMax)
-        deadline = now.advanced(by: drainTime + diskTime)
+        end = now.advanced(by: drainTime + diskTime)
+    }
+
+    /// When the node leaves even if the view still needs it. The voters take longer if they have to find
+    /// their way around a disk that hangs.
+    package func deadline(by views: ViewMachine) -> Instant {
+        let hasHungDisk = views.evidence.present.contains { $0.metadata.diskPace == .hung }
+        return end.advanced(by: hasHungDisk ? Self.returnTime : .zero)
     }
 
     /// The node may leave once one of these is true: the view has other voters and they have it on
     /// disk, no other node could become a voter, the whole cluster stops and its votes are on
     /// disks, or the deadline is reached.
     package func isDue(swim: SWIM, views: ViewMachine, now: Instant) -> Bool {
-        guard now < deadline else { return true }
+        guard now < deadline(by: views) else { return true }
         if let isNeeded = views.isNeededForStop(now: now) { return !isNeeded }
         let candidates = swim.table.entries.dropFirst().filter {
             $0.member.metadata.disk != 0 && $0.member.metadata.state != .draining

@@ -82,6 +82,7 @@ final class GossipDriver {
             id: NodeID(name: configuration.name), founders: start.options.foundersCount)
         viewConfiguration.hasSeeds = !start.options.seeds.isEmpty
         viewConfiguration.isLaunched = start.options.isLaunched
+        viewConfiguration.formerMembers = start.formerMembers
         viewConfiguration.timing = start.options.viewTiming
         views = ViewMachine(viewConfiguration, stored: start.promises, now: now)
         configuration.metadata.disk = views.offeredDisk
@@ -185,7 +186,7 @@ final class GossipDriver {
     private func scheduleTimer(_ now: Instant) {
         guard !isClosed else { return }
         var next = min(swim.nextDeadline, views.nextDeadline)
-        if let departure, !swim.isLeaving { next = min(next, departure.deadline) }
+        if let departure, !swim.isLeaving { next = min(next, departure.deadline(by: views)) }
         next = max(next, now.advanced(by: .microseconds(500)))
         if let timer, timer.at <= next { return }
         timer?.scheduled.cancel()
@@ -428,6 +429,9 @@ final class GossipDriver {
             publisher.isChanged = true
             publisher.events.append(.installed(view))
             swim.viewInstalled(view, now: now)
+            if publisher.snapshot.view == nil {
+                discovery.savePeers(hasNewNames: true, driver: self)
+            }
             let servers = view.servers.count { $0.state == .serving }
             var metadata: Logger.Metadata = [
                 "number": "\(view.number)", "servers": "\(view.servers.count)",
@@ -467,16 +471,19 @@ final class GossipDriver {
                 "no more a voter",
                 metadata: ["reason": "promises can't be written to the state directory"])
             // The other voters see from the missing disk id that they need another voter.
-            offerVote(disk: 0, now: now)
+            announce(\.disk, 0, now: now)
         case .offer(let disk):
             log.debug("vote", metadata: ["offered": "\(disk != 0)"])
-            offerVote(disk: disk, now: now)
+            announce(\.disk, disk, now: now)
+        case .diskPace(let pace): announce(\.diskPace, pace, now: now)
         }
     }
 
-    private func offerVote(disk: UInt64, now: Instant) {
+    private func announce<Value>(
+        _ field: WritableKeyPath<Metadata, Value>, _ value: Value, now: Instant
+    ) {
         var metadata = swim.own.metadata
-        metadata.disk = disk
+        metadata[keyPath: field] = value
         swim.update(metadata, now: now)
     }
 

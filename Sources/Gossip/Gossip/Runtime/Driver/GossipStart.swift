@@ -16,6 +16,8 @@ struct GossipStart: Sendable {
     let promises: Promises
     let peers: [Address]
     let names: [String]
+    /// See `ViewMachine.Configuration.formerMembers`.
+    let formerMembers: Set<NodeID>
     let state: StateDirectory?
     let sockets: Sockets
     /// Whether the key file is read-only, like a mounted secret in Kubernetes.
@@ -49,6 +51,10 @@ struct GossipStart: Sendable {
         let disk = VoterID.newDisk(
             isVolatile: state == nil || options.isLaunched, using: &generator)
         let promises = contents.promises ?? Promises(disk: disk)
+        let others = contents.names.filter { $0 != options.name && !LaunchedServer.isName($0) }
+        formerMembers = promises.view == nil ? Set(others.map(NodeID.init(name:))) : []
+        // Their cluster may still run, and a second one would give its matches second results.
+        if !formerMembers.isEmpty { options.founders = 0 }
         let instance = max(GossipStart.wallMicroseconds, contents.instance + 1)
         do throws(SystemError) {
             try state?.save(instance: instance)

@@ -31,7 +31,7 @@ extension GossipDriver {
     /// Returns whether one of the names is new.
     func remember(_ new: [String]) -> Bool {
         let isNew = names.insert(new) {
-            Set(swim.table.entries.map(\.member.id)).union(views.view?.namedNodes ?? [])
+            Set(swim.table.entries.map(\.member.id)).union(views.view?.nodes ?? [])
         }
         if isNew { publisher.isChanged = true }
         return isNew
@@ -39,7 +39,7 @@ extension GossipDriver {
 
     /// Sends the names of the view's absent nodes, which gossip does not spread.
     func sendMissingNames(to targets: [NodeID], now: Instant) {
-        let missing = (views.view?.namedNodes ?? []).sorted().compactMap { id in
+        let missing = (views.view?.nodes ?? []).sorted().compactMap { id in
             swim.table[id]?.member.status.isPresent == true ? nil : names.byID[id]
         }
         guard !missing.isEmpty else { return }

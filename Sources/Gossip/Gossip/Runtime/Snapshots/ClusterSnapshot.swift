@@ -31,6 +31,8 @@ public struct ClusterSnapshot: Sendable, Equatable {
     public var isUnreached = false
     /// Nil if this node's disk is fast enough.
     public var slowDisk: SlowDisk?
+    /// See `ViewMachine.Configuration.formerMembers`. It is empty once this node has a view.
+    public var formerMembers: Set<NodeID> = []
     /// The names of present and former members, also from before a restart.
     var names: [NodeID: String] = [:]
 
@@ -113,6 +115,10 @@ public struct ClusterSnapshot: Sendable, Equatable {
     /// - Parameter founders: how many nodes found the cluster together; 0 if this node only joins.
     public func noClusterReason(founders: Int) -> String? {
         guard view == nil else { return nil }
+        guard formerMembers.isEmpty else {
+            return "this node has lost its file promises, and waits for its former cluster"
+                + (seedProblems.map { ": \($0)" } ?? "")
+        }
         let count = present.count
         if count < founders {
             return "\(count) of the \(founders) founding nodes are present: "

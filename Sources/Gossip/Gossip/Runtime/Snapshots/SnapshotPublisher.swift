@@ -50,7 +50,8 @@ final class SnapshotPublisher {
             isKeyFileStale: driver.swim.isKeyFileStale, nameTakenBy: driver.nameTaken?.by,
             versionConflicts: driver.versions.conflicts,
             seedFindings: driver.inquiry.findings, isUnreached: driver.inquiry.isUnreached,
-            slowDisk: driver.diskWatch?.finding, names: driver.names.byID)
+            slowDisk: driver.diskWatch?.finding, formerMembers: driver.views.formerMembers,
+            names: driver.names.byID)
     }
 }
 

@@ -16,8 +16,10 @@ final class VersionWatch {
     // MARK: Gossip
 
     func ownNotice(key: Key, driver: GossipDriver) -> [UInt8] {
-        VersionNotice(node: driver.options.name, release: driver.options.metadata.version)
-            .sealed(cluster: driver.options.cluster, key: key, using: &driver.generator)
+        VersionNotice(
+            node: driver.options.name, release: driver.options.metadata.version,
+            isWithoutCluster: driver.views.view == nil
+        ).sealed(cluster: driver.options.cluster, key: key, using: &driver.generator)
     }
 
     /// Records the conflict that a notice shows. Returns nil unless it is a notice of this cluster.

@@ -17,7 +17,6 @@ package struct AlarmDefinition: Sendable {
 
     /// The rule for all alarms that have none of their own.
     package static let generalAlert = "HokmdAlarm"
-    package static let recoveryAdvice = "If they are gone for good, run `hokmd recover`."
 
     private init(
         _ kind: AlarmKind, _ severity: Alarm.Severity, after raisedAfter: Duration = .zero,
@@ -62,11 +61,13 @@ package struct AlarmDefinition: Sendable {
             todoInManual: "Check `join`, `bootstrap-expect`, `cluster` and the key."),
         .init(
             .noQuorum, .critical, alert: "HokmdNoQuorum",
-            means: "Too few voters are reachable, so no server can join, leave or be replaced.",
-            todo: "Bring the missing voters back. " + recoveryAdvice,
+            means: """
+                Too few voters are reachable and have working disks, so no server can \
+                join, leave or be replaced.
+                """,
+            todo: "Bring the missing voters back.",
             todoInManual: """
-                [Bring the missing voters back](troubleshooting.md#there-is-no-quorum), \
-                or run `hokmd recover` if they are gone for good.
+                [Do what the alarm says](troubleshooting.md#there-is-no-quorum).
                 """),
         .init(
             .noServers, .critical,
@@ -220,8 +221,21 @@ package struct AlarmDefinition: Sendable {
                 Writes to the `state-dir` or to PostgreSQL take so long that they delay \
                 failovers or games. The alarm names the place and the time.
                 """,
-            todo: "Move the state-dir to a faster disk, or take other load off this one.",
-            todoInManual: "Move the `state-dir` to a faster disk, or take other load off this one."),
+            todo: """
+                Take other load off this disk, or stop the node, move its state-dir to a \
+                faster one, and create the empty file rooms.moved in it.
+                """,
+            todoInManual: """
+                Take other load off this disk, or [move the \
+                `state-dir`](operating.md#move-a-node) to a faster one.
+                """),
+        .init(
+            .diskLow, .warning,
+            means: """
+                The disk of the `state-dir` has less free space than one and a half times \
+                the cluster's `store.db`. A refill or a repair needs room for a second file.
+                """,
+            todo: "Free space on that disk, or enlarge it."),
         .init(
             .storeNotWritable, .critical,
             means: """
@@ -245,13 +259,11 @@ package struct AlarmDefinition: Sendable {
         .init(
             .roomsNotStored, .warning, after: .seconds(10),
             means: """
-                For 10 s, the store has not taken this server's rooms, because replicas \
-                are unreachable, or have slow or failing disks.
+                For 10 s, the store has not taken this server's rooms.
                 """,
-            todo: "Bring a node with a working state-dir back within reach.",
+            todo: "Check the links between this server and the store's replicas.",
             todoInManual: """
-                [Repair the replicas](troubleshooting.md#the-store-waits) that the alarm \
-                names.
+                [Do what the alarm says](troubleshooting.md#the-store-waits).
                 """),
         // A restart causes it for a few seconds.
         .init(
@@ -344,10 +356,9 @@ package struct AlarmDefinition: Sendable {
         .init(
             .resultsWaiting, .critical, after: .seconds(10),
             means: "For 10 s, the store could not commit, or players have waited for it.",
-            todo: "Bring the nodes with a state-dir back, or repair their disks.",
+            todo: "Check the links between this server and the store's replicas.",
             todoInManual: """
-                [Bring the replicas back](troubleshooting.md#the-store-waits), or repair \
-                their disks.
+                [Do what the alarm says](troubleshooting.md#the-store-waits).
                 """),
         .init(
             .resultsTooLarge, .warning,

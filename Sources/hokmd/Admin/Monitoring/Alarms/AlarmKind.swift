@@ -31,6 +31,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case keyFileNotWritten = "key_file_not_written"
     case unlinked
     case diskSlow = "disk_slow"
+    case diskLow = "disk_low"
     case storeNotWritable = "store_not_writable"
     case storeDiscarded = "store_discarded"
     case roomsNotStored = "rooms_not_stored"

@@ -16,11 +16,15 @@ package struct ClusterCauses {
     let hasStore: Bool
     /// Whether this node has seen a balancer, which gossip may have forgotten since.
     let hadBalancer: Bool
+    /// Why the cluster can't choose views or commit.
+    let diagnosis: AlarmCause?
 
     package init(
         snapshot: ClusterSnapshot, load: ClusterLoad, scaler: ScalerPresence, founders: Int,
-        replaced: Set<NodeID> = [], hasStore: Bool = false, hadBalancer: Bool = false
+        replaced: Set<NodeID> = [], hasStore: Bool = false, hadBalancer: Bool = false,
+        diagnosis: AlarmCause? = nil
     ) {
+        self.diagnosis = diagnosis
         self.snapshot = snapshot
         self.load = load
         self.scaler = scaler
@@ -53,10 +57,10 @@ package struct ClusterCauses {
                 .init(
                     snapshot.nameTakenBy == nil ? .refused : .nameTaken,
                     "This node is not in the cluster: \(reason)."))
+        } else if let diagnosis {
+            causes.append(diagnosis)
         } else if let reason = snapshot.noClusterReason(founders: founders) {
             causes.append(.init(.noCluster, "There is no cluster yet: \(reason)."))
-        } else if !snapshot.seesMajority {
-            causes.append(noQuorum)
         }
         if snapshot.view != nil, !snapshot.hasServers, snapshot.refusal == nil {
             let todo = snapshot.seesMajority ? nil : "Bring back those that are gone."
@@ -69,32 +73,6 @@ package struct ClusterCauses {
         }
         if let lack = scaler.lack { causes.append(lack) }
         return causes
-    }
-
-    private var noQuorum: AlarmCause {
-        let voters = snapshot.view?.voters.members ?? []
-        // A node that is back with another disk is another voter.
-        let missing = voters.filter { voter in
-            guard let member = snapshot[voter.node], member.status.isPresent else { return true }
-            return member.metadata.disk != voter.disk
-        }
-        let summary =
-            "Too few voters are reachable"
-            + (missing.isEmpty
-                ? "" : " (\(missing.count) of \(voters.count) are missing: \(names(missing)))")
-            + ", so no server is added or replaced."
-        guard !missing.isEmpty else { return .advising(.noQuorum, summary) }
-        // This many are enough whichever voter counts twice.
-        let needed = max(1, voters.count / 2 + 1 - (voters.count - missing.count))
-        // A restart does not bring back a voter without a state directory.
-        let durable = missing.filter { !$0.isVolatile }
-        let wanted = durable.count >= needed ? durable : missing
-        let todo = "Bring back \(needed < wanted.count ? "\(needed) of " : "")\(names(wanted))."
-        return .advising(.noQuorum, summary, todo: "\(todo) \(AlarmDefinition.recoveryAdvice)")
-    }
-
-    private func names(_ voters: [VoterID]) -> String {
-        voters.map { snapshot.name(of: $0.node) }.sorted().joined(separator: ", ")
     }
 
     private var disks: [AlarmCause] {

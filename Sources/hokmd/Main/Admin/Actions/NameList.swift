@@ -25,7 +25,8 @@ struct NameList {
     func ids(in snapshot: ClusterSnapshot, or others: Set<NodeID> = []) throws(AdminRefusal)
         -> [NodeID]
     {
-        let known = others.union(snapshot.members.map(\.id)).union(snapshot.view?.namedNodes ?? [])
+        let known = others.union(snapshot.members.map(\.id)).union(snapshot.view?.nodes ?? [])
+            .union(snapshot.formerMembers)
         return try names.map { name throws(AdminRefusal) in
             let named = NodeID(name: name)
             guard let id = known.first(where: { $0 == named || $0.description == name }) else {

@@ -6,6 +6,7 @@ import NIOCore
 import Policy
 import Rooms
 import Scaler
+import StoreRuntime
 import Synchronization
 import YAML
 
@@ -40,8 +41,8 @@ final class OperatorActions: Sendable {
         case .drain(let name): return try drain(name ?? queries.name)
         case .forget(let name): return try forget(name)
         case .recover(let lost):
-            return try await RecoverAction(gossip: gossip, reports: reports).perform(
-                lost: lost)
+            let action = RecoverAction(gossip: gossip, reports: reports, meter: game.store?.meter)
+            return try await action.perform(lost: lost)
         case .recoverDatabase: return try await orderStore(NodeQuery(.recoverDatabase))
         case .downgrade:
             return

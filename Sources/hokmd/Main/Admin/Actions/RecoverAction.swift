@@ -2,11 +2,14 @@ import Admin
 import Core
 import Gossip
 import Link
+import StoreRuntime
 
 /// Carries out `hokmd recover`, and explains a refusal to the operator.
 struct RecoverAction {
     let gossip: GossipService
     let reports: ReportStore
+    /// Nil without a state directory.
+    let meter: StoreMeter?
 
     func perform(lost: [String]) async throws(AdminRefusal) -> String {
         let ids = try NameList(lost).ids(in: gossip.snapshot)
@@ -31,19 +34,14 @@ struct RecoverAction {
     private func reason(_ refusal: RecoveryRefusal) -> String {
         switch refusal {
         case .noCluster: "this node is not in a cluster yet"
-        case .hasMajority where !gossip.snapshot.absentReplicas.isEmpty:
-            "the store waits for replicas. Bring them back, or add a node with a state-dir. If all "
-                + "disks with its data are gone for good, run: hokmd recover --lost "
-                + names(gossip.snapshot.absentReplicas)
-        case .hasMajority: "a majority of the voters is reachable: the cluster needs no recovery"
+        case .hasMajority, .unconfirmed:
+            Advice(gossip.snapshot, reports, meter: meter).map { "nothing was changed. \($0.text)" }
+                ?? "a majority of the voters is reachable: the cluster needs no recovery"
         case .cannotVote:
             "this node drains, cannot write to its state-dir, or was launched by a scaler: "
                 + "run the command at another one"
         case .tooEarly(let left):
             "the missing voters may still return: try again in \(left.components.seconds + 1) s"
-        case .unconfirmed(let missing):
-            "the missing \(gossip.snapshot.replicas.contains(where: missing.contains) ? "nodes" : "voters") may still run behind a cut network. Make sure that they are off "
-                + "for good, then run: hokmd recover --lost \(names(missing))"
         case .alive(let ids): "still reachable, so not lost: \(names(ids))"
         case .busy: "another recovery has just been tried: try again in a few seconds"
         case .opposed(let id):

@@ -110,7 +110,7 @@ struct StatusReport: Codable {
     var uptimeSeconds: Int
     var ready: Bool
     var unreadyReason: String?
-    /// Whether this node sees a majority of the voters.
+    /// Whether this node sees a majority of the voters whose disks do not hang.
     var quorum: Bool
     var view: View?
     var nodes: [NodeSummary]
@@ -152,6 +152,8 @@ struct StatusReport: Codable {
     var migration: ImportReport?
     /// Nil until a balancer has reported.
     var balancers: BalancerDemand?
+    /// Nil unless `hokmd backup` has saved this node.
+    var backupAgeSeconds: Int?
 
     /// Sets the dashboard's headline numbers.
     mutating func addOverview(_ reading: ClusterReading, seats: Int, today: ActivityCounts) {

@@ -67,18 +67,23 @@ final class AlarmWatch: Sendable {
         self.siteEvents = siteEvents
     }
 
+    /// Nil while the cluster chooses views and commits.
+    var advice: Advice? { Advice(gossip.snapshot, reports, meter: game.store?.meter) }
+
     /// Updates the alarms.
     ///
     /// - Parameter totals: the metrics of this node's rooms; nil if it runs none.
     func update(_ totals: RoomsTotals?) -> Alarms {
         let snapshot = gossip.snapshot
         let now = SystemClock.nanoseconds
-        let store = StoreCauses(
-            snapshot: snapshot, status: game.store?.status,
-            hasDatabase: game.store?.meter.database != nil)
-        let cluster = causesOfCluster(snapshot, store, now: now)
-        let own = causesOfNode(snapshot, store, totals)
-        let others = causesElsewhere(snapshot)
+        let advice = advice
+        func advised(_ causes: [AlarmCause]) -> [AlarmCause] {
+            causes.map { advice?.applied(to: $0) ?? $0 }
+        }
+        let reading = ClusterReading(snapshot, reports)
+        let cluster = advised(causesOfCluster(snapshot, reading, advice, now: now))
+        let own = advised(causesOfNode(snapshot, reading, totals))
+        let others = advised(causesElsewhere(snapshot))
         let isSender = isSender(in: snapshot)
         let alarms = trackers.withLock { trackers in
             let uptime = history.uptime
@@ -102,10 +107,9 @@ final class AlarmWatch: Sendable {
         return alarms
     }
 
-    private func causesOfCluster(_ snapshot: ClusterSnapshot, _ store: StoreCauses, now: Int64)
-        -> [AlarmCause]
-    {
-        let reading = ClusterReading(snapshot, reports)
+    private func causesOfCluster(
+        _ snapshot: ClusterSnapshot, _ reading: ClusterReading, _ advice: Advice?, now: Int64
+    ) -> [AlarmCause] {
         if snapshot.members.contains(where: { $0.modes.contains(.balancer) }) {
             hadBalancer.store(true, ordering: .relaxed)
         }
@@ -114,7 +118,7 @@ final class AlarmWatch: Sendable {
             scaler: ScalerPresence(snapshot: snapshot, acting: actingScaler(in: snapshot)),
             founders: settings.bootstrapExpect, replaced: replacedServers(snapshot, reading),
             hasStore: reading.figures.contains { $0.store != nil },
-            hadBalancer: hadBalancer.load(ordering: .relaxed))
+            hadBalancer: hadBalancer.load(ordering: .relaxed), diagnosis: advice?.cause)
         let digests = reading.statuses.map { ($0.member.name, $0.status.figures?.settings ?? []) }
         let spread = ServerSpread(snapshot: snapshot) { id in
             reading.statuses.first { $0.member.id == id }?.status.figures?.machine
@@ -124,35 +128,35 @@ final class AlarmWatch: Sendable {
             resumes: activity.resumes, lastMinute: activity.lastMinute, slowest: reading.slowest,
             override: reading.scaling?.override, now: now / 1_000_000)
         let single = [
-            SharedSettings.disagreement(among: digests), spread.cause, store.ofCluster,
+            SharedSettings.disagreement(among: digests), spread.cause,
             game.importReport(in: snapshot)?.cause,
-            snapshot.hasWebhook && lacksSender(snapshot, store) ? ResultCauses.withoutSender : nil,
+            snapshot.hasWebhook && lacksSender(snapshot) ? ResultCauses.withoutSender : nil,
         ]
         return cluster.all + single.compactMap { $0 } + BrokenLinkCauses(snapshot).all + service.all
     }
 
     private func causesOfNode(
-        _ snapshot: ClusterSnapshot, _ store: StoreCauses, _ totals: RoomsTotals?
+        _ snapshot: ClusterSnapshot, _ reading: ClusterReading, _ totals: RoomsTotals?
     ) -> [AlarmCause] {
         let name = snapshot.own.name
         var causes = node.all(in: snapshot)
         if let broken = totals?.brokenRoomCause(on: name) { causes.append(broken) }
         var ofStore = game.store.map { DatabaseCauses(name: name, meter: $0.meter).all } ?? []
-        if let stalled = store.ofNode { ofStore.append(stalled) }
         let expectsStore = settings.rooms.durability != .off && snapshot.view?.awaitsImport != true
         ofStore +=
             StorageCauses(snapshot: snapshot, rooms: expectsStore ? totals?.storage : nil).all
         ofStore +=
             ResultCauses(
                 name: name, store: game.store?.meter.totals,
-                waitedFor: totals?.storage.resultsWaitedFor ?? .zero
+                waitedFor: totals?.storage.resultsWaitedFor ?? .zero,
+                copyBytes: reading.figures.compactMap(\.store?.bytes).max() ?? 0
             ).all
         // Gossip and the store may find the same fault of the disk.
         for cause in ofStore where !causes.contains(where: { $0.alarm.name == cause.alarm.name }) {
             causes.append(cause)
         }
         // Gossip tells the other nodes only of a webhook-url on a node with a disk.
-        if settings.site.webhookURL != nil, !snapshot.hasWebhook, lacksSender(snapshot, store) {
+        if settings.site.webhookURL != nil, !snapshot.hasWebhook, lacksSender(snapshot) {
             causes.append(ResultCauses.withoutSender)
         }
         let hasBrokenLink = BrokenLinkCauses(snapshot).reason(of: snapshot.own.id) != nil
@@ -168,8 +172,9 @@ final class AlarmWatch: Sendable {
     }
 
     /// Whether all replicas run, and none of them has a `webhook-url`.
-    private func lacksSender(_ snapshot: ClusterSnapshot, _ store: StoreCauses) -> Bool {
-        snapshot.view?.store != nil && senders(in: snapshot).isEmpty && store.ofCluster == nil
+    private func lacksSender(_ snapshot: ClusterSnapshot) -> Bool {
+        snapshot.view?.store != nil && senders(in: snapshot).isEmpty
+            && snapshot.absentReplicas.isEmpty
     }
 
     /// Whether this node reports the changes of alarms to the site.

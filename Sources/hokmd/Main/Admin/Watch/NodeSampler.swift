@@ -9,6 +9,7 @@ internal import Platform
 internal import Policy
 internal import Rooms
 internal import Scaler
+internal import StoreRuntime
 internal import Synchronization
 
 /// Measures this node's load once a second and publishes it for the scalers. Must be used on its
@@ -119,6 +120,7 @@ final class NodeSampler {
         figures.policy = needs.scaler?.status?.edition
         figures.settings = needs.digests.current
         figures.database = needs.game.store?.meter.database
+        figures.advice = needs.alarms.advice?.report
         figures.spectators = rooms?.spectators ?? 0
         figures.pausedPlayers = rooms?.pausedPlayers ?? 0
         figures.connectionsMax = listener == nil ? 0 : needs.connectionsMax

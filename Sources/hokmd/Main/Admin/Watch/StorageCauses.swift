@@ -30,20 +30,9 @@ struct StorageCauses {
     }
 
     private var notStored: AlarmCause? {
-        guard let rooms, rooms.replicas.isEmpty, snapshot.own.state != .draining else { return nil }
-        let disks = snapshot.members.filter {
-            $0.metadata.hasStoreDisk && !snapshot.isOfOtherCluster($0)
-        }
-        let unreached = disks.filter {
-            rooms.unlinkedReplicas.contains($0.id) || !$0.status.isPresent
-        }
-        let reasons = [
-            ("slow or failing disk", rooms.lateReplicas), ("out of reach", unreached.map(\.id)),
-        ].filter { !$1.isEmpty }.map { "\(names($1)): \($0)" }
-        guard !reasons.isEmpty else { return nil }
-        return cause(
-            .roomsNotStored,
-            "No disk stores the rooms of \(name) (\(reasons.joined(separator: "; "))).")
+        guard let rooms, rooms.isStalled, !rooms.replicas.isEmpty, snapshot.own.state != .draining
+        else { return nil }
+        return cause(.roomsNotStored, "No disk stores the rooms of \(name).")
     }
 
     private var notRestored: AlarmCause? {

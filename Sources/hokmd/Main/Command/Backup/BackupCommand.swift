@@ -4,8 +4,10 @@ internal import Core
 internal import Glibc
 internal import Gossip
 internal import JSON
+internal import Keys
 internal import Platform
 internal import PlayerProtocol
+internal import StoreRuntime
 internal import Text
 
 /// `hokmd backup`: writes all that a lost machine needs to one file, while its node runs.
@@ -16,10 +18,12 @@ struct BackupCommand: ParsableCommand {
         discussion: """
             The file has the configuration, the keys, the certificates, the audit log and the \
             history, so keep it secret. It has no running games. It replaces an earlier backup of \
-            the same name when it is complete.
+            the same name when it is complete. `hokmd verify` checks it.
             """)
 
-    @Argument(help: "The file to write.", completion: .file())
+    @Argument(
+        help: "The file to write, a folder for a dated file, or - for standard output.",
+        completion: .file())
     var file: String
 
     @Option(
@@ -32,12 +36,7 @@ struct BackupCommand: ParsableCommand {
     private static let attemptsMax = 5
 
     func run() throws {
-        let target =
-            OwnedFile.absolute(Folder.containing(file)) + "/"
-            + (file.split(separator: "/").last ?? "")
-        guard access(target, F_OK) != 0 || BackupFile.isBackup(target) else {
-            throw Failure(.failed, "\(file) exists, and is no backup; name another file")
-        }
+        let place = try BackupTarget.Place(file)
         let named = config ?? getenv("HOKMD_CONFIG").map { String(cString: $0) }
         let isService =
             PackageService.isInstalled && [nil, PackageService.configuration].contains(named)
@@ -49,9 +48,14 @@ struct BackupCommand: ParsableCommand {
 
         let client = AdminClient.owner(of: settings)
         let status: StatusReport = try client.get(.status).decoded()
-        let manifest = try manifest(status, client, settings, isService: isService)
-        var backup = try failing(as: .failed, about: file) { try BackupFile.Writer(target) }
-        defer { backup.close() }
+        let start = SystemClock.seconds
+        let manifest = try manifest(status, client, settings, isService: isService, at: start)
+        let target = try failing(as: .failed, about: file) {
+            try BackupTarget(place, for: manifest)
+        }
+        defer { target.close() }
+        var backup = BackupFile.Writer(target)
+        let summary: String
         do {
             try backup.write(.manifest, manifest.encodedJSON)
             var files = NodeFiles(settings, isService: isService)
@@ -59,14 +63,27 @@ struct BackupCommand: ParsableCommand {
             let hasStore = status.storage != nil || settings.storeFolder != nil
             let count = hasStore ? try writeRows(from: client, to: &backup) : 0
             let size = Quantities.bytes(try backup.finish())
-            print(
-                "wrote \(file): \(manifest.node) of \(manifest.cluster), \(count) orders and events, \(size)"
-            )
+            summary = "\(manifest.node) of \(manifest.cluster), \(count) orders and events, \(size)"
         } catch let error as SystemError { throw Failure(.failed, "\(file): \(error)") }
+        if let folder = manifest.stateFolder { record(start, in: folder) }
+        switch place {
+        case .stream: Failure.printError("wrote \(summary)")
+        case .file: print("wrote \(file): \(summary)")
+        case .folder: print("wrote \(target.path ?? file): \(summary)")
+        }
+    }
+
+    /// The backup is good even if the node's own disk is full.
+    private func record(_ time: Int64, in folder: String) {
+        do {
+            try OwnedFile(private: StoredState(folder: folder).backupPath)
+                .write(Array("\(time)".utf8))
+        } catch { Failure.printError("hokmd status will not show this backup: \(error.reason)") }
     }
 
     private func manifest(
-        _ status: StatusReport, _ client: AdminClient, _ settings: Settings, isService: Bool
+        _ status: StatusReport, _ client: AdminClient, _ settings: Settings, isService: Bool,
+        at seconds: Int64
     ) throws(Failure) -> BackupFile.Manifest {
         guard settings.config != nil || settings.stateDirectory != nil,
             status.ownName == settings.nodeName
@@ -76,15 +93,16 @@ struct BackupCommand: ParsableCommand {
                 "name the configuration of \(status.ownName), which runs at \(client.address.text), with --config"
             )
         }
-        let others = try client.get(.members).decoded(as: MembersReport.self).members.filter {
-            $0.node != status.ownName && !LaunchedServer.isName($0.node)
-        }
+        let members = try client.get(.members).decoded(as: MembersReport.self).members
+        let others = members.filter { $0.node != status.ownName && !LaunchedServer.isName($0.node) }
         return BackupFile.Manifest(
             release: status.version,
-            time: RFC3339.text(milliseconds: SystemClock.seconds * 1_000, omitsZeroFraction: true),
+            time: RFC3339.text(milliseconds: seconds * 1_000, omitsZeroFraction: true),
             cluster: status.cluster, node: status.ownName, members: others.compactMap(\.gossip),
             configuration: settings.config?.text, stateFolder: settings.stateDirectory?.text,
-            isService: isService)
+            isService: isService, address: members.first { $0.node == status.ownName }?.gossip,
+            keyFile: settings.keyFile?.text
+                ?? settings.stateDirectory.map { Keyring.developmentFile(in: $0.text) })
     }
 
     /// - Returns: the number of rows.

@@ -30,6 +30,8 @@ enum BackupFile {
         var configuration, stateFolder: String?
         /// Whether the node is the package's service.
         var isService: Bool
+        /// The node's own gossip address, and the file with its keys. Backups of release 0.4.0 lack both.
+        var address, keyFile: String?
     }
 
     /// A file, a folder or a symbolic link. Owners have names, since their numbers differ between machines.
@@ -46,50 +48,35 @@ enum BackupFile {
     private static let title = "hokmd backup "
     static let format = 1
 
+    /// The name that stands for standard output or input.
+    static let standardStream = "-"
+
+    /// It reads only a regular file, since a pipe would hang or lose these bytes.
     static func isBackup(_ path: String) -> Bool {
-        File.content(path, bytesMax: title.utf8.count) == title
+        var status = stat()
+        return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+            && File.content(path, bytesMax: title.utf8.count) == title
     }
 
-    /// Writes to a draft beside the file, and replaces the file only with a whole backup.
     struct Writer {
-        private let path, draft: String
-        private let file: File
+        private var target: BackupTarget
         private var checksum: [UInt8] = []
-        private var unsyncedBytes = 0
 
-        /// The node's commits wait while the disk writes what the kernel has gathered of this file.
-        private static let unsyncedBytesMax = 256 << 10
-
-        init(_ path: String) throws(SystemError) {
-            self.path = path
-            draft = "\(path).new.\(UInt64.random(in: 0 ... .max))"
-            file = try File(draft, .writeOnly, [.create, .exclusiveCreate])
-        }
+        init(_ target: BackupTarget) { self.target = target }
 
         mutating func write(_ kind: Chunk, _ payload: [UInt8]) throws(SystemError) {
-            if checksum.isEmpty { try file.write(Array("\(title)\(format)\n".utf8)) }
+            if checksum.isEmpty { try target.write(Array("\(title)\(format)\n".utf8)) }
             var writer = WireWriter()
             writer.byte(kind.rawValue)
             writer.fixed(UInt32(payload.count))
             checksum = ShortHash.bytes(of: checksum + writer.bytes + payload)
-            try file.write(writer.bytes + payload + checksum)
-            unsyncedBytes += payload.count
-            guard unsyncedBytes >= Self.unsyncedBytesMax else { return }
-            try file.sync()
-            unsyncedBytes = 0
+            try target.write(writer.bytes + payload + checksum)
         }
 
         /// - Returns: the size in bytes.
         mutating func finish() throws(SystemError) -> Int {
             try write(.end, [])
-            try file.sync()
-            try AtomicFile.commit(draft, to: path)
-            return try file.size()
-        }
-
-        func close() {
-            file.close()
-            unlink(draft)
+            return try target.finish()
         }
     }
 
@@ -101,7 +88,7 @@ enum BackupFile {
 
         /// Copies of a reader share its file, which stays open until the process ends.
         init(_ path: String) throws(Failure) {
-            let file = try failing(as: .failed, about: path) { try File(path) }
+            let file = try failing(as: .failed, about: path) { try Self.seekable(path) }
             let start = try failing(as: .failed, about: path) {
                 try file.read(from: 0, bytesMax: 32)
             }
@@ -116,6 +103,20 @@ enum BackupFile {
             self.path = path
             self.file = file
             offset = line.utf8.count + 1
+        }
+
+        /// A restore reads twice, so a stream is first copied to a file without a name.
+        private static func seekable(_ path: String) throws(SystemError) -> File {
+            let source = path == standardStream ? File(descriptor: STDIN_FILENO) : try File(path)
+            guard lseek(source.descriptor, 0, SEEK_CUR) < 0 else { return source }
+            let folder = getenv("TMPDIR").map { String(cString: $0) } ?? "/var/tmp"
+            let name = "\(folder)/hokmd.\(UInt64.random(in: 0 ... .max))"
+            let copy = try File(name, .readWrite, [.create, .exclusiveCreate])
+            unlink(name)
+            while case let bytes = try source.read(bytesMax: 1 << 20), !bytes.isEmpty {
+                try copy.write(bytes)
+            }
+            return copy
         }
 
         var damaged: Failure {
@@ -142,5 +143,13 @@ enum BackupFile {
             offset += count
             return bytes
         }
+    }
+}
+
+extension BackupFile.Item {
+    /// The path to which a link with this content leads.
+    func destination(_ content: [UInt8]) -> String {
+        let text = String(decoding: content, as: UTF8.self)
+        return text.hasPrefix("/") || !path.contains("/") ? text : Folder.containing(path) + text
     }
 }

@@ -1,5 +1,6 @@
 internal import Core
 internal import Glibc
+internal import Keys
 internal import Platform
 internal import StoreMessages
 internal import StoreSQLite
@@ -7,8 +8,11 @@ internal import StoreSQLite
 /// A backup whose every chunk is intact.
 struct CheckedBackup {
     let manifest: BackupFile.Manifest
-    /// The saved configuration file; nil if the node had none.
+    /// The saved configuration file, at the end of its links; nil if the node had none.
     private(set) var configuration: (item: BackupFile.Item, bytes: [UInt8])?
+    /// Nil if the backup does not name its key file.
+    private(set) var keyring: Keyring?
+    private(set) var fileCount = 0
     private(set) var rowCount = 0
     /// The orders that had no result.
     private(set) var openOrders: [SiteEntry] = []
@@ -29,12 +33,12 @@ struct CheckedBackup {
         self.manifest = manifest
         self.reader = reader
         var progress = ProgressLine()
+        var items = SavedItems()
         while let content = try Self.next(from: &reader) {
             switch content {
             case .item(let item, let bytes):
-                if item.path == manifest.configuration, item.kind == .file {
-                    configuration = (item, bytes)
-                }
+                items.add(item, bytes)
+                if item.kind == .file { fileCount += 1 }
             case .rows(let rows):
                 rowCount += rows.count
                 for case .entry(_, let stored?) in rows where stored.entry.isOrder {
@@ -42,6 +46,17 @@ struct CheckedBackup {
                 }
                 progress.show("checked \(rowCount) orders and events")
             }
+        }
+        keyring = manifest.keyFile.flatMap(items.file).flatMap {
+            try? Keyring(file: String(decoding: $0.bytes, as: UTF8.self))
+        }
+        guard let named = manifest.configuration else { return }
+        configuration = items.file(named)
+        guard configuration != nil else {
+            throw Failure(
+                .failed,
+                "\(path) has only a link in place of \(named), as release 0.4.0 wrote it; put a "
+                    + "configuration where that link led, or use another backup")
         }
     }
 
@@ -97,6 +112,37 @@ struct CheckedBackup {
             throw reader.damaged
         }
         return .rows(decoded)
+    }
+}
+
+/// The links and small files of a backup, by their paths.
+private struct SavedItems {
+    private var items: [String: (item: BackupFile.Item, bytes: [UInt8])] = [:]
+
+    /// More than a configuration or a key file has.
+    private static let bytesMax = 1 << 20
+    /// The kernel's limit.
+    private static let linksMax = 40
+
+    mutating func add(_ item: BackupFile.Item, _ bytes: [UInt8]) {
+        if bytes.count <= Self.bytesMax { items[item.path] = (item, bytes) }
+    }
+
+    /// Follows links. Release 0.4.0 did not save their destinations, so this machine may have the last one.
+    func file(_ path: String) -> (item: BackupFile.Item, bytes: [UInt8])? {
+        var found = items[path]
+        for _ in 0..<Self.linksMax {
+            guard var (link, content) = found, link.kind == .link else { break }
+            link.path = link.destination(content)
+            found = items[link.path]
+            guard found == nil else { continue }
+            guard let bytes = try? File.read(link.path, bytesMax: Self.bytesMax) else { return nil }
+            content = bytes
+            link.kind = .file
+            link.mode = 0o644
+            return (link, content)
+        }
+        return found?.item.kind == .file ? found : nil
     }
 }
 

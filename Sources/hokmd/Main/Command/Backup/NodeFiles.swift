@@ -16,6 +16,7 @@ struct NodeFiles {
     private static let servicePaths = [
         "/etc/hokmd", "/etc/systemd/system/hokmd.service.d",
         "/etc/systemd/system/hokmd-server@.service.d",
+        "/etc/systemd/system/hokmd-backup.service.d", "/etc/systemd/system/hokmd-backup.timer.d",
     ]
     private static let certbotPaths = [
         "renewal/hokmd.conf", "live/hokmd", "archive/hokmd", "accounts", "cli.ini",
@@ -63,14 +64,16 @@ struct NodeFiles {
         } while rotated != AuditFiles(log).rotated
     }
 
-    /// Skips what does not exist, and pipes.
+    /// Skips what does not exist, and pipes. A link that stays one is followed by its destination.
     private mutating func add(
         _ path: String, followsLinks: Bool, isRecursive: Bool = true,
         to backup: inout BackupFile.Writer
     ) throws {
         var status = stat()
         guard (followsLinks ? stat(path, &status) : lstat(path, &status)) == 0 else {
-            guard errno == ENOENT else { throw Failure(.failed, "\(path): \(SystemError.last)") }
+            guard [ENOENT, ENOTDIR, ELOOP].contains(errno) else {
+                throw Failure(.failed, "\(path): \(SystemError.last)")
+            }
             return
         }
         let kinds: [mode_t: BackupFile.Item.Kind] = [
@@ -88,6 +91,9 @@ struct NodeFiles {
                 mode: status.st_mode & 0o777, time: status.st_mtim.tv_sec)
             guard let content = try content(of: item) else { return }
             try backup.write(.item, item.encodedJSON + [0x0A] + content)
+            if kind == .link {
+                try add(item.destination(content), followsLinks: false, to: &backup)
+            }
         }
         guard kind == .folder, isRecursive else { return }
         // Hidden files belong to editors, Git or Kubernetes.

@@ -3,6 +3,7 @@ import ArgumentParser
 import Core
 import Glibc
 import Gossip
+import Monitoring
 import Platform
 import StoreMessages
 import Text
@@ -17,7 +18,7 @@ struct RestoreCommand: ParsableCommand {
             a cluster only with --found, or if the backup is that of a single node.
             """)
 
-    @Argument(help: "A file of hokmd backup.", completion: .file())
+    @Argument(help: "A file of hokmd backup, or - for standard input.", completion: .file())
     var file: String
 
     @Flag(help: "Found the cluster anew, because all its machines are lost.")
@@ -52,6 +53,7 @@ struct RestoreCommand: ParsableCommand {
                 "\(manifest.node) has no state-dir, so it can't found a cluster with the results in "
                     + "\(file); use the backup of a node that has one")
         }
+        try FormerNodes(of: backup, local: present?.settings).requireAbsent(isFounding: isFounding)
         let options = options(manifest, seeds: isFounding ? [] : seeds, saved: saved?.settings)
         let new = try saved?.setting(options)
 
@@ -77,14 +79,24 @@ struct RestoreCommand: ParsableCommand {
         try Program.run(["systemctl", "daemon-reload"])
         try Program.run(["systemctl", "--quiet", "enable", PackageService.unit])
         try PackageService.start(with: [])
-        let advice =
-            isFounding
-            ? "see journalctl -u hokmd"
-            : "if all machines of the cluster are lost, run this again with --found --force"
-        try PackageService.waitUntilReady(new.settings, "the node is restored", advice: advice)
+        try PackageService.waitUntilReady(
+            new.settings, "the node is restored",
+            advice: advice(new.settings, isFounding: isFounding))
         print(
             "\(manifest.node) has \(isFounding ? "founded" : "rejoined") \(manifest.cluster), from the backup of \(manifest.time)"
         )
+    }
+
+    /// What to do about a node that has not become ready.
+    private func advice(_ settings: Settings, isFounding: Bool) -> String {
+        let status = AdminClient.status(of: settings)
+        guard isFounding || status?.view != nil else {
+            return "if all machines of the cluster are lost, run this again with --found --force"
+        }
+        let kinds = [AlarmKind.noQuorum, .resultsWaiting].map(\.rawValue)
+        let alarms = status?.alarms ?? []
+        return (alarms.first { kinds.contains($0.name) } ?? alarms.first)?.text
+            ?? "see journalctl -u hokmd"
     }
 
     private func savedConfiguration(of backup: CheckedBackup) throws(Failure) -> ConfigurationFile?

@@ -196,8 +196,7 @@ struct FilesCheck {
         guard access(path, W_OK | X_OK) == 0 else {
             return CheckFinding(subject, .error, "\(path): \(SystemError.last)")
         }
-        var room = statvfs()
-        guard statvfs(path, &room) != 0 || room.f_bavail > 0 || room.f_blocks == 0 else {
+        guard Folder.freeBytes(at: path) != 0 else {
             let outcome = access(spareFile, F_OK) == 0 ? CheckFinding.Outcome.warning : .error
             return CheckFinding(subject, outcome, "\(path): the disk is full")
         }

@@ -17,7 +17,7 @@ struct StatusScreen {
         let table: KeyValuePairs<String, String?> = [
             "node": plain(node), "cluster": plain(status.cluster), "ready": readiness,
             "quorum": quorum, "survives": survival, "view": view.map(plain), "rooms": rooms,
-            "stored": stored, "database": database,
+            "stored": stored, "database": database, "backup": backup,
             "format": status.migration.map { style.text($0.text, .warning) },
             "players": plain(players), "seats": seats.map(plain),
             "limit": status.balancers?.text.map { style.text($0, .warning) },
@@ -85,6 +85,10 @@ struct StatusScreen {
                 + "\(Quantities.bytes(storage.bytes))\(write ?? ""); today \(storage.restoredToday) "
                 + "restored, \(storage.dealtAnewToday) dealt anew, ")
             + style.text("\(storage.lostToday) lost", storage.lostToday > 0 ? .warning : .plain)
+    }
+
+    private var backup: String? {
+        status.backupAgeSeconds.map { plain("\(Quantities.time(seconds: $0)) ago") }
     }
 
     private var database: String? {

@@ -95,13 +95,16 @@ enum PackageService {
     }
 
     /// - Parameter done: what has succeeded even if the node does not become ready.
-    static func waitUntilReady(_ settings: Settings, _ done: String, advice: String) throws(Failure)
+    static func waitUntilReady(
+        _ settings: Settings, _ done: String, advice: @autoclosure () -> String
+    )
+        throws(Failure)
     {
         let client = AdminClient(address: settings.admin, token: nil)
         let end = ContinuousClock.now + readyTimeMax
         while let reason = client.notReadyReason() {
             guard .now < end else {
-                throw Failure(.unavailable, "\(done), but is not ready: \(reason); \(advice)")
+                throw Failure(.unavailable, "\(done), but is not ready: \(reason); \(advice())")
             }
             Program.pause(pollInterval)
         }

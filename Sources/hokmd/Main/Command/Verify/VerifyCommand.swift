@@ -2,13 +2,14 @@ import ArgumentParser
 import Game
 import JSON
 import Platform
+import Text
 
 /// `hokmd verify`: checks the deals in saved events against the commitments that the server sent
-/// before them, and saved results against their hands.
+/// before them, saved results against their hands, and backups.
 struct VerifyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "verify",
-        abstract: "Checks that saved hands were dealt as the server had committed to.",
+        abstract: "Checks a backup, or that saved hands were dealt as the server had committed to.",
         discussion: """
             FILE contains what a client received: `events` frames, replays or single events, as \
             one JSON value per line or as an array. Each `hand` is checked against the `deal` of its \
@@ -18,15 +19,20 @@ struct VerifyCommand: ParsableCommand {
             FILE may also contain results: bodies of webhooks, or matches, pages and records from \
             /v1/matches. Each seed is checked against its commitment, and the moves are played again \
             to check the hands, the score and the winner.
+
+            If FILE is a backup, or - for one on standard input, all of it is checked as a restore would.
             """)
 
-    @Argument(help: "The saved events or results.")
+    @Argument(help: "The saved events or results, or a backup.")
     var file: String
 
     /// About 30,000 results of matches.
     private static let bytesMax = 64 << 20
 
     func run() throws {
+        if file == BackupFile.standardStream || BackupFile.isBackup(file) {
+            return try verifyBackup()
+        }
         var hands = SavedHands()
         var matches = SavedResult.List()
         do {
@@ -42,5 +48,14 @@ struct VerifyCommand: ParsableCommand {
             throw Failure(.failed, "\(file): the file contains no hand with its deal and no result")
         }
         for verdict in verdicts { print(verdict.description) }
+    }
+
+    private func verifyBackup() throws(Failure) {
+        let backup = try CheckedBackup(file)
+        let manifest = backup.manifest
+        print(
+            "the backup of \(manifest.node) of \(manifest.cluster) from \(manifest.time) is whole: "
+                + "\(Quantities.counted(backup.fileCount, "file")), \(backup.rowCount) orders and events"
+        )
     }
 }

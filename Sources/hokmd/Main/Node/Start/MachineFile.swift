@@ -19,11 +19,38 @@ struct MachineFile {
 
     /// Call this when the node has claimed the directory. A full disk does not prevent the start.
     func save() {
+        if place != storedPlace { try? AtomicFile.write(Array(place.utf8), to: folder + "/place") }
         let traits = traits
         guard traits != stored else { return }
         try? AtomicFile.write(
             Array(traits.map { $0 + "\n" }.joined().utf8), to: folder + "/machine")
     }
+
+    /// Where the directory was, if it is now at another path or on another disk of the same machine, and the
+    /// original is gone. It may have been moved, or be a backup of a lost one.
+    var formerPath: String? {
+        let former = storedPlace
+        guard former != place, let path = former.split(separator: " ", maxSplits: 1).last,
+            stored.dropFirst().first == traits[1]
+        else { return nil }
+        // Containers have no machine ID, and a restored volume has the same path on another disk.
+        guard path != OwnedFile.absolute(folder) || !File.content("/etc/machine-id").isEmpty else {
+            return nil
+        }
+        let isGone =
+            OwnedFile.absolute(String(path)) == OwnedFile.absolute(folder)
+            || access(StateFile.lock.path(in: String(path)), F_OK) != 0
+        return isGone ? String(path) : nil
+    }
+
+    /// The device and the path of the directory, for the file `place`.
+    private var place: String {
+        var status = stat()
+        stat(folder, &status)
+        return "\(status.st_dev) \(OwnedFile.absolute(folder))"
+    }
+
+    private var storedPlace: String { File.content(folder + "/place") }
 
     private var isOriginal: Bool {
         let stored = stored

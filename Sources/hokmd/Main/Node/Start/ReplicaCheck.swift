@@ -43,11 +43,20 @@ struct ReplicaCheck {
     /// The rooms of a backup or a clone may have continued or ended since it was made.
     private func discardRoomsIfDue(of file: ReplicaFile) throws(Failure) {
         let name = ReplicaFile.name
+        let isOrdered = access(markerPath, F_OK) == 0
+        let isCopy = file.isCopy && !MoveMarker(in: folder).exists
+        if isCopy, !isOrdered, let former = MachineFile(folder: folder).formerPath,
+            (try? file.usage())?.rooms ?? 0 > 0
+        {
+            throw refusal(
+                "its files come from \(former). If you have moved them, create the empty file "
+                    + "rooms.moved beside them, and all rooms continue. Never do so for a backup")
+        }
         do throws(StoreProblem) {
-            if access(markerPath, F_OK) == 0 {
+            if isOrdered {
                 try file.discardRooms(because: "an operator has discarded the rooms of \(name)")
                 unlink(markerPath)
-            } else if file.isCopy, !MoveMarker(in: folder).exists {
+            } else if isCopy {
                 try file.discardRooms(because: StoreProblem.copy.description(for: name))
             }
         } catch {

@@ -43,6 +43,17 @@ public struct NodeFigures: Equatable, Sendable {
         public init(address: String) { self.address = address }
     }
 
+    /// Why the store's primary can't commit, and what the operator should do.
+    public struct Advice: Equatable, Sendable {
+        public var summary: String
+        public var todo: String
+
+        public init(summary: String, todo: String) {
+            self.summary = summary
+            self.todo = todo
+        }
+    }
+
     /// The others are reported when these have been dealt with.
     private static let awaitedServersMax = 64
 
@@ -78,6 +89,8 @@ public struct NodeFigures: Equatable, Sendable {
     public var settings: [UInt32] = []
     /// Nil without `store-url-file`.
     public var database: Database?
+    /// Nil unless the node is a primary that can't commit.
+    public var advice: Advice?
 
     public init(instance: UInt64, uptimeSeconds: Int, totals: ActivityCounts = ActivityCounts()) {
         self.instance = instance
@@ -100,7 +113,9 @@ public struct NodeFigures: Equatable, Sendable {
             writer.figure(traffic.read)
             writer.figure(traffic.written)
         }
-        let hasMore = downSeconds != nil || policy != nil || !settings.isEmpty || database != nil
+        let hasMore =
+            downSeconds != nil || policy != nil || !settings.isEmpty || database != nil
+            || advice != nil
         guard store != nil || !awaitedServers.isEmpty || machine != nil || hasMore else { return }
         let awaited = awaitedServers.prefix(Self.awaitedServersMax)
         writer.count(awaited.count)
@@ -121,9 +136,13 @@ public struct NodeFigures: Equatable, Sendable {
         writer.count(settings.count)
         for digest in settings { writer.count(Int(digest)) }
         writer.byte(database == nil ? 0 : 1)
-        guard let database else { return }
-        writer.bytes(Array(database.address.utf8.prefix(Database.addressBytesMax)))
-        writer.bits([database.isUsable, database.hasTLS])
+        if let database {
+            writer.bytes(Array(database.address.utf8.prefix(Database.addressBytesMax)))
+            writer.bits([database.isUsable, database.hasTLS])
+        }
+        guard let advice else { return }
+        writer.digestText(advice.summary)
+        writer.digestText(advice.todo)
     }
 
     @_lifetime(reader: copy reader)
@@ -165,11 +184,14 @@ public struct NodeFigures: Equatable, Sendable {
         for _ in 0..<(try reader.count(max: Self.settingsMax)) {
             settings.append(UInt32(try reader.count(max: Int(UInt32.max))))
         }
-        guard reader.remaining > 0, try reader.count(max: 1) == 1 else { return }
-        let address = try reader.bytes(max: Database.addressBytesMax)
-        let flags = try reader.bits(count: 2)
-        database = Database(address: String(decoding: address, as: UTF8.self))
-        database?.isUsable = flags[0]
-        database?.hasTLS = flags[1]
+        if reader.remaining > 0, try reader.count(max: 1) == 1 {
+            let address = try reader.bytes(max: Database.addressBytesMax)
+            let flags = try reader.bits(count: 2)
+            database = Database(address: String(decoding: address, as: UTF8.self))
+            database?.isUsable = flags[0]
+            database?.hasTLS = flags[1]
+        }
+        guard reader.remaining > 0 else { return }
+        advice = Advice(summary: try reader.digestText(), todo: try reader.digestText())
     }
 }

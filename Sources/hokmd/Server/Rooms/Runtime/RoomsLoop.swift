@@ -93,10 +93,10 @@ final class RoomsLoop {
         let rooms = server.manager.copyCount
         let storage = server.storageStatus
         let names = storage.replicas.map(gossip.snapshot.name(of:)).joined(separator: ",")
-        guard rooms > 0, server.manager.isParked else { return }
-        if !names.isEmpty, server.hasParked {
+        guard rooms > 0, server.manager.isParked, !names.isEmpty else { return }
+        if !storage.isStalled, server.hasParked {
             logger.info("rooms saved", metadata: ["rooms": "\(rooms)", "keepers": "\(names)"])
-        } else if !(storage.replicas + storage.lateReplicas + storage.unlinkedReplicas).isEmpty {
+        } else {
             logger.warning("rooms not saved", metadata: ["rooms": "\(rooms)"])
         }
     }

@@ -43,7 +43,7 @@ struct PrimaryConnection<Purpose> {
     var deadline: Instant {
         isStalled ? .never : waitingSince.map { $0 + Self.patience } ?? .never
     }
-    var linkedNodes: [NodeID] { peers.map(\.node) }
+    private var linkedNodes: [NodeID] { peers.map(\.node) }
 
     mutating func linkUp(_ link: LinkID, from node: NodeID) {
         if session?.link == link { session = nil }

@@ -3,12 +3,10 @@ internal import Game
 
 /// How the rooms of a server are stored, for alarms.
 public struct StorageStatus: Equatable, Sendable {
-    /// The replicas that the rooms wait for; none while the store can't commit.
+    /// The store's replicas; none with `durability: off`.
     public var replicas: [NodeID] = []
-    /// The replicas, if all have links and the store still can't commit.
-    public var lateReplicas: [NodeID] = []
-    /// The replicas that have no link to this server.
-    public var unlinkedReplicas: [NodeID] = []
+    /// Whether the store does not answer this server.
+    public var isStalled = false
     /// Stored rooms that this server must not restore yet.
     public var heldRooms = 0
     /// The nodes for which they wait, because these may still run rooms.
@@ -19,4 +17,6 @@ public struct StorageStatus: Equatable, Sendable {
     public var resultsWaitedFor: Duration = .zero
 
     public init() {}
+
+    public var isStoring: Bool { !replicas.isEmpty && !isStalled }
 }

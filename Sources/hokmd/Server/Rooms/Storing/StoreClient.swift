@@ -60,13 +60,8 @@ final class StoreClient {
             status.resultsWaitedFor = max(status.resultsWaitedFor, manager.turn.now - since)
         }
         guard settings.durability != .off else { return status }
-        let replicas = manager.map.view?.store?.replicas.map(\.node).sorted() ?? []
-        status.unlinkedReplicas = replicas.filter { !connection.linkedNodes.contains($0) }
-        if connection.isStalled {
-            status.lateReplicas = status.unlinkedReplicas.isEmpty ? replicas : []
-        } else {
-            status.replicas = replicas
-        }
+        status.replicas = manager.map.view?.store?.replicas.map(\.node).sorted() ?? []
+        status.isStalled = connection.isStalled
         status.heldRooms = stored.unproven.isEmpty ? 0 : stored.orphans.count
         status.unprovenServers = stored.unproven
         status.isLeaseOver = saver.policy.isLeaseOver

@@ -9,6 +9,8 @@ extension ReplicaMessage: WireValue {
         case .closed: writer.byte(2)
         case .report(let report):
             writer.put(case: 3, report.instance, report.view, report.mark, report.isUsable)
+        case .post(let entry): writer.put(case: 4, entry)
+        case .posted(let key, let outcome): writer.put(case: 5, key, outcome)
         }
     }
 
@@ -25,8 +27,37 @@ extension ReplicaMessage: WireValue {
                 DatabaseReport(
                     instance: reader.next(), view: reader.next(), mark: reader.next(),
                     isUsable: reader.next()))
+        case 4: self = try .post(reader.next())
+        case 5: self = try .posted(key: reader.next(), reader.next())
         default: throw .badValue
         }
+    }
+}
+
+extension DeliveryOutcome: WireValue {
+    private static let reasonBytesMax = 1 << 10
+
+    package func write(to writer: inout WireWriter) {
+        switch self {
+        case .accepted: writer.byte(0)
+        case .refused(_, let wait): writer.put(case: 1, wait)
+        case .failed(_, let wait): writer.put(case: 2, wait)
+        }
+        if let failure { writer.bytes(Array(failure.utf8.prefix(Self.reasonBytesMax))) }
+    }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        let kind = try reader.count(max: 2)
+        guard kind > 0 else {
+            self = .accepted
+            return
+        }
+        let wait = try Duration?(from: &reader)
+        let reason = String(decoding: try reader.bytes(max: Self.reasonBytesMax), as: UTF8.self)
+        self =
+            kind == 1
+            ? .refused(reason: reason, retryAfter: wait) : .failed(reason: reason, retryAfter: wait)
     }
 }
 

@@ -50,8 +50,12 @@ struct DatabaseTarget: CommitTarget {
         in turn: inout StoreTurn
     ) {}
 
+    func stall(after waited: Duration, in turn: StoreTurn) -> StoreStall {
+        StoreStall(phase: .database, awaited: missing)
+    }
+
     /// Another replica may have a later mark, above all after a restart.
-    func awaited(after waited: Duration, in turn: StoreTurn) -> [NodeID] {
+    private func awaited(after waited: Duration, in turn: StoreTurn) -> [NodeID] {
         list.replicas.dropFirst().map(\.node).filter {
             let patience =
                 list.replicas[0].state == .restarted

@@ -26,13 +26,32 @@ public struct StoreStatus: Equatable, Sendable {
     public var isPrimary = false
     /// The view in which this node takes commands; nil if it takes none.
     public var servingView: UInt64?
-    /// For how long the primary has been unable to commit, and the replicas that it waits for.
-    public var stalledFor: Duration = .zero
-    public var awaited: [NodeID] = []
+    /// Nil unless this node is a primary that can't commit.
+    public var stall: StoreStall?
     /// The disks that are catching up, and those that have failed lately.
     public var learners: [NodeID] = []
     public var failed: [NodeID] = []
     public var site = SiteStatus()
 
     public init() {}
+}
+
+/// Why a primary can't commit.
+public struct StoreStall: Equatable, Sendable {
+    enum Phase: Equatable {
+        /// - Parameter hasSource: whether a disk has answered from which the store may continue.
+        case settling(hasSource: Bool)
+        /// - Parameter refilled: the disks whose refills are under way.
+        case committing(refilled: [NodeID])
+        case database
+    }
+
+    let phase: Phase
+    /// The nodes that have not answered.
+    let awaited: [NodeID]
+    /// The nodes whose calls have failed or timed out lately.
+    var failed: [NodeID] = []
+    /// Those of both lists to which no server relays.
+    var unlinked: [NodeID] = []
+    public internal(set) var time = Duration.zero
 }

@@ -15,6 +15,7 @@ public struct StoreNode {
     private var backup = Backup()
     private var primary: Primary?
     private var site = SiteStatus()
+    private var couriers = Couriers()
     private var linked: Set<NodeID> = []
     private var stop = StoreStop.running
     /// Nil if the store is on the disks of its replicas.
@@ -37,8 +38,11 @@ public struct StoreNode {
     public mutating func popEffect() -> StoreEffect? { turn.effects.popFirst() }
 
     public var nextDeadline: Instant? {
-        [primary?.deadline, turn.health.deadline, stop.deadline, database?.deadline]
-            .compactMap { $0 }.filter { $0 < .never }.min().map { max($0, turn.now) }
+        [
+            primary?.deadline, turn.health.deadline, stop.deadline, database?.deadline,
+            couriers.deadline,
+        ]
+        .compactMap { $0 }.filter { $0 < .never }.min().map { max($0, turn.now) }
     }
 
     public var status: StoreStatus {
@@ -49,8 +53,7 @@ public struct StoreNode {
         status.site = site
         guard let primary else { return status }
         status.servingView = primary.isServing ? turn.view : nil
-        status.stalledFor = primary.isServing && primary.isIdle ? .zero : turn.now - primary.since
-        status.awaited = primary.awaited(in: turn)
+        status.stall = primary.stall(in: turn)
         status.learners = primary.target.learners
         return status
     }
@@ -61,6 +64,8 @@ public struct StoreNode {
     public mutating func advance(to now: Instant) {
         turn.now = now
         turn.health.advance(to: now, at: turn.own)
+        couriers.expire(in: &turn)
+        if couriers.flush(into: &turn.outcomes) { primary?.wake() }
         repeat {
             while let message = turn.loopback.popFirst() {
                 handle(message, from: turn.own.id, on: nil)
@@ -87,7 +92,7 @@ public struct StoreNode {
     ) {
         let dismissed = turn.roster.dismissed.filter {
             !roster.isPresent($0)
-                && (roster.nodes[$0] != nil || newer?.namedNodes.contains($0) == true)
+                && (roster.nodes[$0] != nil || newer?.nodes.contains($0) == true)
         }
         turn.now = now
         turn.roster = roster
@@ -95,6 +100,7 @@ public struct StoreNode {
         turn.roster.dismissed = dismissed
         guard let newer else { return }
         let list = newer.store ?? StoreView()
+        turn.keepsLog = list.hasHadTwoDisks
         let own = turn.own
         turn.own = ServerInstance(
             id: own.id, instance: max(own.instance, roster.nodes[own.id]?.instance ?? 0))
@@ -206,6 +212,8 @@ public struct StoreNode {
         case .report(let report):
             turn.receive(report, from: node)
             primary?.requestReview()
+        case .post(let entry): couriers.accept(entry, from: node, in: &turn)
+        case .posted(let key, let outcome): couriers.finish(key, outcome, by: node, in: turn)
         case .closed: if stop.isLast { stop = .over }
         }
     }
@@ -237,8 +245,7 @@ public struct StoreNode {
 
     /// Handles the end of the request that a `deliver` effect asked for.
     public mutating func delivered(_ key: String, _ outcome: DeliveryOutcome, now: Instant) {
-        turn.outcomes.append(.init(key: key, outcome: outcome))
-        primary?.wake()
+        couriers.posted(key, outcome, in: &turn)
         advance(to: now)
     }
 
@@ -255,7 +262,7 @@ public struct StoreNode {
     /// These follow from committed rows, so they hold even if the view has changed meanwhile.
     private mutating func carryOut(_ prepared: PreparedBatch) {
         site = prepared.site
-        turn.effects.append(contentsOf: prepared.due.map { .deliver($0) })
+        for entry in prepared.due { couriers.send(entry, in: &turn) }
         guard let view, !prepared.orphanedOrders.isEmpty else { return }
         let placement = Rendezvous(view)
         for order in prepared.orphanedOrders {

@@ -23,7 +23,7 @@ enum StoreStop: Equatable {
     mutating func advance(in view: View?, _ primary: Primary?, in turn: inout StoreTurn) {
         guard self != .running, self != .over else { return }
         // Without a server, no message reaches another disk. Until a running replica is known to have
-        // every commit, any disk may be the one that shows a rollback, or that a recovery continues from.
+        // every commit, any disk may be the one that a recovery continues from.
         guard let view, let list = view.store,
             list.replica(turn.own.id) != nil
                 || !list.replicas.contains(where: turn.roster.isCurrent),

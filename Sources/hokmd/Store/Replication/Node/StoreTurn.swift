@@ -10,6 +10,8 @@ struct StoreTurn {
     var now = Instant.longAgo
     var lineage: UInt64 = 0
     var view: UInt64 = 0
+    /// Whether another disk may catch up from this one's log. After a restart, gossip knows no absent one.
+    var keepsLog = false
     var roster = StoreRoster()
     var seesMajority = false
     var links = StoreLinks()
@@ -67,6 +69,8 @@ struct StoreTurn {
 /// Tracks which disks have failed lately, and whether this node's own disk answers.
 struct DiskHealth {
     private var failedAt: [ServerInstance: Instant] = [:]
+    /// The disks that have not answered since a call of this node timed out, also in an earlier view.
+    private(set) var overdue: Set<ServerInstance> = []
     private var jobs = 0
     /// When the running job began.
     private var busySince: Instant?
@@ -84,6 +88,13 @@ struct DiskHealth {
 
     mutating func recordFailure(of peer: ServerInstance, now: Instant) { failedAt[peer] = now }
 
+    mutating func recordTimeout(of peer: ServerInstance, now: Instant) {
+        recordFailure(of: peer, now: now)
+        overdue.insert(peer)
+    }
+
+    mutating func recordAnswer(of peer: ServerInstance) { overdue.remove(peer) }
+
     mutating func began(now: Instant) {
         jobs = jobs + 1
         busySince = busySince ?? now
@@ -99,6 +110,8 @@ struct DiskHealth {
     mutating func advance(to now: Instant, at own: ServerInstance) {
         if now.hasReached(deadline) { isOwnDiskDown = true }
         if isOwnDiskDown { failedAt[own] = now }
-        if hasFailures { failedAt = failedAt.filter { $1 + Self.avoidedFor > now } }
+        guard hasFailures else { return }
+        failedAt = failedAt.filter { $1 + Self.avoidedFor > now }
+        overdue = overdue.filter(hasFailed)
     }
 }

@@ -26,8 +26,7 @@ struct Backup {
         guard call.lineage == newest.lineage, call.view >= newest.view else { return }
         newest.view = call.view
         guard let present = running?.caller else {
-            let keepsLog = turn.roster.nodes.contains { $0 != turn.own.id && $1.hasDisk }
-            running = (turn.run(.serve(call, keepsLog: keepsLog)), caller)
+            running = (turn.run(.serve(call, keepsLog: turn.keepsLog)), caller)
             return
         }
         if present.call.ticket == call.ticket, present.node == caller.node {

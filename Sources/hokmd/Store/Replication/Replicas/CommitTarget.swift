@@ -18,8 +18,8 @@ protocol CommitTarget {
     var isChanging: Bool { get }
     var deadline: Instant? { get }
 
-    /// The nodes that the settlement waits for.
-    func awaited(after waited: Duration, in turn: StoreTurn) -> [NodeID]
+    /// What the settlement or the present round waits for.
+    func stall(after waited: Duration, in turn: StoreTurn) -> StoreStall
     /// Returns the state on which the first batch builds, once that is known.
     mutating func settle(after waited: Duration, in turn: inout StoreTurn) -> DiskState?
     /// Commits a batch or, without one, confirms that no other primary has committed.

@@ -55,7 +55,7 @@ struct Follower {
         switch step {
         case .calling(let call, let since, let repeats) where turn.now.hasReached(deadline):
             if turn.now - since >= Self.patience {
-                turn.health.recordFailure(of: peer, now: turn.now)
+                turn.health.recordTimeout(of: peer, now: turn.now)
             }
             let next = max(repeats + 1, Int((turn.now - since) / Self.repeatInterval))
             step = .calling(call, since: since, repeats: next)
@@ -92,6 +92,7 @@ struct Follower {
     mutating func answered(_ ticket: UInt64, with newer: ReplicaProgress?, in turn: inout StoreTurn)
     {
         guard case .calling(let call, _, _) = step, call.ticket == ticket else { return }
+        turn.health.recordAnswer(of: peer)
         progress = newer
         hasFailed = newer == nil || hasFailed && call.update == nil
         guard newer == nil else {

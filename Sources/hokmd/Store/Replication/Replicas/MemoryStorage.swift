@@ -75,6 +75,8 @@ package final class MemoryStorage: ReplicaStorage {
     package var writeFailure: StoreFailure?
     /// While it is set, each read throws it.
     package var readFailure: StoreFailure?
+    /// Whether a draft fits beside the present rows.
+    package var hasSpareSpace = true
     package var logBytesMax = 16 << 20
     package var entryBytesMax = 1 << 30
     private var draft: Contents?
@@ -159,6 +161,9 @@ package final class MemoryStorage: ReplicaStorage {
 
     package func writeDraft(_ rows: [StoreRow], begins: Bool) throws(StoreFailure) {
         if let writeFailure { throw writeFailure }
+        guard hasSpareSpace || contents.state.position == nil else {
+            throw StoreFailure("the disk is full", kind: .full)
+        }
         if begins { draft = Contents() }
         guard draft != nil else { throw .noDraft }
         for row in rows { draft?.put(row) }

@@ -34,7 +34,7 @@ struct Primary {
     var target: any CommitTarget
     private var phase = Phase.settling
     /// When the phase began.
-    private(set) var since: Instant
+    private var since: Instant
     private var queue: Deque<Request> = []
     /// When the next batch is due.
     private var dueAt = Instant.longAgo
@@ -65,9 +65,17 @@ struct Primary {
         return min(next, reviewAt, target.deadline ?? .never)
     }
 
-    /// The disks that hold the store up.
-    func awaited(in turn: StoreTurn) -> [NodeID] {
-        target.batch == nil ? target.awaited(after: turn.now - since, in: turn) : target.missing
+    /// Nil unless the primary has been unable to commit for longer than a call may take.
+    func stall(in turn: StoreTurn) -> StoreStall? {
+        let waited = turn.now - since
+        guard !(isServing && isIdle), waited >= Follower.patience else { return nil }
+        var stall = target.stall(after: waited, in: turn)
+        stall.time = waited
+        stall.failed = turn.health.failed
+        stall.unlinked = (stall.awaited + stall.failed).filter {
+            $0 != turn.own.id && !turn.links.reaches($0)
+        }
+        return stall
     }
 
     // MARK: Events

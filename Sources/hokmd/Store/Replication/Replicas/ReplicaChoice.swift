@@ -7,8 +7,8 @@ struct ReplicaChoice {
     private let roster: StoreRoster
     /// The best usable disks that stay, in different regions, zones and machines where possible.
     private(set) var desired: [NodeID] = []
-    /// The number of machines that a commit needs.
-    let minimum: Int
+    /// The number of machines that a commit needs, unless the next list raises it.
+    private let minimum: Int
 
     /// - Parameter isUsable: false for a disk that is out of reach, or has failed lately.
     init(_ list: StoreView, in view: View, _ roster: StoreRoster, isUsable: (NodeID) -> Bool) {
@@ -17,15 +17,10 @@ struct ReplicaChoice {
         let listed = list.replicas.map(\.node)
         let disks = listed + roster.disks(in: view).filter { !listed.contains($0) }
         let staying = disks.filter { !roster.isLeaving($0) }
-        if roster.machineCount(of: staying.filter(roster.isPresent)) >= 3 {
-            minimum = 2
-        } else if listed.count < list.minimum, roster.machineCount(of: disks) < 3 {
-            // The other disks were never listed, and gossip has forgotten them. No operator could name them.
-            minimum = 1
-        } else {
-            // Only a decision lowers the number. A machine that has failed still counts.
-            minimum = staying != disks && roster.machineCount(of: staying) < 3 ? 1 : list.minimum
-        }
+        // Only a decision lowers the number, and a machine that has failed still counts. The voters may have
+        // dropped founders, though.
+        let isShrinking = staying != disks && roster.machineCount(of: staying) < 3
+        minimum = isShrinking ? 1 : min(list.minimum, listed.count)
         var candidates = staying.filter { roster.isPresent($0) && isUsable($0) }
         while desired.count < StoreView.replicasMax,
             let best = candidates.min(by: { cost(of: $0).lexicographicallyPrecedes(cost(of: $1)) })
@@ -71,6 +66,8 @@ struct ReplicaChoice {
         next.promote(nextPrimary(among: ready, isAvoided: isAvoided))
         let hasAllDesired = !desired.isEmpty && ready.count == desired.count
         removeDisks(from: &next, synced: synced, blocking: blocking, hasAllDesired: hasAllDesired)
+        // A higher minimum before the third disk has caught up would let commits wait for a refill.
+        if roster.machineCount(of: ready) >= 3 { next.minimum = 2 }
         // A list is too long if a disk was added, but none could be removed for it.
         guard next != list, next.replicas.count <= StoreView.replicasMax else { return nil }
         precondition(

@@ -28,28 +28,21 @@ struct ReplicaSet: CommitTarget {
 
     var deadline: Instant? { followers.compactMap(\.deadline).min() }
 
-    /// The voters may drop founders, so these commit nothing that counts. A higher minimum holds
-    /// as soon as it is due, since its request may have to wait. A requested one may be chosen already.
-    var allowsCommands: Bool {
-        list.replicas.count >= max(list.minimum, choice.minimum, requested?.minimum ?? 0)
-            && list.replicas[0].state != .founding
-    }
+    /// The voters may drop founders, so these commit nothing that counts.
+    var allowsCommands: Bool { list.replicas[0].state != .founding }
 
     private var answers: [NodeID: DiskState] {
         followers.reduce(into: [:]) { $0[$1.peer.id] = $1.progress?.disk }
     }
 
-    private func settlement(_ roster: StoreRoster) -> Settlement {
-        Settlement(list: list, view: view, answers: answers, roster: roster)
+    private func settlement(_ turn: StoreTurn) -> Settlement {
+        Settlement(
+            list: list, view: view, answers: answers, roster: turn.roster,
+            overdue: turn.health.overdue.map(\.id))
     }
 
     var missing: [NodeID] { followers.filter { isAwaited($0) && !hasConfirmed($0) }.map(\.peer.id) }
     var learners: [NodeID] { followers.map(\.peer.id).filter { list.replica($0) == nil } }
-
-    /// Whether a disk has shown a rollback. It may go before the view records that.
-    private var hasFoundRollback: Bool {
-        batch == nil && requested.map { $0.floor != list.floor } ?? false
-    }
 
     /// Under load, a disk only gets level with the primary if a batch waits for its last step.
     var awaitsLearner: Bool {
@@ -68,12 +61,19 @@ struct ReplicaSet: CommitTarget {
         follower.confirmed > round && (batch == nil ? follower.progress != nil : isSynced(follower))
     }
 
-    func awaited(after waited: Duration, in turn: StoreTurn) -> [NodeID] {
-        settlement(turn.roster).awaited(after: waited)
+    func stall(after waited: Duration, in turn: StoreTurn) -> StoreStall {
+        let settlement = settlement(turn)
+        guard batch != nil else {
+            return StoreStall(
+                phase: .settling(hasSource: settlement.hasSource),
+                awaited: settlement.awaited(after: waited))
+        }
+        let refilled = followers.filter { $0.progress?.draft != nil }.map(\.peer.id)
+        return StoreStall(phase: .committing(refilled: refilled), awaited: missing)
     }
 
     mutating func settle(after waited: Duration, in turn: inout StoreTurn) -> DiskState? {
-        guard !hasFoundRollback, let newest = settlement(turn.roster).newest(after: waited) else {
+        guard let newest = settlement(turn).newest(after: waited) else {
             if Follower.patience <= waited {
                 yieldToDatabase(in: &turn)
                 distrustBrokenDisks(in: &turn)
@@ -146,7 +146,7 @@ struct ReplicaSet: CommitTarget {
                 Follower.init)
         }
         guard batch != nil else {
-            follow(roster.disks(in: view).filter(roster.isPresent))
+            follow(settlement(turn).unlisted)
             // Without its disk, this node can't even bring the others to its position.
             guard isLate, turn.health.isOwnDiskDown,
                 let other = list.replicas.dropFirst().first(where: { answers[$0.node] != nil })
@@ -156,7 +156,8 @@ struct ReplicaSet: CommitTarget {
         let missing = missing
         let blocking = followers.prefix(list.replicas.count).filter {
             !roster.isPresent($0.peer.id) || $0.peer == turn.own && turn.health.isOwnDiskDown
-                || !hasConfirmed($0) && (isLate || $0.hasFailed)
+                || !hasConfirmed($0)
+                    && (isLate || $0.hasFailed || turn.health.overdue.contains($0.peer))
         }.map(\.peer.id)
         func isAvoided(_ node: NodeID) -> Bool { turn.health.hasFailed(peer(node)) }
         choice = ReplicaChoice(list, in: view, roster) { [list] node in
@@ -164,8 +165,7 @@ struct ReplicaSet: CommitTarget {
                 ? list.hasHadTwoDisks && !isAvoided(node) && turn.links.reaches(node)
                 : !blocking.contains(node)
         }
-        let named = choice.desired.filter { list.replica($0) != nil || list.unlisted.contains($0) }
-        follow(named)
+        follow(choice.desired)
         guard missing.allSatisfy(blocking.contains), isLate || !roster.isFailoverDue(in: view)
         else { return }
         let synced = followers.filter { isSynced($0) && !blocking.contains($0.peer.id) }
@@ -174,7 +174,7 @@ struct ReplicaSet: CommitTarget {
         let next = choice.next(
             synced: instances, blocking: Set(blocking),
             isAvoided: { [view] in isAvoided($0) || roster.isExcluded($0, from: view) })
-        if next != nil || named != choice.desired { request(next ?? list, in: &turn) }
+        if let next { request(next, in: &turn) }
     }
 
     var isChanging: Bool {
@@ -185,18 +185,15 @@ struct ReplicaSet: CommitTarget {
                 })
     }
 
-    /// Asks for another primary. An unlisted one must have a newer disk than all listed ones.
+    /// Asks for another primary. An unlisted one must have a newer disk than all founders.
     private mutating func yield(to node: NodeID, in turn: inout StoreTurn) {
         var next = list
         if list.replica(node) == nil,
             let peer = followers.first(where: { $0.peer.id == node })?.peer
         {
             next.replicas =
-                next.replicas.prefix(StoreView.replicasMax - 1) + [
-                    .init(
-                        node: node, instance: peer.instance,
-                        state: list.replicas[0].state == .founding ? .founding : .restarted)
-                ]
+                next.replicas.prefix(StoreView.replicasMax - 1)
+                + [.init(node: node, instance: peer.instance, state: .founding)]
         }
         next.promote(node)
         request(next, in: &turn)
@@ -210,11 +207,11 @@ struct ReplicaSet: CommitTarget {
             return report.isUsable && report.view == view.number && turn.roster.isPresent($0)
                 && !turn.roster.isExcluded($0, from: view)
         }
-        if let heir, settlement(turn.roster).isFloorMissing { self.yield(to: heir, in: &turn) }
+        if let heir, settlement(turn).isFloorMissing { self.yield(to: heir, in: &turn) }
     }
 
     /// Asks for a view in which no replica that has lost data is `current`. The voters would refuse
-    /// `hokmd recover` otherwise. Its floor records a rollback, because the disk that shows it may go.
+    /// `hokmd recover` otherwise.
     private mutating func distrustBrokenDisks(in turn: inout StoreTurn) {
         var next = list
         for (index, replica) in list.replicas.enumerated() where replica.state == .current {
@@ -223,7 +220,6 @@ struct ReplicaSet: CommitTarget {
             }
             next.replicas[index].state = .restarted
         }
-        next.floor = settlement(turn.roster).lostFloor ?? list.floor
         if next != list { request(next, in: &turn) }
     }
 
@@ -238,7 +234,6 @@ struct ReplicaSet: CommitTarget {
         requested = next
         var request = ReplicaRequest(
             view: view.number, replicas: next.replicas, minimum: next.minimum)
-        if next.floor != list.floor { request.floor = next.floor }
         // From now on, a replica that lacks what they all have has been rolled back.
         let numbers = next.replicas.compactMap { answers[$0.node]?.position }
             .filter { ($0.lineage, $0.view) == (view.lineage, view.number) }.map(\.number)
@@ -248,7 +243,6 @@ struct ReplicaSet: CommitTarget {
         invariant(
             request.floor == StoreView.Floor() || request.floor >= list.floor,
             "a primary never asks for a lower floor")
-        request.learners = batch == nil ? [] : choice.desired.filter { next.replica($0) == nil }
         request.endsImport = endsImport
         turn.effects.append(.request(request))
     }

@@ -5,21 +5,18 @@ internal import StoreMessages
 /// Decides from which disk a new primary continues.
 ///
 /// Each listed replica has all commits, unless its disk was damaged or rolled back. A rollback needs
-/// a restart, and shows only beside another disk or by the view's `floor`. So the less the listed disks
-/// prove, the more disks the primary waits for:
+/// a restart, and shows only beside another replica or by the view's `floor`. So the less the answers
+/// prove, the longer the primary waits for the other replicas:
 ///
-/// | intact listed disks | absent replicas | unlisted disks |
-/// |---|---|---|
-/// | one whose process has synced a batch | not awaited | not asked |
-/// | two, at most one batch apart | for `othersAwaitedMax` | the present ones, as long |
-/// | any other case | until they are declared gone | all known ones, until they are declared gone |
-/// | any, while the store is founded | for `othersAwaitedMax` | the present ones, for a call's time |
+/// | intact replicas | the primary waits for the others |
+/// |---|---|
+/// | one whose process has synced a batch | if they seem to work, for a call's time |
+/// | two, at most one batch apart | for `othersAwaitedMax` |
+/// | any other case | until they are declared gone |
+/// | any, while the store is founded | for `othersAwaitedMax`, and for present unlisted disks for a call's time |
 ///
-/// An unlisted disk may be ahead by batches that have never committed: one for each view. The store then
-/// continues from it, which is right in either case. A greater lead proves that all intact replicas were
-/// rolled back. The store continues from a damaged disk only if the cluster has never had another one, so
-/// such a disk may lead by only one batch. Otherwise the store waits for `hokmd recover`, which continues from
-/// the newest intact disk.
+/// The store continues from a damaged disk only if the cluster has never had another one. Without a replica
+/// to continue from, it waits for `hokmd recover`, which founds it anew on the newest intact disk.
 struct Settlement {
     /// What the answers of the listed replicas prove about a rollback.
     private enum Proof {
@@ -33,6 +30,8 @@ struct Settlement {
     let view: View
     let answers: [NodeID: DiskState]
     let roster: StoreRoster
+    /// See `DiskHealth.overdue`.
+    let overdue: [NodeID]
 
     /// A machine that does not return must not keep the store from starting. After a restart, gossip and
     /// the links take longer than a call to reach those that do.
@@ -41,25 +40,33 @@ struct Settlement {
 
     /// The nodes whose answers the primary still waits for.
     func awaited(after waited: Duration) -> [NodeID] {
-        let proof = proof
-        let patience: (listed: Duration, unlisted: Duration) =
+        let patience: Duration =
             switch proof {
-            case .current: (.zero, .zero)
-            case .confirmed: (Self.othersAwaitedMax, Self.othersAwaitedMax)
-            case .none: (Self.forever, Self.forever)
-            case .founding: (Self.othersAwaitedMax, Follower.patience)
+            case .current: .zero
+            case .confirmed, .founding: Self.othersAwaitedMax
+            case .none: Self.forever
             }
         let replicas = list.replicas.map(\.node).filter {
-            // A present replica that is one batch ahead would otherwise need a refill.
-            !roster.dismissed.contains($0)
-                && waited < max(patience.listed, roster.isPresent($0) ? Follower.patience : .zero)
+            // A replica that is one batch ahead would need a refill if the primary went on without it.
+            let isResponsive =
+                roster.isPresent($0) && roster.nodes[$0]?.isDiskHung == false
+                && !overdue.contains($0)
+            return !roster.dismissed.contains($0)
+                && waited < max(patience, isResponsive ? Follower.patience : .zero)
         }
-        let others = unlisted.filter {
-            waited < patience.unlisted
-                && (roster.isPresent($0) || proof == .none && !roster.isLeaving($0))
+        return (replicas + (waited < Follower.patience ? unlisted : [])).filter {
+            answers[$0] == nil
         }
-        return (replicas + others).filter { answers[$0] == nil }
     }
+
+    /// The other disks that the primary asks. After a recovery, any of them may be the newest.
+    var unlisted: [NodeID] {
+        guard proof == .founding else { return [] }
+        return roster.disks(in: view).filter { list.replica($0) == nil && roster.isPresent($0) }
+    }
+
+    /// Whether a disk has answered from which the store may continue.
+    var hasSource: Bool { choose() != nil }
 
     /// The node with the newest disk, of equal ones the first; nil if the primary has to wait.
     func newest(after waited: Duration) -> NodeID? {
@@ -75,7 +82,6 @@ struct Settlement {
 
     private func choose() -> NodeID? {
         let listed = list.replicas.map(\.node)
-        let all = listed + unlisted.filter(roster.isPresent)
         switch proof {
         case .current:
             // What a current primary lacks has never committed, so it need not yield to an excluded server.
@@ -85,23 +91,11 @@ struct Settlement {
                     !isOwnCurrent || $0 == listed[0] || !roster.isExcluded($0, from: view)
                 })
         case .confirmed, .none:
-            guard !intact.isEmpty || !list.hasHadTwoDisks && unlisted.isEmpty,
-                let best = newest(among: listed).flatMap(position),
-                !all.contains(where: { showsRollback($0, of: best) })
-            else { return nil }
-            return newest(among: all)
-        case .founding: return newest(among: all) ?? listed.first { answers[$0] != nil }
+            let isOnlyDisk = !list.hasHadTwoDisks && roster.disks(in: view).count <= 1
+            return !intact.isEmpty || isOnlyDisk ? newest(among: listed) : nil
+        case .founding:
+            return newest(among: listed + unlisted) ?? listed.first { answers[$0] != nil }
         }
-    }
-
-    /// A batch that has committed and that no listed replica has; nil unless a disk shows such a rollback.
-    var lostFloor: StoreView.Floor? {
-        guard proof == .confirmed || proof == .none,
-            let best = newest(among: list.replicas.map(\.node)).flatMap(position),
-            best.lineage == view.lineage,
-            answers.keys.contains(where: { showsRollback($0, of: best) })
-        else { return nil }
-        return StoreView.Floor(view: best.view, number: best.number + 1)
     }
 
     /// Whether the floor is a batch that neither the primary's disk nor any other that has answered has.
@@ -121,12 +115,6 @@ struct Settlement {
         list.replicas.filter { position(of: $0.node) != nil && isIntact($0.node) }
     }
 
-    /// Gossip forgets absent nodes at a restart, but the view names each disk that may be ahead of the floor.
-    private var unlisted: [NodeID] {
-        (roster.disks(in: view) + list.unlisted.filter { roster.nodes[$0] == nil })
-            .filter { list.replica($0) == nil }
-    }
-
     private func isIntact(_ node: NodeID) -> Bool { answers[node]?.isDamaged == false }
 
     /// Nil for a disk that has not answered, is empty, or lacks the floor.
@@ -140,14 +128,5 @@ struct Settlement {
         return (filled.contains(where: isIntact) ? filled.filter(isIntact) : filled).min {
             position(of: $0)?.isNewer(than: position(of: $1)) == true
         }
-    }
-
-    /// Whether this node's disk leads by more than batches that have never committed.
-    private func showsRollback(_ node: NodeID, of listed: StorePosition) -> Bool {
-        guard let other = position(of: node), other.isNewer(than: listed),
-            other.number > listed.number
-        else { return false }
-        let views = other.view - min(other.view, listed.view)
-        return other.number - listed.number - 1 > (isIntact(node) ? views : 0)
     }
 }

@@ -15,6 +15,14 @@ public struct DiskJob: Equatable, Sendable {
     let ticket: UInt64
     let work: Work
 
+    /// Whether the job writes a part of a refill.
+    package var isRefill: Bool {
+        guard case .serve(let call, _) = work, case .refill? = call.update?.step else {
+            return false
+        }
+        return true
+    }
+
     /// Whether the job syncs a file.
     public var isWrite: Bool {
         switch work {

@@ -13,7 +13,11 @@ public struct StoreRoster: Equatable, Sendable {
         let isServer: Bool
         let isDraining: Bool
         let hasDisk: Bool
+        /// See `Metadata.disk`.
+        let disk: UInt64
+        let isDiskHung: Bool
         let hasWebhook: Bool
+        let isCourier: Bool
         let region: String
         let zone: String
         let machine: String
@@ -47,7 +51,9 @@ public struct StoreRoster: Equatable, Sendable {
             instance: instance, status: status, lineage: metadata.lineage,
             isServer: metadata.modes.contains(.server) && metadata.canLink,
             isDraining: metadata.state == .draining,
-            hasDisk: metadata.hasStoreDisk, hasWebhook: metadata.deliversResults,
+            hasDisk: metadata.hasStoreDisk, disk: metadata.disk,
+            isDiskHung: metadata.diskPace == .hung, hasWebhook: metadata.deliversResults,
+            isCourier: metadata.deliversResults && metadata.capabilities.contains(.courier),
             region: metadata.region, zone: metadata.location.name,
             machine: FailureDomain.machine.name(of: metadata) ?? "\(id)")
     }

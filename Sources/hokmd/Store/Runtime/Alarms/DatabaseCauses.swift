@@ -13,9 +13,7 @@ package struct DatabaseCauses {
     }
 
     package var all: [AlarmCause] {
-        guard let address = meter.database?.address else {
-            return meter.hasLeftDatabase ? left : []
-        }
+        guard let address = meter.database?.address else { return [] }
         let totals = meter.totals
         var causes: [AlarmCause] = []
         if let reason = totals.failure?.reason {
@@ -37,17 +35,6 @@ package struct DatabaseCauses {
         }
         return causes
     }
-
-    private var left: [AlarmCause] {
-        guard meter.status.stalledFor >= StoreMeter.slowWriteMin else { return [] }
-        return [
-            .advising(
-                .resultsWaiting, "\(name) has no store-url-file, but its data was in PostgreSQL.",
-                todo:
-                    "Set that option again, or start the node on which `hokmd store export` has run.",
-                about: [name])
-        ]
-    }
 }
 
 extension DatabaseObjection {
@@ -56,7 +43,8 @@ extension DatabaseObjection {
         return switch self {
         case .notImported: "Remove store-url-file until the import has ended."
         case .otherCluster: "Name another database in store-url-file, \(recover)"
-        case .empty: "Correct store-url-file, run `hokmd store import`, \(recover)"
+        case .empty:
+            "Correct store-url-file, restore a dump, run `hokmd store import`, \(recover)"
         case .rolledBack: "Bring back the server that has them, \(recover)"
         case .superseded: "If this lasts, stop the copy of this cluster, \(recover)"
         case .otherKey: "Put the former key back into key-file, \(recover)"

@@ -9,8 +9,11 @@ package struct ResultCauses {
     let store: StoreTotals?
     /// The longest time for which a room of this node has waited for the store.
     let waitedFor: Duration
+    /// The size of the largest `store.db` in the cluster.
+    let copyBytes: Int
 
-    package init(name: String, store: StoreTotals?, waitedFor: Duration) {
+    package init(name: String, store: StoreTotals?, waitedFor: Duration, copyBytes: Int = 0) {
+        self.copyBytes = copyBytes
         self.name = name
         self.store = store
         self.waitedFor = waitedFor
@@ -24,7 +27,7 @@ package struct ResultCauses {
         .webhookWithoutSender, "A webhook-url is set, but on none of the replicas that run.")
 
     package var all: [AlarmCause] {
-        var causes = store.map(causes(of:)) ?? []
+        var causes = store.map { self.causes(of: $0) + ofSpace($0) } ?? []
         if waitedFor > .zero {
             causes.append(
                 cause(
@@ -94,6 +97,20 @@ package struct ResultCauses {
                         + "and none of them may be deleted yet."))
         }
         return causes
+    }
+
+    /// A refill or a repair writes a second file. The margin leaves time while the store grows.
+    private func ofSpace(_ store: StoreTotals) -> [AlarmCause] {
+        let copy = max(copyBytes, store.bytes)
+        let wanted = copy + copy / 2
+        guard let spare = store.spareBytes, spare < wanted else { return [] }
+        return [
+            cause(
+                .diskLow,
+                "The disk of \(store.folder) on \(name) has \(Quantities.bytes(spare)) free, and a "
+                    + "new copy of the store needs \(Quantities.bytes(copy)).",
+                todo: "Free \(Quantities.bytes(wanted - spare)) there, or enlarge the disk.")
+        ]
     }
 
     private func cause(

@@ -3,7 +3,8 @@ package import Logging
 package import NIOCore
 internal import NIOPosix
 internal import Platform
-package import StoreReplication
+package import StoreMessages
+internal import StoreReplication
 internal import Synchronization
 
 /// Posts signed events to the site, by the Standard Webhooks specification 1.0.0.

@@ -16,6 +16,11 @@ package struct DatabaseFiles {
 
     /// The size of the file with its write-ahead log.
     package var bytes: Int { statuses.reduce(0) { $0 + $1.st_size } }
+    /// The size of the draft, and of the file that the previous refill has replaced.
+    package var disposableBytes: Int {
+        [StoreDraft.ending, ".\(ReplicaFolder.replacedLabel)"].compactMap { try? status($0) }
+            .reduce(0) { $0 + $1.st_size }
+    }
     private var statuses: [stat] { ["", "-wal"].compactMap { try? status($0) } }
 
     /// Whether there is a database to open. Call it before each opening.

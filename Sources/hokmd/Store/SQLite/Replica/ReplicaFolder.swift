@@ -36,7 +36,7 @@ final class ReplicaFolder {
     private var fileKey: Key?
     private var isVerified = false
 
-    private static let replacedLabel = "replaced"
+    static let replacedLabel = "replaced"
     static let companions = ["-wal", CommitMark.ending]
 
     init(_ folder: String, keyring: Keyring, writeAheadBytesMax: Int) {

@@ -81,6 +81,8 @@ def test_a_bad_file_is_refused_before_anything_changes(world):
     node.finish("match", 2)
     node.backup()
     assert "is no backup" in node.command("backup", node.configuration, fails=True)
+    assert "a1 still runs" in node.command("restore", node.backup_file, fails=True)
+    node.stop()
     assert "a node has run in" in node.command("restore", node.backup_file, fails=True)
     node.lose()
     whole, other = node.backup_file.read_bytes(), world.folder / "other"

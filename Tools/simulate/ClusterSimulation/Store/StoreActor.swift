@@ -73,8 +73,7 @@ final class StoreActor {
         if let result = thread.finishJob(now: now) { change { $0.finished(result, now: time) } }
         advancePosts(to: now)
         if now.hasReached(stopDeadline) { stopDeadline = nil }
-        guard now.hasReached(storeDeadline) else { return }
-        change { $0.advance(to: time) }
+        if now.hasReached(storeDeadline) { change { $0.advance(to: time) } }
         if run.hasCommands, status.servingView != nil {
             change { $0.submit(run.takeCommands(), now: time) }
         }

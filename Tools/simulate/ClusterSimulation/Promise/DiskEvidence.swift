@@ -28,6 +28,8 @@ final class DiskEvidence {
     private(set) var facts: [String: [Fact]] = [:]
     /// The rooms that were lost and not stored again, each with the time of the loss.
     private var lostRooms: [RoomCode: Instant] = [:]
+    /// The instances of those rooms. Another room may get the code of a lost one.
+    private var lostInstances: Set<UInt64> = []
     /// The keys of the lost orders and results.
     private(set) var lostEntries: Set<String> = []
     /// Whether a fault has hit the only disk with the newest batch.
@@ -105,8 +107,10 @@ final class DiskEvidence {
     }
 
     /// Call this when the store has committed a room's state, which its server has sent at that time.
-    func stored(_ room: RoomCode, sentAt: Instant) {
-        if let lostAt = lostRooms[room], lostAt < sentAt { lostRooms[room] = nil }
+    func stored(_ room: RoomCode, instance: UInt64, sentAt: Instant) {
+        guard lostInstances.contains(instance), let lostAt = lostRooms[room], lostAt < sentAt
+        else { return }
+        lostRooms[room] = nil
     }
 
     /// Failures never lower the number of machines that a commit needs. Clean stops do.
@@ -123,7 +127,11 @@ final class DiskEvidence {
         let work = running.allSatisfy {
             $0.condition == .healthy && $0.node.disk.delay.upperBound < .seconds(1)
         }
-        guard work, running.count >= 3, Set(running.map(\.machine)).count >= 3, !hasLostCommits,
+        // No disk catches up from a store that waits.
+        let commits = running.contains {
+            $0.actor?.status.isPrimary == true && $0.actor?.status.stall == nil
+        }
+        guard work, commits, Set(running.map(\.machine)).count >= 3, !hasLostCommits,
             run.refilledAt + .seconds(1) < world.now, world.disagreement == nil
         else {
             threeMachinesSince = .never
@@ -191,12 +199,12 @@ final class DiskEvidence {
         for newest in intact.isEmpty && !left.isEmpty ? left : [best] {
             for code in Set(wreck.rooms.keys).union(newest.rooms.keys)
             where wreck.rooms[code] != newest.rooms[code] {
-                lose(RoomCode(code))
+                lose(code, from: [wreck, newest])
             }
             for (key, stored) in wreck.entries where stored.entry.isOrder || stored.entry.isResult {
                 guard newest.entries[key]?.entry.covers(stored.entry) != true else { continue }
                 lostEntries.insert(key)
-                if let room = stored.entry.room { lose(RoomCode(room)) }
+                if let room = stored.entry.room { lose(room, from: [wreck, newest]) }
             }
         }
         run.trace(
@@ -204,7 +212,10 @@ final class DiskEvidence {
         )
     }
 
-    private func lose(_ room: RoomCode) { lostRooms[room] = run.clients.now }
+    private func lose(_ room: RoomID, from disks: [MemoryStorage.Contents]) {
+        lostRooms[RoomCode(room)] = run.clients.now
+        lostInstances.formUnion(disks.compactMap { $0.rooms[room]?.instance })
+    }
 }
 
 extension SiteEntry {

@@ -40,6 +40,8 @@ final class RoomPromise {
         var excuses: Set<Limit> = []
         /// Whether the room was restored on another history, so that its sessions start again.
         var hasJumped = false
+        /// When a server last took a step with the room.
+        var ranAt = Instant.longAgo
     }
 
     private unowned let run: StoreRun
@@ -99,6 +101,7 @@ final class RoomPromise {
 
     /// Call this after each step of a room's server.
     func runs(_ status: RoomStatus, hasShown: Bool, isStoreDown: Bool) {
+        rooms[status.instance]?.ranAt = clients.now
         let playsOn = isStoreDown && mayPlayOn(status.code)
         if playsOn, hasShown { rooms[status.instance]?.hasPlayedOn = true }
         if durability == .auto && status.holders.count > 1 || playsOn {
@@ -177,8 +180,10 @@ final class RoomPromise {
                 } else if room.hasPlayedOn, room.owed == nil {
                     excuse(&room, by: .playedOn)
                 } else {
+                    // A handover may have begun while the answer was on its way.
+                    let hasJustRun = clients.now < room.ranAt + .seconds(1)
                     return !room.excuses.isEmpty
-                        && (isRunning || room.owed == nil || room.stage != .running)
+                        && (isRunning || hasJustRun || room.owed == nil || room.stage != .running)
                 }
                 return true
             }

@@ -16,7 +16,7 @@ final class ServerWatch {
     /// The latest command in the present view.
     private var latest: (number: UInt64, link: LinkID)?
     /// The saves that have no answer yet, by their numbers.
-    private var saves: [UInt64: (room: RoomCode, at: Instant)] = [:]
+    private var saves: [UInt64: (room: RoomCode, instance: UInt64, at: Instant)] = [:]
     /// Since when the server has lacked an answer; nil while it has all.
     private var waitingSince: Instant?
     /// Whether a long wait has ended since the last update.
@@ -48,9 +48,8 @@ final class ServerWatch {
         for case .command(let number, let command) in batch.frames {
             latest = (number, link)
             waitingSince = waitingSince ?? now
-            // The result `lost` comes with a record too.
-            if case .save(let code, _, nil) = command {
-                saves[number] = (RoomCode(code), run.clients.now)
+            if case .save(let code, let room, _) = command {
+                saves[number] = (RoomCode(code), room.instance, run.clients.now)
             }
             if case .remove(_, let instance, _) = command { run.rooms.isEnding(instance) }
         }
@@ -61,7 +60,7 @@ final class ServerWatch {
         for case .primary in batch.frames where batch.view > viewNumber { startWaiting(now: now) }
         for case .reply(let number, .done) in batch.frames {
             guard let save = saves.removeValue(forKey: number) else { continue }
-            run.disks.stored(save.room, sentAt: save.at)
+            run.disks.stored(save.room, instance: save.instance, sentAt: save.at)
         }
         for case .reply(let number, _) in batch.frames where number == latest?.number {
             hasWaited = isUnanswered(at: now)

@@ -82,10 +82,10 @@ import Testing
         metadata.encode(into: &writer)
         var newer = WireWriter()
         // They follow the number of broken links, an unused flag, the capabilities, the machine,
-        // `wantsDowngrade`, the scaler's rank and `rampSteps`.
+        // `wantsDowngrade`, the scaler's rank, `rampSteps` and the disk's pace.
         newer.bytes(
             writer.bytes.dropFirst() + [
-                0, 0, UInt8(metadata.capabilities.rawValue), 0, 0, 0, 0, 2, 3,
+                0, 0, UInt8(metadata.capabilities.rawValue), 0, 0, 0, 0, 0, 2, 3,
             ])
         var reader = WireReader(newer.bytes.span.bytes)
         #expect(try Metadata(from: &reader) == metadata)

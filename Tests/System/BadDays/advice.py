@@ -4,7 +4,7 @@ import shutil
 import subprocess
 
 from configured import ConfiguredNode, join, start_cluster
-from replicas import add_node, broken_disk, wait_for_replicas
+from replicas import add_node, broken_disk, wait_for_replicas, wait_for_three_voters
 from rooms import expect_exact, open_rooms
 from store import run_three
 from support.nodes import agree
@@ -53,7 +53,7 @@ def test_a_replica_that_stays_away_after_a_power_cut_is_forgotten_once(world: Wo
 
 def test_all_nodes_blame_the_disk_that_fails_and_advise_forget(world: World) -> None:
     primary, full, dead = run_three(world)
-    wait("all nodes vote", lambda: len(primary.get("/v1/status")["view"]["voters"]) == 3)
+    wait_for_three_voters(world.nodes)
     with broken_disk(full, "full"), broken_disk(dead, "full"):
         assert primary.order("waiting")[0] == 503
         names = ", ".join(sorted([full.name, dead.name]))

@@ -3,6 +3,7 @@
 import shutil
 import subprocess
 
+from replicas import wait_for_three_voters
 from rooms import ask
 from support.keys import write_secret
 from support.nodes import agree
@@ -79,5 +80,6 @@ def start_cluster(world, count):
     nodes = [first, *(join(world, first) for _ in range(count - 1))]
     wait("all nodes are ready", lambda: agree(nodes))
     wait("all store the results", lambda: len(first.replicas()) == count)
-    wait("three nodes vote", lambda: count < 3 or len(first.get("/v1/status")["view"]["voters"]) == 3)
+    if count >= 3:
+        wait_for_three_voters(nodes)
     return nodes

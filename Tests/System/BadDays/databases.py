@@ -2,11 +2,10 @@
 
 import subprocess
 
-from replicas import add_node, wait_for_replicas
+from replicas import add_node, wait_for_replicas, wait_for_three_voters
 from support.keys import write_secret
 from support.paths import BINARY
 from support.postgres import Postgres
-from support.waiting import wait
 from world import SiteNode, World
 
 
@@ -28,7 +27,7 @@ def run_three(world: World, url: str | None) -> list[SiteNode]:
     """Returns them with the primary first."""
     nodes = [set_url(add_node(world), url) for _ in range(3)]
     world.run_cluster()
-    wait("all nodes vote", lambda: all(len(node.get("/v1/status")["view"]["voters"]) == 3 for node in nodes))
+    wait_for_three_voters(nodes)
     return wait_for_replicas(nodes)
 
 

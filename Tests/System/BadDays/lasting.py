@@ -4,7 +4,7 @@ import contextlib
 import os
 import socket
 
-from replicas import add_node, broken_disk, wait_for_replicas
+from replicas import add_node, broken_disk, wait_for_replicas, wait_for_three_voters
 from store import run_three
 from support.nodes import agree
 from support.paths import BINARY
@@ -22,7 +22,7 @@ def voters(node: SiteNode) -> list[str]:
 
 def restart_beside_hung_disk(world: World, hung_index: int) -> None:
     run_three(world)
-    wait("all nodes vote", lambda: all(len(voters(node)) == 3 for node in world.nodes))
+    wait_for_three_voters(world.nodes)
     hung = world.nodes[hung_index]
     healthy = [node for node in world.nodes if node is not hung]
     with broken_disk(hung, "hung"):
@@ -64,7 +64,7 @@ def test_no_order_waits_for_the_refills_of_new_machines(world: World) -> None:
         for node in others:
             faults.enter_context(broken_disk(node, "no_draft"))
             node.run()
-        wait("all nodes vote", lambda: len(voters(first)) == 3)
+        wait_for_three_voters(world.nodes)
         during = first.finish("during", 3)
         assert first.get("/v1/status")["storage"]["keepers"] == [first.name]
     wait_for_replicas(world.nodes)
@@ -96,8 +96,9 @@ def test_a_disk_without_space_for_a_refill_has_an_alarm(world: World) -> None:
     node.run().finish("match", 20)
     assert node.alarms() == ""
     filler = node.state / "filler"
+    size = wait("the store's size", lambda: (node.get("/v1/status")["storage"] or {}).get("bytes"))
     space = os.statvfs(node.state)
-    filler.write_bytes(bytes(space.f_bavail * space.f_frsize - node.get("/v1/status")["storage"]["bytes"]))
+    filler.write_bytes(bytes(space.f_bavail * space.f_frsize - size))
     node.wait_for_alarm("a new copy of the store needs")
     filler.unlink()
     wait("the alarm ends", lambda: node.alarms() == "", details=node.alarms)

@@ -30,6 +30,14 @@ def wait_for_replicas(nodes: Sequence[SiteNode]) -> list[SiteNode]:
     return wait(f"the replicas are {', '.join(by_name)}", agreed, details=lists)
 
 
+def wait_for_three_voters(nodes: Sequence[SiteNode]) -> None:
+    """Waits until the quorum survives any one node. On the way there, one of the three has a casting vote."""
+    def views() -> list[str]:
+        return [["", *re.findall(r"view installed (.*)", node.process.text())][-1] for node in nodes]
+    wait("three nodes vote", lambda: all("voters=3" in view and "casting" not in view for view in views()),
+         details=views)
+
+
 @contextlib.contextmanager
 def broken_disk(node: SiteNode, fault: Literal["hung", "full", "no_draft"]) -> Iterator[None]:
     file = node.state.with_suffix(f".{fault}")

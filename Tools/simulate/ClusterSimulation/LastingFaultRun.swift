@@ -168,7 +168,8 @@ package struct LastingFaultRun {
         }
         if checkedFrom == .never { checkedFrom = world.now + Self.startTimeMax }
         pass(6_000...6_000)
-        if files.map(\.refillSteps) != steps {
+        // When all stop, the store moves to a disk that was no replica, whose log begins only then.
+        if files.count == nodes.count, files.map(\.refillSteps) != steps {
             world.fail((.progress, "a planned restart has needed a refill"))
         }
     }

@@ -26,10 +26,8 @@ final class DiskEvidence {
 
     private unowned let run: StoreRun
     private(set) var facts: [String: [Fact]] = [:]
-    /// The rooms that were lost and not stored again, each with the time of the loss.
-    private var lostRooms: [RoomCode: Instant] = [:]
-    /// The instances of those rooms. Another room may get the code of a lost one.
-    private var lostInstances: Set<UInt64> = []
+    /// When each room was lost that has not been stored again, by code and instance.
+    private var lostRooms: [RoomCode: [UInt64: Instant]] = [:]
     /// The keys of the lost orders and results.
     private(set) var lostEntries: Set<String> = []
     /// Whether a fault has hit the only disk with the newest batch.
@@ -108,9 +106,9 @@ final class DiskEvidence {
 
     /// Call this when the store has committed a room's state, which its server has sent at that time.
     func stored(_ room: RoomCode, instance: UInt64, sentAt: Instant) {
-        guard lostInstances.contains(instance), let lostAt = lostRooms[room], lostAt < sentAt
-        else { return }
-        lostRooms[room] = nil
+        guard let lostAt = lostRooms[room]?[instance], lostAt < sentAt else { return }
+        lostRooms[room]?[instance] = nil
+        if lostRooms[room]?.isEmpty == true { lostRooms[room] = nil }
     }
 
     /// Failures never lower the number of machines that a commit needs. Clean stops do.
@@ -213,8 +211,11 @@ final class DiskEvidence {
     }
 
     private func lose(_ room: RoomID, from disks: [MemoryStorage.Contents]) {
-        lostRooms[RoomCode(room)] = run.clients.now
-        lostInstances.formUnion(disks.compactMap { $0.rooms[room]?.instance })
+        let instances = disks.compactMap { $0.rooms[room]?.instance }
+        // A room that had ended has no record, and is never stored again.
+        for instance in instances.isEmpty ? [0] : instances {
+            lostRooms[RoomCode(room), default: [:]][instance] = run.clients.now
+        }
     }
 }
 

@@ -5,6 +5,10 @@ package struct Revocations: Equatable, Sendable {
     /// Seconds since 1970, by the users' digests.
     private var times: [UInt64: UInt64] = [:]
 
+    /// The last message that a removed user gets at a table or in the queue.
+    package static let notice = ServerMessage.notice(
+        "the site has removed you", code: "auth_revoked")
+
     package init() {}
 
     package var isEmpty: Bool { times.isEmpty }

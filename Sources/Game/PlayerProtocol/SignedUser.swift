@@ -13,23 +13,39 @@ public struct SignedUser: Hashable, Sendable {
     public var rating: Int?
 
     /// Sessions and frames have room for a user, so the rarer fields are stored elsewhere.
-    private indirect enum Box: Hashable { case fields(issuedAt: UInt64?, PoolSettings) }
+    private indirect enum Box: Hashable { case fields(Rare) }
+    private struct Rare: Hashable {
+        var issuedAt: UInt64?
+        var poolSettings = PoolSettings()
+        var avoided: [UInt64] = []
+    }
+
     private var box: Box?
+    private var rare: Rare {
+        get { if case .fields(let rare) = box { rare } else { Rare() } }
+        set { box = newValue == Rare() ? nil : .fields(newValue) }
+    }
 
     /// The token's `iat`, in seconds since 1970.
     package var issuedAt: UInt64? {
-        get { if case .fields(let time, _) = box { time } else { nil } }
-        set { store(newValue, poolSettings) }
+        get { rare.issuedAt }
+        set { rare.issuedAt = newValue }
     }
 
     package var poolSettings: PoolSettings {
-        get { if case .fields(_, let settings) = box { settings } else { PoolSettings() } }
-        set { store(issuedAt, newValue) }
+        get { rare.poolSettings }
+        set { rare.poolSettings = newValue }
     }
 
-    private mutating func store(_ time: UInt64?, _ settings: PoolSettings) {
-        box = time == nil && settings == PoolSettings() ? nil : .fields(issuedAt: time, settings)
+    /// The digests of the users whom `quick` keeps from this user's table. Rooms don't need them, so
+    /// `encode(into:)` leaves them to `encodeAvoided(into:)`.
+    package var avoided: [UInt64] {
+        get { rare.avoided }
+        set { rare.avoided = newValue }
     }
+
+    /// The most `avoided` users. So many UUIDs take two thirds of the largest token.
+    package static let avoidedMax = 100
 
     /// The longest `id`, `pool` and `party`, in bytes.
     public static let textBytesMax = 128
@@ -68,5 +84,16 @@ public struct SignedUser: Hashable, Sendable {
         if flags[3] { issuedAt = UInt64(try reader.count(max: .max >> 1)) }
         if flags[4] { poolSettings = try PoolSettings(from: &reader) }
         guard flags[4] == (poolSettings != PoolSettings()) else { throw .badValue }
+    }
+
+    package func encodeAvoided(into writer: inout WireWriter) {
+        writer.count(avoided.count)
+        for digest in avoided { writer.fixed(digest) }
+    }
+
+    package mutating func readAvoided(from reader: inout WireReader) throws(WireError) {
+        var digests: [UInt64] = []
+        for _ in 0..<(try reader.count(max: Self.avoidedMax)) { digests.append(try reader.fixed()) }
+        avoided = digests
     }
 }

@@ -71,7 +71,9 @@ import Testing
         var writer = WireWriter()
         Hello(cluster: "c", name: "s1", instance: 7).encode(into: &writer)
         // The hellos of earlier releases end before the padding, or before the capabilities.
-        let earlier = [32, writer.bytes.count - 1]
+        var capabilities = WireWriter()
+        capabilities.varint(Capabilities.ours.rawValue)
+        let earlier = [32, writer.bytes.count - capabilities.bytes.count]
         for count in writer.bytes.indices where !earlier.contains(count) {
             let part = Array(writer.bytes.prefix(count))
             #expect(throws: WireError.self) {

@@ -120,7 +120,10 @@ struct FrameDraw {
         case 2: return .detach(session(), room())
         case 3 where coin():
             return .seek(session(), id: id(), name: name(), preferences: profile().preferences)
-        case 3: return .seek(session(), id: id(), name: name(), wasFull: coin(), user: user())
+        case 3:
+            var user = user()
+            user?.avoided = (0..<number(0...3)).map { _ in word() }
+            return .seek(session(), id: id(), name: name(), wasFull: coin(), user: user)
         case 4: return .abandon(session())
         default: return .echo(session(), coin() ? room() : nil, isBinary: coin(), bytes())
         }

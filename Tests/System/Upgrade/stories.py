@@ -72,6 +72,8 @@ class Port:
         url = f"{'wss' if self.tls else 'ws'}://{self.node.address('players')}/v1/play"
         guest = await self.cleanup.enter_async_context(role(url, ssl=self.tls))
         guest.entered = await guest.ask(kind, **{"name": "Ana", "level": 2, "extras": True, **fields})
+        if guest.entered["type"] == "queued":
+            guest.entered = await guest.find("joined")
         assert guest.entered["type"] == "joined", (self.node.name, kind, guest.entered)
         return guest
 
@@ -98,6 +100,14 @@ async def ordered_match(first: Port, second: Port, match: str) -> Story:
     await partner.expect("ok", "concede")
     for user in one, partner:
         await user.find("match", conceded=True, winner=1)
+
+
+async def pool(first: Port, second: Port, name: str) -> None:
+    """Users with a list of avoided users get a table, also from a matchmaker that can't read the list."""
+    claim = {"pool": name, "avoid": ["another"], "options": {"players": 2}, "bots": False}
+    users = await asyncio.gather(*(port.enter("quick", auth=SIGNER.token(f"{name}.{port.node.name}", hokm=claim))
+                                   for port in (first, second)))
+    assert users[0].entered["room"] == users[1].entered["room"]
 
 
 async def hosted_table(first: Port, second: Port) -> Story:

@@ -1,8 +1,10 @@
 import Admin
 import Gateway
 import Gossip
+import JSON
 import Link
 import NIOCore
+import Platform
 import PlayerProtocol
 import Rooms
 import StoreMessages
@@ -19,6 +21,12 @@ final class RevocationFollower: Sendable {
         var isLoaded = false
         var rooms: RoomsService?
         var authenticator: Authenticator?
+    }
+
+    /// The answer to the query `revoked`.
+    struct Receipt: Codable {
+        /// That of `Authenticator`. Only a balancer has one, and none of release 0.4.0.
+        var latestIssue: UInt64?
     }
 
     private let queries: NodeQueries
@@ -41,11 +49,13 @@ final class RevocationFollower: Sendable {
         await update { $0.authenticator = authenticator }
     }
 
-    /// Answers the query `revoked` when the user has left this node's tables.
+    /// Answers the query `revoked` when the user has left this node's tables and its queue.
     func receive(_ query: NodeQuery) async -> NodeAnswer {
         guard let revocation = Revocation(query) else { return .refused(.invalid, "no revocation") }
         await add([revocation])
-        return .json(Array("{}".utf8))
+        let now = UInt64(clamping: SystemClock.seconds)
+        let latest = state.withLock { $0.authenticator?.latestIssue(at: now) }
+        return .json(Receipt(latestIssue: latest).encodedJSON)
     }
 
     func run() async {

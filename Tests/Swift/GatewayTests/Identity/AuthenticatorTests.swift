@@ -98,6 +98,12 @@ import Testing
         (#"{"sub":"u","exp":2e9,"hokm":{"options":{"targte":3}}}"#, .claims),
         (#"{"sub":"u","exp":2e9,"hokm":{"on_absence":"wait"}}"#, .claims),
         (#"{"sub":"u","exp":2e9,"x":"\#(String(repeating: "x", count: 6_000))"}"#, nil),
+        (#"{"sub":"u","exp":2e9,"hokm":{"avoid":null}}"#, nil),
+        (#"{"sub":"u","exp":2e9,"hokm":{"avoid":\#(Array(1...100))}}"#, nil),
+        (#"{"sub":"u","exp":2e9,"hokm":{"avoid":\#(Array(1...101))}}"#, .claims),
+        (#"{"sub":"u","exp":2e9,"hokm":{"avoid":"a"}}"#, .claims),
+        (#"{"sub":"u","exp":2e9,"hokm":{"avoid":["a",""]}}"#, .claims),
+        (#"{"sub":"u","exp":2e9,"hokm":{"avoid":[null]}}"#, .claims),
         ("[]", .malformed),
     ])
     func `claims are checked with a minute for clocks`(claims: String, cause: AuthRefusal?) {
@@ -111,6 +117,27 @@ import Testing
         #expect(try !user(#"{"sub":"u","exp":2e9}"#).hasPreferences)
         #expect(try user(#"{"sub":"u","exp":2e9,"hokm":[]}"#).hasPreferences)
         #expect(try user(#"{"sub":"u","exp":2e9,"hokm":{"pool":"","party":""}}"#).party == nil)
+    }
+
+    @Test func `avoided users are named as in sub`() throws {
+        let user = try user(#"{"sub":"u","exp":2e9,"hokm":{"avoid":["a",42]}}"#)
+        #expect(user.avoided == ["a", "42"].map(Revocations.digest))
+    }
+
+    @Test func `one token from the future shows that the site's clock is ahead`() throws {
+        let now = UInt64(TokenFixture.now)
+        func latestIssue(after time: UInt64) throws -> UInt64? {
+            _ = try user(#"{"sub":"u","exp":2e9,"iat":\#(time)}"#)
+            return authenticator.latestIssue(at: now)
+        }
+        _ = try user(#"{"sub":"u","exp":2e9}"#)
+        #expect(authenticator.latestIssue(at: now) == nil)
+        #expect(try latestIssue(after: now) == now)
+        #expect(try latestIssue(after: now + 1) == now + 60)
+        #expect(try latestIssue(after: now - 9) == now + 60)
+        #expect(try latestIssue(after: now + 3_600) == now + 3_600)
+        #expect(try latestIssue(after: now * 2) == now + 86_400)
+        #expect(authenticator.latestIssue(at: now + 90_000) == now + 90_060)
     }
 
     @Test func `a token has the settings of its pool`() throws {

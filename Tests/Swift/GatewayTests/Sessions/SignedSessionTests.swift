@@ -141,6 +141,34 @@ import Testing
         #expect(ask("quick", token) == [.to(lobby, .seek(bench.id, id: 1, name: "Ana"))])
     }
 
+    @Test
+    mutating func `a user's list goes to the lobby again after a handover, unless that is older`()
+        throws
+    {
+        let lobby = try #require(bench.table.router.routeToLobby.node)
+        _ = ask(
+            "quick",
+            TokenFixture.signed(#"{"sub":"u1","exp":2e9,"name":"Ana","hokm":{"avoid":["u2"]}}"#))
+        _ = bench.server(lobby, .queued(bench.id, id: 1, position: 1))
+        var user = SignedUser(id: "u1", pool: "")
+        let plain = GatewayFrame.seek(bench.id, id: nil, name: "Ana", user: user)
+        user.avoided = [Revocations.digest(of: "u2")]
+        let seek = GatewayFrame.seek(bench.id, id: nil, name: "Ana", user: user)
+        #expect(try bench.handOver().last == .to(lobby, seek))
+        #expect(seek.withoutAvoidance == plain)
+    }
+
+    @Test mutating func `a user who is removed from the queue gets the same notice as at a table`()
+        throws
+    {
+        let lobby = try #require(bench.table.router.routeToLobby.node)
+        _ = ask("quick", rated)
+        _ = bench.server(lobby, .queued(bench.id, id: 1, position: 1))
+        let events = bench.server(lobby, .refused(bench.id, .removed))
+        #expect(events.contains(.send(Revocations.notice)))
+        #expect(events.contains(.player(.close(.left))))
+    }
+
     /// Returns the server of the lobby.
     private mutating func attachToAssignedSeat() throws -> NodeID {
         let lobby = try #require(bench.table.router.routeToLobby.node)

@@ -21,14 +21,17 @@ struct SavedSession {
 // parts that it lacks, and the fields that a later release has appended to a part.
 extension SavedSession {
     /// The raw values are the tags, so a new part goes at the end.
-    enum Part: UInt8, CaseIterable { case profile, signedName, place }
+    enum Part: UInt8, CaseIterable { case profile, signedName, place, avoided }
 
     private enum Kind: UInt8 { case outside, queued, room }
 
     func encode(into writer: inout WireWriter) {
         writer.fixed(id.rawValue)
-        writer.count(Part.allCases.count)
-        for part in Part.allCases {
+        let parts = Part.allCases.filter {
+            $0 != .avoided || profile.user?.avoided.isEmpty == false
+        }
+        writer.count(parts.count)
+        for part in parts {
             writer.byte(part.rawValue)
             writer.run { write(part, to: &$0) }
         }
@@ -48,6 +51,7 @@ extension SavedSession {
         switch (part, place) {
         case (.profile, _):
             profile.encode(into: &writer)
+        case (.avoided, _): profile.user?.encodeAvoided(into: &writer)
         case (.signedName, _): writer.text(signedName ?? "")
         case (.place, .outside): writer.byte(Kind.outside.rawValue)
         case (.place, .queued(let name, let position)):
@@ -63,6 +67,7 @@ extension SavedSession {
     private mutating func read(_ part: Part, from reader: inout WireReader) throws(WireError) {
         switch part {
         case .profile: profile = try ClientProfile(from: &reader)
+        case .avoided: try profile.user?.readAvoided(from: &reader)
         case .signedName:
             let name = try reader.text(maxBytes: PlayerText.nameBytesMax)
             signedName = name.isEmpty ? nil : name

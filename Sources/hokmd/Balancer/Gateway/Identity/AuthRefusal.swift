@@ -1,3 +1,5 @@
+internal import PlayerProtocol
+
 /// Why a player's token was refused. No message contains a part of the token.
 public enum AuthRefusal: String, Error, CaseIterable, Sendable {
     case missing = "required"
@@ -30,7 +32,9 @@ public enum AuthRefusal: String, Error, CaseIterable, Sendable {
         case .expired: "the token has expired"
         case .notYetValid: "the token's nbf is in the future"
         case .noSubject: "the token needs the user's ID, by default in sub, of 1 to 128 bytes"
-        case .claims: "the token's name, nbf or hokm has a value of the wrong type or size"
+        case .claims:
+            "the token's name, nbf or hokm has a value of the wrong type or size; "
+                + "hokm.avoid, for example, is a list of at most \(SignedUser.avoidedMax) user IDs"
         case .revoked: "the site has removed this user, and the token has no later iat"
         }
     }

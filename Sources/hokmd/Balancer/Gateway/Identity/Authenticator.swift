@@ -40,7 +40,9 @@ public final class Authenticator: Sendable {
     /// Identity providers that list a user's groups or roles issue tokens of this size.
     public static let tokenBytesMax = 8_192
     /// How far the site's clock may differ from this node's.
-    static let leewaySeconds = 60.0
+    package static let leewaySeconds = 60.0
+    /// A day. It covers a wrong time zone, and limits what one absurd `iat` does to later removals.
+    private static let leadSecondsMax: UInt64 = 86_400
     /// The year 5138. A later `exp` is in milliseconds, and the token would never expire.
     static let secondsMax = 1e11
     /// Keeps sums and differences of ratings far from an overflow.
@@ -51,6 +53,8 @@ public final class Authenticator: Sendable {
     private let audience: String?
     private let names: ClaimNames
     private let revoked = Mutex(Revocations())
+    /// The latest `iat` of all valid tokens, and whether one of them came before its `iat`.
+    private let siteClock = Mutex<(latest: UInt64?, isAhead: Bool)>((nil, false))
     private let lacksKey = Atomic(false)
     private let currentKeys: Mutex<VerificationKeys>
     private let refused = Mutex<[AuthRefusal: UInt64]>([:])
@@ -74,6 +78,13 @@ public final class Authenticator: Sendable {
     package var revocations: Revocations {
         get { revoked.withLock { $0 } }
         set { revoked.withLock { $0 = newValue } }
+    }
+
+    /// The latest `iat` that a token which exists at `now` may have, as far as this node's tokens show
+    /// the site's clock. Nil if none has had an `iat`.
+    package func latestIssue(at now: UInt64) -> UInt64? {
+        let (latest, isAhead) = siteClock.withLock { $0 }
+        return latest.map { max($0, isAhead ? now + UInt64(Self.leewaySeconds) : now) }
     }
 
     /// Whether a token has named an unknown key since the last call.
@@ -117,6 +128,13 @@ public final class Authenticator: Sendable {
         let claims = try Self.object(parts[1])
         try check(claims, now: Double(unixSeconds))
         let holder = try Self.holder(of: claims, names)
+        if let issuedAt = holder.user.issuedAt {
+            let now = UInt64(clamping: unixSeconds)
+            siteClock.withLock { clock in
+                clock.latest = max(clock.latest ?? 0, min(issuedAt, now + Self.leadSecondsMax))
+                clock.isAhead = clock.isAhead || issuedAt > now
+            }
+        }
         guard !revoked.withLock({ $0.refuses(holder.user) }) else { throw .revoked }
         return holder
     }
@@ -153,6 +171,11 @@ public final class Authenticator: Sendable {
             (0..<secondsMax).contains($0) ? UInt64($0) : nil
         }
         if let hokm { user.poolSettings = try settings(in: hokm) }
+        let avoided = try member(hokm?["avoid"], \.array) ?? []
+        user.avoided = avoided.compactMap(\.userID).map(Revocations.digest)
+        guard user.avoided.count == avoided.count, avoided.count <= SignedUser.avoidedMax else {
+            throw .claims
+        }
         return TokenHolder(user: user, name: try member(claims[names.name], \.string))
     }
 

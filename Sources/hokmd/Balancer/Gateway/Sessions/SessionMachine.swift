@@ -468,6 +468,9 @@ public struct SessionMachine {
             effects.append(.measure(.queued))
             queued.reply = .given
             queued.position = position
+        case .refused(_, .removed) where queued.reply == .given:
+            effects.append(.send(Revocations.notice))
+            return close(.left, effects: &effects)
         case .refused(_, let code):
             return refusePlace(queued.reply.id, code, now: now, effects: &effects)
         case .matched(_, let room, let isNew):

@@ -1,4 +1,5 @@
 import Admin
+import Gateway
 import JSON
 import Link
 import Platform
@@ -17,17 +18,36 @@ struct UserOrders {
     /// It leaves time for the answer.
     private static let erasingTimeMax = Duration.seconds(15)
 
+    /// A token's `iat` is a time of the site's clock. So the removal also covers the time by which that
+    /// clock may be ahead, unless the balancers' tokens show that it is not (docs/decisions/pools.md).
     func remove(_ user: String) async throws(AdminRefusal) -> String {
-        let revocation = Revocation(
-            user: Revocations.digest(of: user), time: UInt64(clamping: SystemClock.seconds))
+        let now = UInt64(clamping: SystemClock.seconds)
+        var outcome = try await revoke(user, until: now)
+        let end = outcome.latestIssue ?? now + UInt64(Authenticator.leewaySeconds)
+        var text = "the user is removed, and earlier tokens are refused"
+        if end > now {
+            outcome = try await revoke(user, until: end)
+            text +=
+                ", also with an iat up to \(end - now) s from now, since the site's clock may be ahead"
+        }
+        guard !outcome.silent.isEmpty else { return text }
+        return
+            "\(text); \(outcome.silent.joined(separator: ", ")) will follow when the store is in reach"
+    }
+
+    /// Stores a revocation, and sends it to all nodes.
+    private func revoke(_ user: String, until time: UInt64) async throws(AdminRefusal)
+        -> (latestIssue: UInt64?, silent: [String])
+    {
+        let revocation = Revocation(user: Revocations.digest(of: user), time: time)
         _ = try await StoreQueries(queries: queries).ask(revocation.query(.revoke))
         let nodes = queries.gossip.snapshot.participants.filter { $0.modes != [.scaler] }
-        let silent = await queries.askAll(
-            nodes, revocation.query(.revoked), within: Self.noticeTimeMax
-        )
-        .filter { (try? $0.answer.get()) == nil }.map(\.node)
-        let rest = "; \(silent.joined(separator: ", ")) will follow when the store is in reach"
-        return "the user is removed, and earlier tokens are refused" + (silent.isEmpty ? "" : rest)
+        let answers = await queries.askAll(
+            nodes, revocation.query(.revoked), within: Self.noticeTimeMax)
+        let times = answers.compactMap {
+            try? RevocationFollower.Receipt(json: $0.answer.get()).latestIssue
+        }
+        return (times.max(), answers.filter { (try? $0.answer.get()) == nil }.map(\.node))
     }
 
     /// The site must get each result as it was made, so only delivered events change.

@@ -7,12 +7,14 @@ internal import Requests
 extension GatewayFrame: BatchedFrame {
     private enum Kind: UInt8 {
         case attach, input, detach, seek, abandon, echo, withdraw, seekAsUser, seekWithPreferences
+        /// Needs `Capabilities.avoidance`.
+        case seekAvoiding
 
         var flags: UInt8 {
             switch self {
             case .input: FrameHead.first
             case .detach, .abandon, .withdraw: 0
-            case .attach, .seek, .seekAsUser, .seekWithPreferences, .echo:
+            case .attach, .seek, .seekAsUser, .seekWithPreferences, .seekAvoiding, .echo:
                 FrameHead.first | FrameHead.second
             }
         }
@@ -47,12 +49,14 @@ extension GatewayFrame: BatchedFrame {
             writer.room(room)
         case .seek(let session, let id, let name, let wasFull, let user, let preferences):
             let guestKind = preferences == QuickPreferences() ? Kind.seek : .seekWithPreferences
-            let kind = user == nil ? guestKind : .seekAsUser
+            let kind =
+                user.map { $0.avoided.isEmpty ? Kind.seekAsUser : .seekAvoiding } ?? guestKind
             writer.byte(FrameHead(kind.rawValue, id != nil, wasFull).byte)
             writer.session(session)
             writer.id(id)
             writer.text(name)
             user?.encode(into: &writer)
+            if kind == .seekAvoiding { user?.encodeAvoided(into: &writer) }
             guard kind == .seekWithPreferences else { return }
             writer.flags([preferences.acceptsRunning, preferences.isShort])
         case .abandon(let session):
@@ -88,10 +92,15 @@ extension GatewayFrame: BatchedFrame {
             self = .detach(session, try reader.room())
         case .withdraw:
             self = .withdraw(session, try reader.room())
-        case .seek, .seekAsUser:
-            self = .seek(
-                session, id: try reader.id(if: head.hasFirst), name: try reader.name(),
-                wasFull: head.hasSecond, user: kind == .seek ? nil : try SignedUser(from: &reader))
+        case .seek, .seekAsUser, .seekAvoiding:
+            let id = try reader.id(if: head.hasFirst)
+            let name = try reader.name()
+            var user = kind == .seek ? nil : try SignedUser(from: &reader)
+            if kind == .seekAvoiding {
+                try user?.readAvoided(from: &reader)
+                guard user?.avoided != [] else { throw .badValue }
+            }
+            self = .seek(session, id: id, name: name, wasFull: head.hasSecond, user: user)
         case .seekWithPreferences:
             let id = try reader.id(if: head.hasFirst)
             let name = try reader.name()

@@ -13,14 +13,17 @@ struct LobbyService {
     private let node: NodeID
     private var lobby = Lobby()
     private var matchmaker = Matchmaker()
-    /// For the codes of new rooms, and the seats at the matchmaker's tables.
+    /// For the codes of the lobby's new rooms.
     private var generator: SplitMix64
+    /// For the matchmaker. Its users must be unable to predict a draw from the earlier ones.
+    private var draws: Randomness
     private(set) var isHere = false
 
     static let key = PlacementKey(name: "lobby")
 
-    init(on node: NodeID, seed: UInt64) {
+    init(on node: NodeID, seed: UInt64, draws: Randomness) {
         self.node = node
+        self.draws = draws
         generator = SplitMix64(seed: seed)
     }
 
@@ -42,7 +45,7 @@ struct LobbyService {
         let effects = lobby.assignSeats(using: &generator)
         guard isRoundDue(at: now) else { return effects }
         matchmaker.record(load, of: node)
-        return effects + matchmaker.advance(to: now, using: &generator)
+        return effects + matchmaker.advance(to: now, using: &draws)
     }
 
     private func isRoundDue(at now: Instant) -> Bool { now.hasReached(matchmaker.nextDeadline) }
@@ -54,6 +57,8 @@ struct LobbyService {
         defer { isHere = owner == node }
         return isHere && owner != node ? lobby.close() + matchmaker.close() : []
     }
+
+    mutating func use(_ revocations: Revocations?) -> [LobbyEffect] { matchmaker.use(revocations) }
 
     /// Handles the load report of another server.
     mutating func record(_ load: NodeReport.Load, of server: NodeID) {

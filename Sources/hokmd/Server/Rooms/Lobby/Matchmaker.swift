@@ -8,8 +8,9 @@ internal import RoomMessages
 /// Forms whole tables from the users whose tokens state a pool, a party or a rating, as a state
 /// machine without I/O. It runs beside `Lobby`, and `Pairing` decides who sits together.
 ///
-/// A user waits at most once, and one who plays a pool's match is sent back to it. The queue is not replicated: when the lobby moves, gateways ask again
-/// for each of their users, whose waiting times begin anew.
+/// A user waits at most once, and one who plays a pool's match is sent back to it. The queue is not
+/// replicated: when the lobby moves, gateways ask again for each of their users, whose waiting times
+/// begin anew.
 struct Matchmaker {
     struct Seeker {
         let gateway: GatewayID
@@ -21,7 +22,12 @@ struct Matchmaker {
         /// Increases with each new user, and orders the queue.
         var ticket: UInt64
         /// Of the user's ID.
-        var digest: UInt64 = 0
+        let digest: UInt64
+        let avoided: Set<UInt64>
+
+        func isKeptFrom(_ other: Seeker) -> Bool {
+            avoided.contains(other.digest) || other.avoided.contains(digest)
+        }
     }
 
     /// A user on his way to a table.
@@ -38,6 +44,9 @@ struct Matchmaker {
     private var sessions: [[UInt8]: SessionID] = [:]
     private var assignments: [SessionID: Assignment] = [:]
     var matches = PoolMatches()
+    private var pairing = Pairing()
+    /// Nil while a server that has just started waits for the list. No table begins meanwhile.
+    private var revocations: Revocations? = Revocations()
     private var lastTicket: UInt64 = 0
     private var placement = RoomPlacement()
     /// When `advance` must be called next.
@@ -67,7 +76,7 @@ struct Matchmaker {
     }
 
     /// Handles a user who asks for a seat. His new session replaces one that waits, and takes its
-    /// place if the pool is the same. A user who was refused at his table gets his place back.
+    /// place if pool and party are the same. A user who was refused at his table gets his place back.
     ///
     /// - Parameter wasFull: whether the table's server refused him because it is full.
     mutating func seek(
@@ -79,6 +88,9 @@ struct Matchmaker {
         if wasFull, let server = refused?.server { placement.markFull(server) }
         if let running = refused?.running { matches.doubt { room, _ in room == running } }
         var former = remove(session) ?? refused?.seeker
+        guard revocations?.refuses(user) != true else {
+            return [LobbyEffect(gateway, .refused(session, .removed))]
+        }
         if let other = sessions[Array(user.id.utf8)], let replaced = remove(other) {
             effects.append(LobbyEffect(replaced.gateway, .close(other, .takenOver)))
             former = replaced
@@ -89,8 +101,10 @@ struct Matchmaker {
         lastTicket += 1
         var seeker = Seeker(
             gateway: gateway, session: session, region: region, user: user, since: now,
-            ticket: lastTicket, digest: Revocations.digest(of: user.id))
-        if let former, former.user.pool == user.pool {
+            ticket: lastTicket, digest: Revocations.digest(of: user.id), avoided: Set(user.avoided))
+        if let former, Pairing.Pool(of: former.user) == Pairing.Pool(of: user),
+            former.user.party == user.party
+        {
             seeker.since = former.since
             seeker.ticket = former.ticket
         }
@@ -99,6 +113,16 @@ struct Matchmaker {
         nextDeadline = nextDeadline ?? now + Self.interval
         // Users are not seated in order, so the position is not updated.
         return effects + [LobbyEffect(gateway, .queued(session, id: id, position: waiting.count))]
+    }
+
+    /// Takes the users whom their site has removed out of the queue.
+    mutating func use(_ revocations: Revocations?) -> [LobbyEffect] {
+        self.revocations = revocations
+        let removed = queue.filter {
+            revocations?.refuses($0.digest, issuedAt: $0.user.issuedAt) == true
+        }
+        for seeker in removed { remove(seeker.session) }
+        return removed.map { LobbyEffect($0.gateway, .refused($0.session, .removed)) }
     }
 
     /// Handles a user who has taken or given up his assigned seat.
@@ -130,6 +154,7 @@ struct Matchmaker {
             nextDeadline = nil
         }
         matches = PoolMatches()
+        pairing = Pairing()
         return queue.map { LobbyEffect($0.gateway, .moved($0.session)) }
     }
 
@@ -140,14 +165,16 @@ struct Matchmaker {
         defer { nextDeadline = waiting.isEmpty && assignments.isEmpty ? nil : now + Self.interval }
         assignments = assignments.filter { $0.value.until > now }
         var effects = returnToMatches(now: now)
-        guard placement.hasSeats else { return effects }
-        let regions = Set(waiting.values.map(\.region)).filter(placement.hasSeats(in:))
+        guard placement.hasSeats, revocations != nil else { return effects }
         // Their first devices are on the way to a table, which has not reported them yet.
         let assigned = Set(assignments.values.map(\.seeker.digest))
         let free = queue.filter { !assigned.contains($0.digest) }
-        for table in Pairing.tables(of: free, regions: regions, now: now) {
-            let room = placement.newRoom(in: table.region, using: &generator) { !$1 }
-            guard let room else { break }
+        for table in pairing.tables(of: free, now: now, using: &generator) {
+            let room = placement.newRoom(in: table.first.region, using: &generator) { !$1 }
+            guard let room else {
+                pairing.repeatDraw(of: table)
+                continue
+            }
             let server = placement.owner(of: PlacementKey(code: room.number))
             let seated = table.seated(using: &generator)
             let players = Seat.all.filter { seat in seated.contains { $0.seat == seat } }

@@ -166,7 +166,7 @@ final class RoomsLoop {
         run { server, now in server.change(now: now) { $0.announce(text, now: now) } }
     }
 
-    func use(_ revocations: Revocations?) { run { $0.change(now: $1) { $0.use(revocations) } } }
+    func use(_ revocations: Revocations?) { run { $0.use(revocations, now: $1) } }
 
     func matches(_ filter: RunningMatches.Filter) -> RunningMatches? {
         RunningMatches(filter, in: server.manager)

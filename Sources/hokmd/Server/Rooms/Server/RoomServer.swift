@@ -37,10 +37,13 @@ public struct RoomServer {
         store = StoreClient(settings)
         desk = SiteDesk(store: store)
         reporter = LoadReporter(settings: settings)
-        lobby = LobbyService(on: instance.id, seed: random.next())
+        let lobbySeed = random.next()
         manager = RoomManager(
             settings: settings, tokens: tokens, instance: instance, store: store,
             wasSingleNode: wasSingleNode, seed: random.next(), newSecret: newSecret)
+        let draws = Randomness(
+            seed: (0..<32).map { _ in UInt8.random(in: 0...255, using: &random) })
+        lobby = LobbyService(on: instance.id, seed: lobbySeed, draws: draws)
     }
 
     public var instance: ServerInstance { manager.instance }
@@ -70,11 +73,17 @@ public struct RoomServer {
         manager.setDelay(delay, now: now)
     }
 
-    /// Changes the rooms in a turn of their own: with a bot's move, a notice, or the site's revocations.
+    /// Changes the rooms in a turn of their own: with a bot's move or a notice.
     package mutating func change(now: Instant, _ body: (inout RoomManager) -> Void) {
         manager.turn.advance(to: now)
         body(&manager)
         finishTurn(now)
+    }
+
+    /// Takes the users whom the site has removed out of the queue and the rooms.
+    package mutating func use(_ revocations: Revocations?, now: Instant) {
+        gateways.send(lobby.use(revocations))
+        change(now: now) { $0.use(revocations) }
     }
 
     /// Handles a request of the site. One `answer` effect with the ticket follows within 4 s.

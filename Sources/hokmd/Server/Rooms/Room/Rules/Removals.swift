@@ -19,8 +19,7 @@ enum Removals {
         let sessions =
             room.spectators.all.filter { keys.contains($0.key) }.map(\.session)
             + site.watchers.filter { $0.user.isRefused(by: revocations) }.map(\.session)
-        let notice = ServerMessage.notice("the site has removed you", code: "auth_revoked")
-        room.audience.dismiss(notice) {
+        room.audience.dismiss(Revocations.notice) {
             $0.seat.map(seats.contains) ?? sessions.contains($0.session)
         }
         for session in sessions { _ = room.spectators.remove(session) }

@@ -24,6 +24,9 @@ public struct ClientProfile: Equatable, Sendable {
     public var preferences = QuickPreferences()
     /// Whether the client asked for the frames that `extras` adds to level 2.
     public var hasExtras = false
+    /// Whether the connection is beyond a limit, so that only a signed user who has a seat may enter.
+    /// It is no part of the binary form.
+    package var mayOnlyReturn = false
 
     /// The user whose token the gateway has checked. No field of a client's message sets it.
     public var user: SignedUser? {

@@ -15,6 +15,8 @@ public enum RoomRequest: Equatable, Sendable {
     case report(Seat)
     /// From the gateway: the socket is open, but the client answers no ping.
     case silent
+    /// From the gateway: the client that was silent has sent something.
+    case heard
     case admit(ticket: Int)
     /// `false` withdraws the offers of the sender's team.
     case concede(Bool)
@@ -33,7 +35,7 @@ extension RoomRequest {
     /// The raw values are sent, so a new tag goes at the end.
     enum Tag: UInt8 {
         case sit, arrange, remove, options, start, again, back, replay, report, silent
-        case admit, concede, claim, drawPartners, strength, reportSpectator
+        case admit, concede, claim, drawPartners, strength, reportSpectator, heard
     }
 
     public func encode(into writer: inout WireWriter) {
@@ -58,6 +60,7 @@ extension RoomRequest {
         case .replay(let hand): write(.replay) { $0.count(hand) }
         case .report(let seat): write(.report) { $0.byte(seat.rawValue) }
         case .silent: write(.silent)
+        case .heard: write(.heard)
         case .admit(let ticket): write(.admit) { $0.count(ticket) }
         case .concede(let agrees): write(.concede) { $0.flags([agrees]) }
         case .claim: write(.claim)
@@ -103,6 +106,7 @@ extension RoomRequest {
         case .replay: return .replay(hand: try reader.count(max: Int(Int32.max)))
         case .report: return .report(try Seat(from: &reader))
         case .silent: return .silent
+        case .heard: return .heard
         case .admit: return .admit(ticket: try reader.count(max: ticketRange.upperBound))
         case .concede: return .concede(try reader.flags(count: 1)[0])
         case .claim: return .claim

@@ -57,6 +57,7 @@ struct FrameDraw {
             profile.spectatorName = coin() ? name() : nil
         }
         profile.user = user()
+        profile.mayOnlyReturn = coin()
         return profile
     }
 

@@ -56,8 +56,9 @@ public struct GatewayLimits: Sendable {
     public var proxies: [AddressNetwork] = []
     /// Whether connections from `proxies` begin with a PROXY protocol header.
     public var proxyProtocol = ProxyProtocolUse.optional
-    /// How many refused connections may wait for a 503 response. Any beyond that are closed at
-    /// once.
+    /// Whether a connection beyond these limits may show that a signed user returns to a seat on it.
+    public var admitsReturns = false
+    /// How many refused connections may wait for that, or for a 503 response.
     public var refusalsMax = 256
     /// How many bytes are read from one client in a turn of the event loop. Messages have about 100.
     public var readBytesMax = 8192

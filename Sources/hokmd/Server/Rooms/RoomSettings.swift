@@ -52,6 +52,8 @@ public struct RoomSettings: Sendable {
     /// How long the room waits for a session whose gateway connection was lost before it tells the
     /// other players that this one is offline.
     static let absenceMax = Duration.seconds(5)
+    /// How much longer it waits for a user who may forfeit, and may have to find another balancer.
+    static let absenceWithStakeExtra = Duration.seconds(25)
     /// How much longer it may wait if many rooms lose the same gateway.
     static let absenceSpreadMax = Duration.seconds(2)
     /// How long a room waits for a server that may have its newest copy, while the other copies are

@@ -16,7 +16,7 @@ import Testing
 
     @Test mutating func `a silent client is pinged after 6 seconds and reported after 10`() {
         #expect(steps(at: [5, 6, 7, 8, 9, 10]) == [.wait, .ping, .wait, .wait, .wait, .report])
-        #expect(steps(at: [12, 16, 17], activity: 11) == [.wait, .wait, .ping])
+        #expect(steps(at: [12, 13, 16, 17], activity: 11) == [.retract, .wait, .wait, .ping])
     }
 
     @Test

@@ -155,7 +155,7 @@ import Testing
         user.avoided = [Revocations.digest(of: "u2")]
         let seek = GatewayFrame.seek(bench.id, id: nil, name: "Ana", user: user)
         #expect(try bench.handOver().last == .to(lobby, seek))
-        #expect(seek.withoutAvoidance == plain)
+        #expect(seek.forRelease04 == plain)
     }
 
     @Test mutating func `a user who is removed from the queue gets the same notice as at a table`()

@@ -24,6 +24,20 @@ import Testing
         while let turn = stage.table?.turn, turn.seat.index != seat { stage.move() }
     }
 
+    private func playToEnd() {
+        while let table = stage.table, let turn = table.turn, stage.results.isEmpty {
+            if table.position.isPlayedByBot(turn.seat) { stage.wait(500) } else { stage.move() }
+        }
+        stage.wait(100)
+    }
+
+    private func startThree(target: Int = 1) {
+        var order = Self.order(players: 3)
+        order.options.target = target
+        stage.ask(.order(order))
+        for player in 0..<3 { stage.signIn(player) }
+    }
+
     /// One user makes no move from some point on, and does anything else that the protocol allows. The
     /// others move in time, and reload their pages.
     @Test(arguments: 0..<24)
@@ -37,7 +51,7 @@ import Testing
         for player in 0..<players { stage.signIn(player, level: players == 4 ? 1 + round / 12 : 2) }
         let turnTime = Duration.seconds(turnSeconds == 0 ? 600 : turnSeconds)
         var (waited, fairMoves) = (Duration.milliseconds(0), round % 2)
-        while let turn = stage.table?.turn, stage.results.isEmpty {
+        while let turn = stage.table?.turn, stage.table?.position.seats[cheat]?.isBot == false {
             guard turn.seat.index == cheat, fairMoves == 0 else {
                 if turn.seat.index == cheat { fairMoves -= 1 }
                 if Int.random(in: 0..<4, using: &random) == 0 {
@@ -64,20 +78,23 @@ import Testing
                 + .milliseconds(
                     Int64.random(
                         in: 0...max(12_000, turnTime.wholeMilliseconds / 10), using: &random))
-            while stage.now < end, stage.table?.turn == turn { stage.wait(500) }
+            while stage.now < end, stage.table?.turn == turn,
+                stage.table?.position.seats[cheat]?.isBot == false
+            { stage.wait(500) }
             waited += stage.now - start
-            try #require(waited <= turnTime * 2 + .seconds(30 + 60))
+            try #require(waited <= turnTime + TurnTimes.lagReserveMax + .seconds(60) + 600)
         }
+        playToEnd()
         let result = try #require(stage.results.first)
-        #expect(result["reason"] == "forfeit" && stage.forfeiters == [cheat])
+        #expect(players == 3 || result["reason"] == "forfeit")
+        #expect(stage.forfeiters == [cheat])
         #expect(result["winner"] != result["seats"]?[cheat]?["team"])
         #expect(players == 3 || result["winner"] != .null)
         #expect(try MatchRecord(of: result) != nil)
     }
 
-    @Test(arguments: [MatchOrder.Absence.bot, .forfeit])
-    func `a missed turn halves the next one, until the user moves`(absence: MatchOrder.Absence) {
-        stage.startOrdered(.ofFour { ($0.onAbsence, $0.options.turnSeconds) = (absence, 40) })
+    @Test func `without forfeits, a missed turn halves the next one, until the user moves`() {
+        stage.startOrdered(.ofFour { $0.options.turnSeconds = 40 })
         var limits: [Int64] = []
         for isMissed in [true, true, false, false] {
             playUntilTurn(of: 1)
@@ -145,12 +162,67 @@ import Testing
         #expect(stage.forfeiters == [0] && stage.results.first?["winner"] == 1)
     }
 
-    @Test func `of three players, the result names the one who left`() {
-        stage.ask(.order(Self.order(players: 3)))
-        for player in 0..<3 { stage.signIn(player) }
+    @Test func `of three players, two play on after a forfeit, and the third can't return`() throws
+    {
+        startThree(target: 2)
         stage.input(2, .leave)
+        stage.signIn(2)
+        #expect(stage.players[2].refusal == .matchOver && stage.results.isEmpty)
+        playToEnd()
+        let result = try #require(stage.results.first)
+        #expect(result["reason"] == "completed" && [0, 1].contains(result["winner"]))
+        #expect(try stage.forfeiters == [2] && MatchRecord(of: result) != nil)
+    }
+
+    @Test func `of three players, one without time is sent away, and the second forfeit decides`() {
+        startThree()
+        playUntilTurn(of: 0)
+        stage.wait(93_000)
+        #expect(stage.players[0].notices == ["forfeit"] && stage.results.isEmpty)
+        stage.input(1, .leave)
         stage.wait(100)
-        #expect(stage.forfeiters == [2] && stage.results.first?["winner"] == .null)
+        #expect(stage.forfeiters == [0, 1] && stage.results.first?["winner"] == 2)
+    }
+
+    /// The user leaves when one trick is missing to the win.
+    @Test func `a forfeited seat does not win, whatever its cards are`() throws {
+        var prevented = 0
+        for round in 0..<12 {
+            let stage = DiskStage.single()
+            stage.ask(.order(Self.order(players: 3)))
+            for player in 0..<3 { stage.signIn(player) }
+            var generator = SplitMix64(seed: UInt64(round))
+            var winner: Int?
+            while winner == nil, var next = stage.table, let turn = next.turn {
+                let move = Bot(.easy).choose(next.view(for: .seat(turn.seat)), using: &generator)
+                try next.apply(try #require(move), by: turn.seat, at: 0)
+                if case .over(let team) = next.position.phase { winner = team.index }
+                if let winner { stage.input(winner, .leave) }
+                if case .play(let card) = move {
+                    stage.input(turn.seat.index, .play(card, turn.mark))
+                }
+                if case .trump(let suit) = move { stage.input(turn.seat.index, .trump(suit)) }
+            }
+            guard let result = stage.results.first else { continue }
+            prevented += 1
+            #expect(result["reason"] == "forfeit" && result["winner"] == .null)
+            #expect(try stage.forfeiters == [winner] && MatchRecord(of: result) != nil)
+            #expect(stage.players.count { $0.notices == ["forfeit"] } == 2)
+        }
+        #expect(prevented > 0)
+    }
+
+    @Test func `no concession makes a forfeited seat the winner`() {
+        startThree(target: 7)
+        while stage.table?.position.handNumber == 1 { stage.move() }
+        let leader =
+            (0..<3).first {
+                stage.table?.position.score[Variant(HouseRules(players: 3)).teams[$0]] != 0
+            } ?? 0
+        stage.input(leader, .leave)
+        stage.input((leader + 1) % 3, .table(.concede(true)))
+        stage.wait(100)
+        #expect(stage.results.first?["winner"]?.int == (leader + 2) % 3)
     }
 
     @Test func `of three players, one who is away does not lose by another one's concession`() {
@@ -162,20 +234,73 @@ import Testing
         #expect(stage.table?.position.isRunning == true)
     }
 
-    @Test func `missed moves and the countdown outlast a failover`() {
+    @Test func `a failover neither refills a reserve nor uses it up`() {
         let (stage, _, _) = DiskStage.cluster()
-        stage.startOrdered(Self.order(turnSeconds: 5))
-        for _ in 0...Forfeits.missedMovesMax {
-            while stage.table?.turn?.seat.index != 1 { stage.move() }
-            stage.wait(5_000)
-        }
-        stage.wait(40_000)
+        stage.startOrdered(Self.order(turnSeconds: 0))
+        stage.disconnect(1)
+        stage.wait(10_000 + 40_000)
         stage.kill(stage.owner)
+        stage.wait(100_000)
         stage.agree()
-        for player in 0..<4 { stage.signIn(player) }
-        // The successor can't know when the owner died, so the countdown may begin anew.
-        stage.wait(60_000)
+        for player in [0, 2, 3] { stage.signIn(player) }
+        stage.wait(19_000)
+        #expect(stage.results.isEmpty)
+        stage.wait(3_000)
         #expect(stage.forfeiters == [1] && stage.results.first?["record"]?.string != nil)
+    }
+
+    @Test func `a user who returns while the room waits for its successor has lost no time`() {
+        let (stage, _, servers) = DiskStage.cluster()
+        stage.startOrdered(Self.order(turnSeconds: 0))
+        stage.disconnect(1)
+        stage.wait(10_000)
+        let successor = servers.first { $0 !== stage.owner }!
+        stage.kill(successor)
+        stage.wait(100_000)
+        stage.signIn(1)
+        stage.agree()
+        stage.disconnect(1)
+        stage.wait(10_000 + 55_000)
+        #expect(stage.results.isEmpty)
+    }
+
+    /// Each arrival needs a commit, and the next one is there before the disk has answered.
+    @Test func `a user who keeps the room busy does not stop the clock`() {
+        stage.startOrdered(Self.order(turnSeconds: 5))
+        playUntilTurn(of: 1)
+        let node = stage.owner
+        var writes = 0
+        stage.onRound = {
+            node.isHanging = writes == 0
+            writes = 0
+        }
+        stage.signIn(1)
+        let end = stage.now + .seconds(5 + 3 + 60 + 2)
+        while stage.now < end, stage.players[1].refusal == nil {
+            stage.signIn(1)
+            writes = 1
+            stage.wait(100)
+            #expect(
+                node.server?.manager.rooms[stage.code]?.pendingSince != nil
+                    || stage.now > end - 5_000)
+        }
+        stage.onRound = { node.isHanging = false }
+        stage.wait(100)
+        #expect(stage.players[1].refusal == .matchOver && stage.forfeiters == [1])
+    }
+
+    @Test func `no time runs while the server has lost all its gateways`() {
+        stage.ask(.order(Self.order()))
+        stage.owner.server?.unregister(GatewayID(1))
+        for _ in 0..<100 {
+            stage.wait(1_000)
+            let now = stage.now
+            stage.owner.server?.reportLoad(now: now)
+        }
+        #expect(stage.results.isEmpty)
+        stage.owner.server?.register(GatewayID(1))
+        stage.wait(60_000)
+        #expect(stage.results.first?["reason"] == "no_show")
     }
 
     @Test func `a user who faces bots can't pause the match for ever`() {

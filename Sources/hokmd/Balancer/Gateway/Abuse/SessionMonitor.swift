@@ -95,7 +95,8 @@ struct SessionMonitor {
             .input(.table(.sit(_, nil, _))), .input(.table(.arrange)), .input(.table(.remove)),
             .input(.table(.options)), .input(.table(.start)), .input(.table(.again)),
             .input(.table(.back)), .input(.table(.replay)), .input(.table(.silent)),
-            .input(.table(.admit)), .input(.table(.concede)), .input(.table(.claim)),
+            .input(.table(.heard)), .input(.table(.admit)), .input(.table(.concede)),
+            .input(.table(.claim)),
             .input(.table(.drawPartners)), .input(.table(.strength)), .input(.table(.unknown)):
             break
         }

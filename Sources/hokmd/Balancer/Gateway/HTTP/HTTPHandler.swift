@@ -173,7 +173,9 @@ extension HTTPHandler {
         if hasReadHead { overhead.spend(.pipelinedRequest, now: loop.now) }
         hasReadHead = true
         guard head.bytes <= loop.limits.requestHeadBytesMax else { return refuseHead() }
-        if case .refused = client.decision { return refuseConnection(head) }
+        guard client.decision == .admitted || loop.limits.admitsReturns else {
+            return refuseConnection(head)
+        }
         // No route accepts a body. Respond without reading it and close the connection.
         guard !head.hasBody else { return answer(head, last: true) }
         state = .awaitingEnd(head)
@@ -181,6 +183,8 @@ extension HTTPHandler {
 
     private func answer(_ head: HTTPRequestHead, last: Bool = false) {
         switch routes.answer(head, isFromProxy: client.isProxy, isSecured: isSecured) {
+        // A returning user needs the page, but a full node must fail the health checks of a load balancer.
+        case .respond where client.decision == .refused(.connections): refuseConnection(head)
         case .respond(var response):
             if overhead.isExhausted { log(.pipelining) }
             // The decoder stops after a request with an `Upgrade` header, such as an offer of
@@ -188,7 +192,7 @@ extension HTTPHandler {
             // remain unanswered (RFC 9112 section 9.3.2).
             response.closes =
                 response.closes || last || !head.isKeepAlive || overhead.isExhausted
-                || head.headers.contains(name: "upgrade")
+                || head.headers.contains(name: "upgrade") || client.decision != .admitted
             response.announcesKeepAlive = head.version.minor == 0
             send(response, to: head)
         case .refuse(var response, let event):
@@ -212,7 +216,10 @@ extension HTTPHandler {
             // Before the upgrade, a proxy may have used this connection for several clients. From
             // now on it belongs to one.
             client.identify(by: head.headers)
-            guard client.decision == .admitted else { return refuseConnection(head) }
+            guard client.decision == .admitted || loop.limits.admitsReturns && service == .play
+            else {
+                return refuseConnection(head)
+            }
             upgrade(to: service, response)
         }
     }
@@ -238,6 +245,7 @@ extension HTTPHandler {
     }
 
     private func refuseConnection(_ head: HTTPRequestHead) {
+        if loop.limits.admitsReturns { client.reportRefusal() }
         send(
             HTTPResponse(
                 .unavailable, text: "too many connections",
@@ -310,7 +318,9 @@ extension HTTPHandler {
         leaveLoop(.upgraded)
 
         let now = loop.now
-        let peer = WebSocketConnection.Peer(address: client.address, isLimited: client.isLimited)
+        let peer = WebSocketConnection.Peer(
+            address: client.address, isLimited: client.isLimited,
+            refused: client.decision == .admitted ? nil : client)
         let webSocket = WebSocketHandler(
             session(peer.limitedAddress?.socketAddress, now), loop: loop, peer: peer, now: now)
         let pipeline = context.pipeline.syncOperations

@@ -9,10 +9,8 @@ internal import Synchronization
 final class Admission: Sendable {
     enum Decision: Equatable {
         case admitted
-        /// A limit is reached: read the request and respond with 503.
+        /// A limit is reached. The connection waits for its refusal, unless a signed user returns on it.
         case refused(Reason)
-        /// Too many connections already wait for that response: close this one at once.
-        case dropped(Reason)
     }
 
     enum Reason: Equatable {
@@ -53,7 +51,9 @@ final class Admission: Sendable {
     /// The number of admitted connections that have not ended.
     var connections: Int { state.withLock { $0.connections } }
 
-    /// Counts a new connection. Every decision but `dropped` MUST be followed by a call of `ended`.
+    var hasTooManyRefused: Bool { state.withLock { $0.refusals > limits.refusalsMax } }
+
+    /// Counts a new connection. Each decision MUST be followed by a call of `ended`.
     func admit(_ origin: Origin?) -> Decision {
         state.withLock { state in
             if state.connections >= limits.connectionsMax {
@@ -66,7 +66,7 @@ final class Admission: Sendable {
         }
     }
 
-    /// Counts a connection that another process had admitted, even above the limits.
+    /// Counts a connection even above the limits: that of another process, or of a returning user.
     func adopt(_ origin: Origin?) -> Decision {
         state.withLock { state in
             count(1, for: origin, &state)
@@ -92,8 +92,6 @@ final class Admission: Sendable {
     func ended(_ origin: Origin?, decision: Decision) {
         state.withLock { state in
             switch decision {
-            case .dropped:
-                return
             case .refused:
                 state.refusals -= 1
             case .admitted:
@@ -119,7 +117,6 @@ final class Admission: Sendable {
     }
 
     private func refuse(_ reason: Reason, _ state: inout State) -> Decision {
-        guard state.refusals < limits.refusalsMax else { return .dropped(reason) }
         state.refusals += 1
         return .refused(reason)
     }

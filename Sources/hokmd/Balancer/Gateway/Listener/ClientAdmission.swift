@@ -3,6 +3,7 @@ internal import Gossip
 internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
+internal import Sockets
 
 /// The client of a connection: its address, and how it counts towards the connection limits. Used
 /// on the connection's event loop.
@@ -15,15 +16,22 @@ final class ClientAdmission {
     private var origin: Admission.Origin?
     private(set) var address: Address?
     private(set) var decision: Admission.Decision
+    /// It calls `ended` before it goes away.
+    private unowned let socket: StreamSocket
 
-    init(at socketAddress: SocketAddress?, admission: Admission, loop: ConnectionLoop) {
+    /// So many may wait on each event loop, even if the other loops have used up `refusalsMax`.
+    private static let refusedPerLoopMin = 16
+
+    init(
+        _ socket: StreamSocket, from peer: SocketAddress, admission: Admission, loop: ConnectionLoop
+    ) {
+        self.socket = socket
         self.admission = admission
         self.loop = loop
-        address = socketAddress.flatMap { Address($0) }
+        address = Address(peer)
         origin = Admission.origin(of: address, limits: loop.limits)
         decision = admission.admit(origin)
-        if decision == .admitted { loop.counters.count(.connections) }
-        reportRefusal()
+        if decision == .admitted { loop.counters.count(.connections) } else { wait() }
     }
 
     /// Whether the current address belongs to a trusted proxy, which may name the client.
@@ -43,7 +51,7 @@ final class ClientAdmission {
         let before = decision
         decision = admission.reassign(decision, from: origin, to: next)
         origin = next
-        if decision != before { reportRefusal() }
+        if decision != before { wait() }
     }
 
     /// Replaces the address by the one in `X-Forwarded-For`, if the peer is a trusted proxy.
@@ -54,23 +62,42 @@ final class ClientAdmission {
         identify(as: client)
     }
 
+    /// Admits a refused connection on which a signed user has returned to a seat.
+    func admit() {
+        ended()
+        decision = admission.adopt(origin)
+        loop.counters.count(.connections)
+    }
+
     /// Handles the end of the connection.
     func ended() {
+        if decision != .admitted { loop.refused.removeAll { $0 === self } }
         admission.ended(origin, decision: decision)
     }
 
-    private func reportRefusal() {
-        let limits = loop.limits
+    /// Counts and logs a connection that a limit has turned away.
+    func reportRefusal() {
         let perAddress = loop.limits.connectionsPerAddressMax
         switch decision {
         case .admitted: return
-        case .refused(.connections), .dropped(.connections):
-            report(.connections, .refusedConnectionLimit, limit: limits.connectionsMax)
-        case .refused(.address), .dropped(.address):
-            report(.address, .refusedAddressLimit, limit: perAddress)
-        case .refused(.site), .dropped(.site):
+        case .refused(.connections):
+            report(.connections, .refusedConnectionLimit, limit: loop.limits.connectionsMax)
+        case .refused(.address): report(.address, .refusedAddressLimit, limit: perAddress)
+        case .refused(.site):
             report(.site, .refusedAddressLimit, limit: perAddress * Admission.Origin.siteFactor)
         }
+    }
+
+    /// Lets a refused connection wait. If too many do, the oldest one closes, so that idle sockets keep no user out.
+    private func wait() {
+        if !loop.limits.admitsReturns { reportRefusal() }
+        loop.refused.append(self)
+        guard admission.hasTooManyRefused, loop.refused.count > Self.refusedPerLoopMin else {
+            return
+        }
+        let oldest = loop.refused.removeFirst()
+        if loop.limits.admitsReturns { oldest.reportRefusal() }
+        oldest.socket.close()
     }
 
     private func report(_ reason: RefusalLog.Reason, _ event: GatewayCounters.Event, limit: Int) {

@@ -17,7 +17,10 @@ public final class ConnectionLoop {
     /// The next deadline of each connection. They are stored apart from them, so that a check of
     /// 10,000 connections reads only 80 KB of memory.
     private var deadlines: [Instant] = []
+    /// The connections that a limit has refused, the oldest first.
+    var refused: [ClientAdmission] = []
     private var timer: Scheduled<Void>?
+    private var hasSkippedTick = false
     /// The accepted channels that have not closed yet. A channel closes one tick after its entry
     /// was removed.
     private(set) var channels = 0
@@ -28,6 +31,8 @@ public final class ConnectionLoop {
 
     /// Each deadline may cause a write, and after a failover thousands pass at once.
     private static let deadlinesPerTurnMax = 128
+    /// A tick that is later than this shows that the process stood still.
+    private static let tickDelayMax = Duration.seconds(1)
 
     init(
         eventLoop: SocketLoop, limits: GatewayLimits, counters: GatewayCounters,
@@ -103,8 +108,12 @@ extension ConnectionLoop {
     private func startTimer() {
         guard timer == nil, !connections.isEmpty else { return }
         let interval = timeScale.amount(limits.tickInterval)
+        let latest = now + limits.tickInterval + Self.tickDelayMax
         timer = eventLoop.assumeIsolated().scheduleTask(in: interval) {
-            self.continueTick(below: self.connections.count)
+            // After a pause of the process, the clients' bytes are read before any deadline counts.
+            let skips = self.now > latest && !self.hasSkippedTick
+            self.hasSkippedTick = skips
+            self.continueTick(below: skips ? 0 : self.connections.count)
         }
     }
 

@@ -183,8 +183,7 @@ extension PlayerListener.Port {
         source: some SessionSource, routes: Routes, admission: Admission,
         secure: PlayerListener.Secure?
     ) throws {
-        let client = ClientAdmission(at: peer, admission: admission, loop: loop)
-        if case .dropped = client.decision { return socket.close() }
+        let client = ClientAdmission(socket, from: peer, admission: admission, loop: loop)
         loop.channelBegan()
         socket.onClose = {
             client.ended()

@@ -47,7 +47,6 @@ final class ProxyHeaderHandler: ChannelInboundHandler, RemovableChannelHandler {
             if let source { client.identify(as: source) }
         }
         isDone = true
-        if case .dropped = client.decision { return context.close(mode: .all, promise: nil) }
         let rest = bytes
         bytes = ByteBuffer()
         if rest.readableBytes > 0 { context.fireChannelRead(wrapInboundOut(rest)) }

@@ -23,8 +23,8 @@ public final class GatewayLinks: ServerPort {
     /// Sends this node's load report to the scalers, unless another part of the node does.
     private var reporting: RepeatedTask?
     private let sendsReports: Bool
-    /// The servers whose latest link lacks `Capabilities.avoidance`.
-    private var withoutAvoidance: Set<NodeID> = []
+    /// The servers whose latest link lacks `Capabilities.userLimits`.
+    private var olderServers: Set<NodeID> = []
 
     /// After a handover, a process numbers its event loops from the next multiple of this.
     package static let loopsPerProcess: UInt16 = 1_024
@@ -90,7 +90,7 @@ public final class GatewayLinks: ServerPort {
 
     public func send(_ frames: [GatewayFrame], to node: NodeID) {
         if node == own, let local { return local.send(frames, to: node) }
-        let frames = withoutAvoidance.contains(node) ? frames.map(\.withoutAvoidance) : frames
+        let frames = olderServers.contains(node) ? frames.map(\.forRelease04) : frames
         hub.send(.sessions, FrameBatch(view: hub.view, frames: frames), on: hub.link(to: node))
     }
 
@@ -111,8 +111,8 @@ public final class GatewayLinks: ServerPort {
         guard let sessions else { return }
         switch event {
         case .up(let link):
-            withoutAvoidance.remove(link.node)
-            if !link.peer.capabilities.contains(.avoidance) { withoutAvoidance.insert(link.node) }
+            olderServers.remove(link.node)
+            if !link.peer.capabilities.contains(.userLimits) { olderServers.insert(link.node) }
             sessions.linkUp(link.node)
         case .incompatible, .broken: break
         case .down(let link, _): sessions.linkDown(link.node)

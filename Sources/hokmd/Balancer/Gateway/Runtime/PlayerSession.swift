@@ -12,6 +12,11 @@ public final class PlayerSession: WebSocketSession {
     /// Nil until the connection is open.
     private var answers: AnswerWatch?
     var monitor: SessionMonitor
+    /// When a connection beyond a limit closes; nil if it is within the limits, or its user has returned.
+    private var refusalTime: Instant?
+
+    /// Longer than a failover. After it, the client connects again.
+    private static let returnTimeMax = Duration.seconds(10)
 
     init(id: SessionID, sessions: PlayerSessions, monitor: SessionMonitor) {
         self.monitor = monitor
@@ -28,7 +33,29 @@ public final class PlayerSession: WebSocketSession {
     public func opened(_ connection: WebSocketConnection, now: Instant) {
         self.connection = connection
         answers = AnswerWatch(counters: connection.loop.counters)
-        sessions.open(self, now: now)
+        sessions.open(self, mayOnlyReturn: connection.peer.refused != nil, now: now)
+        if connection.peer.refused != nil { refuse(at: now + Self.returnTimeMax) }
+    }
+
+    /// Checks a message that the session is about to carry out. The room decides whether a user returns.
+    func screen(_ body: PlayerMessage.Body, of user: SignedUser?, now: Instant) -> ErrorCode? {
+        let mayBeReturn =
+            switch body {
+            case .resume, .input, .ping, .visit: true
+            case .join: user != nil
+            case .quick: user?.hasPreferences == true
+            case .create, .watch: false
+            }
+        guard refusalTime != nil, !mayBeReturn else {
+            return monitor.screen(body, of: user, now: now)
+        }
+        refuse(at: now)
+        return .overloaded
+    }
+
+    private func refuse(at time: Instant) {
+        refusalTime = time
+        connection?.wake(at: time)
     }
 
     public func received(text: RawSpan, now: Instant) {
@@ -41,12 +68,19 @@ public final class PlayerSession: WebSocketSession {
 
     public func tick(now: Instant) {
         sessions.tick(id, now: now)
+        if let refusalTime, refusalTime > now {
+            connection?.wake(at: refusalTime)
+        } else if refusalTime.take() != nil {
+            connection?.peer.refused?.reportRefusal()
+            connection?.close(.tryAgainLater, reason: "too many connections")
+        }
         answers?.tick(now: now)
         connection?.answerDeadline = answers?.deadline ?? .never
         guard let connection, let activity = connection.lastActivity else { return }
         switch connection.presence?.tick(activity: activity, now: now) {
         case .ping: connection.ping(now: now)
-        case .report: sessions.clientIsSilent(id)
+        case .report: sessions.report(isSilent: true, of: id)
+        case .retract: sessions.report(isSilent: false, of: id)
         case .wait, nil: break
         }
     }
@@ -78,8 +112,11 @@ extension PlayerSession: SessionSocket {
             guard let now = connection?.loop.now else { return }
             monitor.answered(refusal, now: now)
             answers?.answered(refusal, now: now)
+            guard refusalTime.take() != nil else { return }
+            if refusal == nil { connection?.peer.refused?.admit() } else { refuse(at: now) }
         case .measure(let step):
             guard let connection else { return }
+            if case .queued = step, refusalTime != nil { refuse(at: connection.loop.now) }
             answers?.record(step, now: connection.loop.now)
             connection.answerDeadline = answers?.deadline ?? .never
         case .close(let code):

@@ -89,10 +89,10 @@ public final class PlayerSessions: SessionSource, Flushable {
 // MARK: - From players
 
 extension PlayerSessions {
-    func open(_ session: PlayerSession, now: Instant) {
+    func open(_ session: PlayerSession, mayOnlyReturn: Bool, now: Instant) {
         sockets[session.id] = session
         loop.eventLoop.pacer.players += 1
-        gateway.sessions.open(session.id, now: now)
+        gateway.sessions.open(session.id, mayOnlyReturn: mayOnlyReturn, now: now)
         performEffects()
     }
 
@@ -111,7 +111,7 @@ extension PlayerSessions {
             hasHandshakeQueue: loop.eventLoop.waitingHandshakes > 0)
         gateway.sessions.received(
             text, from: session.id, now: now, wallClock: SystemClock.milliseconds,
-            using: &generator, screen: { session.monitor.screen($0, of: $1, now: now) },
+            using: &generator, screen: { session.screen($0, of: $1, now: now) },
             allowsBadToken: { session.monitor.allowsBadToken(now: now) })
         performEffects()
     }
@@ -126,8 +126,8 @@ extension PlayerSessions {
         performEffects()
     }
 
-    func clientIsSilent(_ id: SessionID) {
-        gateway.sessions.clientIsSilent(id)
+    func report(isSilent: Bool, of id: SessionID) {
+        gateway.sessions.report(isSilent: isSilent, of: id)
         performEffects()
     }
 

@@ -11,6 +11,8 @@ struct PresenceProbe {
         case ping
         /// Tell the room that the client is silent.
         case report
+        /// Tell the room that the client answers again.
+        case retract
     }
 
     private enum State {
@@ -36,6 +38,8 @@ struct PresenceProbe {
     private let halfInterval: Int64
     private var state = State.listening
     private var lastActivity: Instant
+    /// Whether the room's latest information is that the client is silent.
+    private var hasReported = false
     private(set) var deadline = Instant.never
 
     init(interval: Duration, now: Instant) {
@@ -58,19 +62,25 @@ struct PresenceProbe {
     mutating func tick(activity: Instant, now: Instant) -> Step {
         record(activity)
         guard deadline <= now else { return .wait }
+        if state != .overdue, exchange(&hasReported, with: false) {
+            deadline = time(.latestPing, after: lastActivity)
+            return .retract
+        }
         guard state != .listening else {
             awaitAnswer(now: now)
             return .ping
         }
         deadline = time(.grace, after: now)
-        return exchange(&state, with: .overdue) == .overdue ? .report : .wait
+        guard exchange(&state, with: .overdue) == .overdue else { return .wait }
+        hasReported = true
+        return .report
     }
 
     mutating func record(_ activity: Instant) {
         guard activity > lastActivity else { return }
         state = .listening
         lastActivity = activity
-        deadline = time(.latestPing, after: activity)
+        deadline = hasReported ? activity : time(.latestPing, after: activity)
     }
 
     private mutating func awaitAnswer(now: Instant) {

@@ -17,7 +17,7 @@ public enum SessionEffect: Equatable, Sendable {
     /// Stops reading from the player's socket until `resumeReading`.
     case pauseReading
     case resumeReading
-    /// Requires a call of `clientIsSilent` from now on whenever the client stops answering.
+    /// Requires a call of `report(isSilent:)` from now on whenever the client stops or begins to answer.
     case watchPresence
     /// Sends an echo client's message back to it.
     case echo([UInt8], isBinary: Bool)

@@ -31,13 +31,15 @@ public struct SessionMachine {
     private static let waitingAfter = Duration.seconds(1)
 
     public init(
-        id: SessionID, tokens: SeatTokens, hold: Duration = .seconds(30), now: Instant
+        id: SessionID, tokens: SeatTokens, hold: Duration = .seconds(30),
+        mayOnlyReturn: Bool = false, now: Instant
     ) {
         self.id = id
         self.tokens = tokens
         self.hold = hold
         rate = RateLimit()
         identity = SessionIdentity(session: id)
+        identity.profile.mayOnlyReturn = mayOnlyReturn
         state = .fresh(until: now.advanced(by: Self.idleMax))
     }
 
@@ -206,6 +208,7 @@ public struct SessionMachine {
         case .input(let input):
             submit(input, id: message.id, effects: &effects)
         case .create, .join, .quick, .resume, .watch:
+            message.profile.mayOnlyReturn = identity.profile.mayOnlyReturn
             identity.profile = message.profile
             requestSeat(message, now: now, router: &router, using: &generator, effects: &effects)
         }
@@ -288,12 +291,16 @@ public struct SessionMachine {
         }
     }
 
-    /// Tells the room that the client does not answer, so that a bot can stand in.
-    mutating func clientIsSilent(effects: inout [SessionEffect]) {
-        guard case .joined(let joined) = state, joined.membership.pending.inputs.isEmpty else {
-            return
+    /// Tells the room that the client does not answer, or answers again. Only the first is repeated, so only
+    /// that one may be left out.
+    mutating func report(isSilent: Bool, effects: inout [SessionEffect]) {
+        switch state {
+        case .joined(let joined) where isSilent && joined.membership.pending.inputs.isEmpty:
+            submit(.table(.silent), id: nil, effects: &effects)
+        case .joined where !isSilent, .rejoining where !isSilent:
+            submit(.table(.heard), id: nil, effects: &effects)
+        case .joined, .rejoining, .fresh, .attaching, .queued, .closed: break
         }
-        submit(.table(.silent), id: nil, effects: &effects)
     }
 
     private mutating func leaveQueue(_ id: Int64?, effects: inout [SessionEffect]) {

@@ -103,9 +103,10 @@ extension SessionTable {
         return SessionID(lastID)
     }
 
-    public mutating func open(_ id: SessionID, now: Instant) {
+    public mutating func open(_ id: SessionID, mayOnlyReturn: Bool = false, now: Instant) {
         sessions[id] = Entry(
-            machine: SessionMachine(id: id, tokens: tokens, hold: hold, now: now))
+            machine: SessionMachine(
+                id: id, tokens: tokens, hold: hold, mayOnlyReturn: mayOnlyReturn, now: now))
         finish(id)
     }
 
@@ -149,8 +150,8 @@ extension SessionTable {
         finish(id)
     }
 
-    mutating func clientIsSilent(_ id: SessionID) {
-        sessions[id]?.machine.clientIsSilent(effects: &sessionEffects)
+    mutating func report(isSilent: Bool, of id: SessionID) {
+        sessions[id]?.machine.report(isSilent: isSilent, effects: &sessionEffects)
         finish(id)
     }
 

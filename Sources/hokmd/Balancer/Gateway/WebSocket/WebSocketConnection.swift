@@ -14,6 +14,8 @@ public final class WebSocketConnection {
         let address: Address?
         /// Whether the limits per address apply to the client.
         var isLimited = true
+        /// Set if the connection began beyond a limit.
+        var refused: ClientAdmission?
 
         var limitedAddress: Address? { isLimited ? address : nil }
     }

@@ -71,6 +71,7 @@ struct PlayersRuntime {
         if let keys = files.keys { needs.instruments.metrics.collect { [keys.metric] } }
         var limits = settings.gatewayLimits
         limits.overload = settings.rooms.overload
+        limits.admitsReturns = files.keys != nil
         if files.keys != nil { limits.gameMessageBytesMax += Authenticator.tokenBytesMax }
         var routes = Routes(
             origins: settings.originPolicy, echo: settings.echo,

@@ -1,13 +1,17 @@
 internal import PlayerProtocol
 
 extension GatewayFrame {
-    /// The frame for a server without `Capabilities.avoidance`. Its matchmaker seats the user as a
-    /// cluster of release 0.4.0 does, which ignores the claim `hokm.avoid`.
-    package var withoutAvoidance: GatewayFrame {
-        guard case .seek(let session, let id, let name, let wasFull, var user?, _) = self else {
-            return self
+    /// The frame for a server without `Capabilities.userLimits`. That server ignores the claim
+    /// `hokm.avoid`, and also lets a guest return on a connection beyond a limit.
+    package var forRelease04: GatewayFrame {
+        switch self {
+        case .seek(let session, let id, let name, let wasFull, var user?, _):
+            user.avoided = []
+            return .seek(session, id: id, name: name, wasFull: wasFull, user: user)
+        case .attach(let session, let id, let room, let attach, var profile):
+            profile.mayOnlyReturn = false
+            return .attach(session, id: id, room, attach, profile)
+        case .seek, .input, .detach, .withdraw, .abandon, .echo: return self
         }
-        user.avoided = []
-        return .seek(session, id: id, name: name, wasFull: wasFull, user: user)
     }
 }

@@ -7,14 +7,15 @@ internal import Requests
 extension GatewayFrame: BatchedFrame {
     private enum Kind: UInt8 {
         case attach, input, detach, seek, abandon, echo, withdraw, seekAsUser, seekWithPreferences
-        /// Needs `Capabilities.avoidance`.
-        case seekAvoiding
+        /// These need `Capabilities.userLimits`.
+        case seekAvoiding, attachBeyondLimit
 
         var flags: UInt8 {
             switch self {
             case .input: FrameHead.first
             case .detach, .abandon, .withdraw: 0
-            case .attach, .seek, .seekAsUser, .seekWithPreferences, .seekAvoiding, .echo:
+            case .attach, .attachBeyondLimit, .seek, .seekAsUser, .seekWithPreferences,
+                .seekAvoiding, .echo:
                 FrameHead.first | FrameHead.second
             }
         }
@@ -26,7 +27,8 @@ extension GatewayFrame: BatchedFrame {
         switch self {
         case .attach(let session, let id, let room, let attach, let profile):
             let hasProfile = profile.isSent
-            writer.byte(FrameHead(Kind.attach.rawValue, id != nil, hasProfile).byte)
+            let kind = profile.mayOnlyReturn ? Kind.attachBeyondLimit : .attach
+            writer.byte(FrameHead(kind.rawValue, id != nil, hasProfile).byte)
             writer.session(session)
             writer.id(id)
             writer.room(room)
@@ -77,12 +79,13 @@ extension GatewayFrame: BatchedFrame {
         let head = try FrameHead(byte: byte, flags: kind.flags)
         let session = try reader.session()
         switch kind {
-        case .attach:
+        case .attach, .attachBeyondLimit:
             let id = try reader.id(if: head.hasFirst)
             let room = try reader.room()
             let attach = try Attach(room: room, from: &reader)
-            let profile = head.hasSecond ? try ClientProfile(from: &reader) : ClientProfile()
+            var profile = head.hasSecond ? try ClientProfile(from: &reader) : ClientProfile()
             guard head.hasSecond == profile.isSent else { throw .badValue }
+            profile.mayOnlyReturn = kind == .attachBeyondLimit
             self = .attach(session, id: id, room, attach, profile)
         case .input:
             self = .input(

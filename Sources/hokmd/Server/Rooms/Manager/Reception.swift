@@ -76,7 +76,9 @@ struct Reception {
     ) throws(ErrorCode) -> Bool {
         // An overloaded server still fills its tables, whose players could not play otherwise.
         func requireCapacity(opensRoom: Bool = false) throws(ErrorCode) {
-            guard turn.counters.players < settings.capacity, !opensRoom || !overload.isClosed else {
+            guard turn.counters.players < settings.capacity, !opensRoom || !overload.isClosed,
+                !arrival.profile.mayOnlyReturn
+            else {
                 throw .overloaded
             }
         }

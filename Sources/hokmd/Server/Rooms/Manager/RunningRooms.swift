@@ -79,6 +79,7 @@ struct RunningRooms {
     ) -> HeldCopy? {
         let code = running.code
         let revision = running.room.state.audience.newestRevision
+        running.excuse(now: turn.now)
         let copy = HeldCopy(
             epoch: running.replication.epoch, revision: revision,
             holders: running.replication.holders, validated: validated,
@@ -162,9 +163,15 @@ struct RunningRooms {
     ) {
         guard let running = all[code], !running.room.hasEnded else { return }
         let before = running.room.metrics()
+        running.excuse(now: turn.now)
         running.room.begin(at: turn.now, tokens: turn.tokens)
         body(&running.room, &generator)
         finishChange(of: running, since: before, in: &turn)
+        guard running.hasStarvedTimer(now: turn.now) else { return }
+        let after = running.room.metrics()
+        running.room.begin(at: turn.now, tokens: turn.tokens)
+        running.room.advance(using: &generator)
+        finishChange(of: running, since: after, in: &turn)
     }
 
     /// Does everything that follows from a change of a room.
@@ -297,6 +304,7 @@ struct RunningRooms {
             let code = running.code
             guard !running.hasStopped else { continue }
             running.room.state.audience.closeRevision()
+            running.excuse(now: turn.now)
             store.save(running, in: &turn)
             running.replicate(compressedBy: codec, in: &turn)
             if running.replication.isSafe, !unreplicated.isEmpty { unreplicated.remove(code) }

@@ -28,6 +28,8 @@ final class ReplicatedRoom {
     /// What this room adds to `RunningRooms.gauges`.
     var gauges = RoomGauges()
     var matches = MatchTally()
+    /// The end of the latest time that `excuse` has taken out.
+    private var excusedUntil = Instant.longAgo
 
     init(_ room: Room, _ replication: RoomReplication) {
         code = room.state.code
@@ -48,6 +50,15 @@ final class ReplicatedRoom {
             return notice ?? replication.retryAt
         }
         return min(notice, retry)
+    }
+
+    /// Timers wait for the commit of the latest change. So a stranger who sends faster than the room commits
+    /// would stop them for ever. A real pause does not count, since it moves the deadlines.
+    func hasStarvedTimer(now: Instant) -> Bool {
+        guard pendingSince != nil, room.state.hasStrangers, let due = room.ownDeadline() else {
+            return false
+        }
+        return due + RoomSettings.pauseNoticeDelay < now
     }
 
     /// Whether the successors and the store have all that they need.
@@ -146,8 +157,19 @@ final class ReplicatedRoom {
         endPause(after: pause, in: &turn)
     }
 
+    /// Takes the time in which the room could not hear its players out of its deadlines, each moment once.
+    /// A paused room needs this before its times are read: for a change, or for a record.
+    ///
+    /// - Parameter start: when a pause began for another reason than `pendingSince`.
+    func excuse(since start: Instant = .never, now: Instant) {
+        let start = min(start, pendingSince ?? .never)
+        guard start < now - RoomSettings.ignoredPauseMax, excusedUntil < now else { return }
+        room.postpone(by: now - max(start, excusedUntil), at: now)
+        excusedUntil = now
+    }
+
     private func endPause(after pause: Duration, in turn: inout RoomsTurn) {
-        if pause > RoomSettings.ignoredPauseMax { room.postpone(by: pause, at: turn.now) }
+        excuse(since: turn.now - pause, now: turn.now)
         guard isPauseAnnounced, pendingSince.map({ $0 == turn.now }) ?? true else { return }
         isPauseAnnounced = false
         announcePause(false, in: &turn)

@@ -71,7 +71,7 @@ struct Bots {
         }
         var turn = hasEnded || room.position.isPaused ? nil : room.table.turn
         if let seat = turn?.seat,
-            !room.position.isPlayedByBot(seat) || Forfeits.waits(for: seat, in: room)
+            !room.position.isPlayedByBot(seat) || Absences.waits(for: seat, in: room)
         {
             turn = nil
         }
@@ -119,9 +119,29 @@ struct Bots {
     func move(in room: inout RoomState, using generator: inout some RandomNumberGenerator) {
         guard let planned else { return }
         let seat = planned.turn.seat
-        if let found = planned.found { return Self.make(found, by: seat, as: .bot, in: &room) }
+        if let found = Self.losingCard(of: seat, in: room) ?? planned.found {
+            return Self.make(found, by: seat, as: .bot, in: &room)
+        }
         Self.play(
             planned.turn, strength(on: seat, in: room), as: .bot, in: &room, using: &generator)
+    }
+
+    /// The bot on a forfeited seat leaves the tricks to the other players. It plays its highest card that
+    /// loses, or else its lowest one.
+    private static func losingCard(of seat: Seat, in room: borrowing RoomState) -> Action? {
+        guard Forfeits.seats(in: room).contains(seat), let hand = room.position.hand,
+            hand.turnKind == .play
+        else { return nil }
+        let order = hand.noTrump ?? .saras
+        let cards = hand.legalPlays(of: seat).sorted {
+            order.equivalent(of: $0).rank < order.equivalent(of: $1).rank
+        }
+        let losing = cards.last { card in
+            var trick = hand.trick
+            trick.add(PlayedCard(seat: seat, card: card))
+            return trick.winner(trump: hand.trump, noTrump: hand.noTrump)?.seat != seat
+        }
+        return (losing ?? cards.first).map { .play($0) }
     }
 
     /// Chooses and makes a move on the event loop.
@@ -140,8 +160,8 @@ struct Bots {
     private static func make(
         _ move: Action, by seat: Seat, as maker: MatchJournal.Maker, in room: inout RoomState
     ) {
-        room.site?.sheet?.places[seat.index].botMoves += 1
         room.apply(move, by: seat, as: maker)
+        room.site?.sheet?.places[seat.index].botMoves += 1
     }
 }
 

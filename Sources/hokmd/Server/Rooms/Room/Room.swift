@@ -47,7 +47,7 @@ struct Room {
     mutating func begin(at now: Instant, tokens: TokenIssuer) {
         if state.restoration.heldUntil != nil {
             postpone(by: now - state.now, at: now)
-            state.restartClocks(at: now)
+            state.restartTurn(at: now)
         }
         state.begin(at: now, tokens: tokens)
         invariants.begin(state)
@@ -109,14 +109,11 @@ struct Room {
             if let time { next = min(next ?? time, time) }
         }
         consider(TurnTimes.deadline(in: state))
-        if state.site != nil {
-            consider(Forfeits.nextForfeit(in: state))
-            consider(state.site?.countdown?.end)
-        }
+        if state.site != nil { consider(Clocks.nextDeadline(in: state)) }
         consider(bots.fillAt)
         consider(bots.moveAt)
         consider(occupancy.deadline)
-        consider(state.audience.awaited.first?.until)
+        consider(Departures.giveUpTime(in: state))
         consider(Absences.nextTimeout(in: state)?.at)
         return next
     }
@@ -128,19 +125,17 @@ struct Room {
         guard state.site?.closing == nil else { return }
         if let until = state.restoration.heldUntil {
             if isDue(until) { Restarts.endHold(in: &state) }
-        } else if isDue(state.site?.countdown?.end) {
-            let kind = state.site?.countdown.take()?.kind
-            if kind == .join { Orders.endWait(in: &state) }
-            if kind == .abandon { Results.close(.abandoned, in: &state) }
-        } else if isDue(Forfeits.nextForfeit(in: state)) {
-            Forfeits.handleTimeout(in: &state)
+        } else if Clocks.advance(in: &state) {
+            return
         } else if isDue(bots.fillAt) {
             bots.fill(&state)
         } else if isDue(bots.moveAt) {
             bots.move(in: &state, using: &generator)
         } else if isDue(TurnTimes.deadline(in: state)), let turn = state.table.turn {
             Absences.missed(turn, in: &state, using: &generator)
-        } else if let awaited = state.audience.awaited.first, isDue(awaited.until) {
+        } else if let awaited = state.audience.awaited.first,
+            isDue(Departures.giveUpTime(in: state))
+        {
             Departures.giveUp(awaited.session, in: &state)
         } else if let timeout = Absences.nextTimeout(in: state), isDue(timeout.at) {
             Absences.handle(timeout.what, in: &state)
@@ -153,6 +148,7 @@ struct Room {
     /// play. A deadline that was set during the pause gets its full time again, and not more.
     mutating func postpone(by pause: Duration, at now: Instant) {
         state.postpone(by: pause, at: now)
+        Clocks.postpone(by: pause, at: now, in: &state)
         bots.postpone(by: pause, at: now, state.options)
     }
 
@@ -226,7 +222,7 @@ struct Room {
         Results.update(isWanted: reportsResults, in: &state)
         Forfeits.update(in: &state)
         if state.position.isRunning, isDeserted() { Results.close(.abandoned, in: &state) }
-        guard let reason = state.site?.closing else { return Forfeits.announce(in: &state) }
+        guard let reason = state.site?.closing else { return Clocks.update(in: &state) }
         Results.dismissAll(for: reason, in: &state)
         hasEnded = !owesSite()
     }

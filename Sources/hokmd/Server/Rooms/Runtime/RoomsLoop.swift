@@ -289,6 +289,7 @@ final class RoomsLoop {
     /// reports at once the end of a link that an effect closed.
     private func run(_ event: (inout RoomServer, _ now: Instant) -> Void) {
         let now = clock.now
+        server.noticePause(now: now)
         event(&server, now)
         while let effect = server.popEffect() { perform(effect, now: now) }
         if !drainWaiters.isEmpty,

@@ -12,6 +12,8 @@ struct GatewayTable {
 
     /// The node of each connected gateway.
     private var nodes: [GatewayID: NodeID] = [:]
+    /// Whether the server has had a gateway, and has none now.
+    private(set) var areAllLost = false
     /// The region of each member.
     var regions: [NodeID: String] = [:]
     /// The events that no turn has handled yet, in order.
@@ -26,10 +28,14 @@ struct GatewayTable {
 
     func hasGateway(on node: NodeID) -> Bool { nodes.values.contains(node) }
 
-    mutating func add(_ gateway: GatewayID, on node: NodeID) { nodes[gateway] = node }
+    mutating func add(_ gateway: GatewayID, on node: NodeID) {
+        nodes[gateway] = node
+        areAllLost = false
+    }
 
     mutating func remove(_ gateway: GatewayID) {
         nodes[gateway] = nil
+        areAllLost = nodes.isEmpty
         backlog.append(.loss(of: gateway))
     }
 

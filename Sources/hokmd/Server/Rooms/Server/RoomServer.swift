@@ -25,6 +25,8 @@ public struct RoomServer {
     public private(set) var isJoining = true
     private var balancers: Set<NodeID>? = []
     private var effects: Deque<RoomServerEffect> = []
+    /// The time of the latest call of `noticePause`.
+    private var awakeAt = Instant.never
 
     public static let reportInterval = Duration.seconds(1)
 
@@ -60,6 +62,14 @@ public struct RoomServer {
             let next = min(manager.nextDeadline ?? .never, stored)
             return lobby.deadline(before: next == .never ? nil : next)
         }
+    }
+
+    /// Call this before each event. Load reports wake the server regularly, so a longer gap shows that
+    /// the process or its machine stood still. Players lose no time by that.
+    public mutating func noticePause(now: Instant) {
+        let before = exchange(&awakeAt, with: now)
+        guard before < now - Self.reportInterval * 2 else { return }
+        for running in manager.rooms.all.values { running.excuse(since: before, now: now) }
     }
 
     /// Does everything that is due.
@@ -409,6 +419,12 @@ public struct RoomServer {
 
     /// Sends this server's load to all gateways, servers and scalers that are linked to it.
     public mutating func reportLoad(now: Instant) {
+        // No user can reach a server that has lost all its gateways.
+        if gateways.areAllLost {
+            for running in manager.rooms.all.values where running.room.state.terms != nil {
+                running.excuse(since: now - Self.reportInterval, now: now)
+            }
+        }
         let load = load
         effects.append(.storeLoad(load, of: instance.id))
         reporter.report(

@@ -89,7 +89,8 @@ struct RoomMembership {
             guard let input = pending.acknowledge(index) else { return true }
             if input == .leave { hasLeft = true }
             if input.isMove { effects.append(.measure(.moveAnswered(index: index))) }
-            if let message { effects.append(.send(message)) }
+            // A server of release 0.4.0 refuses `heard`, which the client has not sent.
+            if let message, input != .table(.heard) { effects.append(.send(message)) }
             if pending.mayResumeReading { reading.resume(effects: &effects) }
         case .paused(_, let isPaused):
             if let notice = pause.roomChanged(isPaused: isPaused) {

@@ -9,6 +9,9 @@ enum SiteRecord: RecordPart {
     /// Each seat, each lapsed seat, each spectator, and one who was refused.
     private static let usersMax = 2 * Seat.all.count + RoomSettings.spectatorsMax + 1
 
+    /// What `SiteState.clock` counts. Only release 0.3.0 wrote `forfeit`.
+    private enum Countdown: UInt8 { case join, forfeit, abandon }
+
     static func isNeeded(by room: borrowing RoomState) -> Bool { room.site != nil }
 
     static func encode(
@@ -18,7 +21,7 @@ enum SiteRecord: RecordPart {
         let placed = site.placed
         let pool = site.pool
         // `StakeRecord` has that of a pool.
-        let countdown = placed == nil ? nil : site.countdown
+        let countdown = placed == nil ? nil : site.clock.end
         writer.flags([placed != nil, pool != nil, site.sheet != nil, countdown != nil])
         placed?.encode(into: &writer)
         if let pool { writer.text(pool) }
@@ -30,8 +33,8 @@ enum SiteRecord: RecordPart {
         }
         site.sheet?.encode(into: &writer)
         if let countdown {
-            writer.byte(countdown.kind.rawValue)
-            writer.time(countdown.end - now)
+            writer.byte((room.position.isWaiting ? Countdown.join : .abandon).rawValue)
+            writer.time(countdown - now)
         }
         writer.reason(site.closing)
         writer.count(site.unstored.count)
@@ -54,10 +57,10 @@ enum SiteRecord: RecordPart {
         }
         if has[2] { site.sheet = try MatchSheet(from: &reader) }
         if has[3] {
-            guard has[0], let kind = SiteState.Countdown.Kind(rawValue: try reader.byte()),
+            guard has[0], let kind = Countdown(rawValue: try reader.byte()),
                 let left = try reader.time()
             else { throw .badValue }
-            site.countdown = SiteState.Countdown(kind: kind, end: room.now + left)
+            if kind != .forfeit { site.clock.end = room.now + left }
         }
         site.closing = try reader.reason()
         for _ in 0..<(try reader.count(max: reader.remaining)) {

@@ -18,7 +18,7 @@ enum StakeRecord: RecordPart {
         if site.origin != nil { site.attendance.encode(into: &writer, now: now) }
         if site.pool != nil {
             site.poolSettings.encode(into: &writer)
-            writer.time(site.countdown.map { $0.end - now })
+            writer.time(site.clock.end.map { $0 - now })
         }
         for (event, _) in site.unstored {
             switch event {
@@ -30,6 +30,7 @@ enum StakeRecord: RecordPart {
             }
         }
         if let sheet = site.sheet { write(sheet, to: &writer) }
+        if site.clock.spent > .zero { writer.time(site.clock.spent) }
     }
 
     static func decode(from reader: inout WireReader, into room: inout RoomState) throws(WireError)
@@ -45,9 +46,7 @@ enum StakeRecord: RecordPart {
         if site.origin != nil { site.attendance = try Attendance(from: &reader, now: room.now) }
         if site.pool != nil {
             site.poolSettings = try PoolSettings(from: &reader)
-            site.countdown = try reader.time().map { [now = room.now] in
-                SiteState.Countdown(kind: .abandon, end: now + $0)
-            }
+            site.clock.end = try reader.time().map { [now = room.now] in now + $0 }
         }
         for index in site.unstored.indices {
             switch site.unstored[index].event {
@@ -63,6 +62,7 @@ enum StakeRecord: RecordPart {
             }
         }
         if let sheet = site.sheet { site.sheet = try completing(sheet, from: &reader) }
+        if reader.remaining > 0 { site.clock.spent = try reader.time() ?? .zero }
         room.site = site
     }
 

@@ -52,14 +52,23 @@ enum Absences {
     static func missed(
         _ turn: Turn, in room: inout RoomState, using generator: inout some RandomNumberGenerator
     ) {
-        guard !Forfeits.waits(for: turn.seat, in: room) else {
+        guard !waits(for: turn.seat, in: room) else {
             room.site?.attendance.isOverdue = true
             return room.audience.markChanged()
         }
         Bots.play(turn, .normal, as: .timeout, in: &room, using: &generator)
-        if room.players[turn.seat]?.hasControls == true, room.terms?.forfeits != true {
-            beginStandIn(for: turn.seat, in: &room)
-        }
+        if room.players[turn.seat]?.hasControls == true { beginStandIn(for: turn.seat, in: &room) }
+    }
+
+    /// Handles a client that answers no ping.
+    static func fellSilent(_ seat: Seat, in room: inout RoomState) {
+        if waits(for: seat, in: room) { room.site?.attendance[seat].isSilent = true }
+        beginStandIn(for: seat, in: &room)
+    }
+
+    /// Whether no bot may move for the seat's player, whose clock runs instead.
+    static func waits(for seat: Seat, in room: borrowing RoomState) -> Bool {
+        room.terms?.forfeits == true && room.players[seat] != nil
     }
 
     static func beginStandIn(for seat: Seat, in room: inout RoomState) {
@@ -68,5 +77,6 @@ enum Absences {
 
     private static func canStandIn(for seat: Seat, in room: borrowing RoomState) -> Bool {
         room.options.hasStandIn && room.position.isRunning && !room.position.isPlayedByBot(seat)
+            && !waits(for: seat, in: room)
     }
 }

@@ -63,7 +63,9 @@ enum Arrivals {
     {
         guard room.site?.placed == nil else {
             guard let seat = Orders.seat(of: player.key, in: room) else { throw .notAllowed }
-            guard !room.position.isOver else { throw .matchOver }
+            guard !room.position.isOver, !Forfeits.seats(in: room).contains(seat) else {
+                throw .matchOver
+            }
             return seat
         }
         let seats =
@@ -108,7 +110,7 @@ enum Arrivals {
     ) throws(ErrorCode) {
         // Checked before the player's return creates a new version.
         let wasReached = version > 0 && version <= room.table.version
-        let seat = try takeSeat(with: claim, for: arrival.session, in: &room)
+        let seat = try takeSeat(with: claim, for: arrival, in: &room)
         try resume(arrival, on: seat, from: version, wasReached: wasReached, in: &room)
     }
 
@@ -137,7 +139,7 @@ enum Arrivals {
     }
 
     private static func takeSeat(
-        with claim: SeatClaim, for session: SessionID, in room: inout RoomState
+        with claim: SeatClaim, for arrival: Arrival, in room: inout RoomState
     ) throws(ErrorCode) -> Seat {
         guard
             let (holder, serial) = room.tokens?.read(
@@ -145,14 +147,18 @@ enum Arrivals {
         else {
             throw .badToken
         }
-        let seat: Seat? =
+        var seat: Seat? =
             switch holder {
             case .seat(let seat): seat
-            case .player(let number):
-                Seating(room.position).seat(of: number) ?? room.reclaim(number, tokenSerial: serial)
+            case .player(let number): Seating(room.position).seat(of: number)
             }
+        let key = seat.flatMap { room.players[$0]?.key }
+        if arrival.profile.mayOnlyReturn, key.map(room.isUser) != true { throw .overloaded }
+        if seat == nil, case .player(let number) = holder {
+            seat = room.reclaim(number, tokenSerial: serial)
+        }
         guard let seat else { throw .badToken }
-        try connect(session, to: seat, tokenSerial: serial, in: &room)
+        try connect(arrival.session, to: seat, tokenSerial: serial, in: &room)
         return seat
     }
 

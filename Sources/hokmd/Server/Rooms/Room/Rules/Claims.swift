@@ -26,7 +26,8 @@ enum Claims {
         let receivers = room.audience.connections.filter(\.hasExtras)
         room.audience.send(ServerMessage.claimed(CardSet(cards), by: own), to: receivers)
         var leads = cards[...]
-        while room.brokenRule == nil, let hand = room.position.hand, hand.number == claimed.number,
+        while room.brokenRule == nil, room.site?.closing == nil, let hand = room.position.hand,
+            hand.number == claimed.number,
             let card = hand.turn == own ? leads.popFirst() : hand.legalPlays(of: hand.turn).lowest
         {
             room.apply(.play(card), by: hand.turn, as: .claim)

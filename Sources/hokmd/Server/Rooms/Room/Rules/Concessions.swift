@@ -31,7 +31,10 @@ enum Concessions {
                 position.isPlayedByBot(seat) ? 0 : 1
             )
         }
-        let rivals = variant.seats.filter { variant.team(of: $0) != loser }
+        let forfeited = Forfeits.seats(in: room)
+        let rivals = variant.seats.filter {
+            variant.team(of: $0) != loser && !forfeited.contains($0)
+        }
         let winner = rivals.max { rank($0) < rank($1) }.map(variant.team)
         let isAgreed = variant.seats.allSatisfy { seat in
             // With a stake, a third user who is away for a moment does not lose by the others' choice.

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import RoomMessages
 
@@ -26,6 +27,13 @@ enum Departures {
             return room.setOnline(false, seat)
         }
         room.vacate(seat)
+    }
+
+    /// When the room stops waiting for the first session whose link was lost.
+    static func giveUpTime(in room: borrowing RoomState) -> Instant? {
+        guard let until = room.audience.awaited.first?.until else { return nil }
+        let mayForfeit = room.terms?.forfeits == true && !room.position.isOver
+        return mayForfeit ? until + RoomSettings.absenceWithStakeExtra : until
     }
 
     /// Stops waiting for a session whose link was lost, and shows its player as offline.

@@ -56,6 +56,9 @@ enum Inputs {
     private static func perform(
         _ input: RoomInput, from sender: Connection, in room: inout RoomState
     ) throws(ErrorCode) {
+        if room.site != nil, let seat = sender.seat, input != .table(.silent), input != .leave {
+            room.recordSignOfLife(seat)
+        }
         switch (input, sender.seat) {
         // A move shows that the player is there, even if it is refused because a bot was faster.
         case (.trump, let seat?), (.house, let seat?), (.play, let seat?):

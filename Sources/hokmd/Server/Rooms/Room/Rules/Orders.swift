@@ -3,8 +3,8 @@ internal import Game
 internal import Link
 internal import PlayerProtocol
 
-/// The rules of a match that a site has ordered: who sits where, and when it starts. `Forfeits` has
-/// the rules of absence from then on.
+/// The rules of a match that a site has ordered: who sits where, and when it starts. `Clocks` and
+/// `Forfeits` have the rules of absence from then on.
 enum Orders {
     /// Prepares a new room for its users.
     static func open(_ placed: PlacedOrder, in room: inout RoomState) {
@@ -31,27 +31,31 @@ enum Orders {
         guard order.userSeats.contains(where: { Results.isAbsent($0, in: room) }) else {
             return start(in: &room)
         }
-        room.count(.join)
+        if room.site?.clock.end == nil { room.audience.markChanged() }
+        let now = room.now
+        room.site?.clock.set(isRunning: true, reserve: order.joinWithin, now: now)
     }
 
     /// Decides about a match whose users have not all been connected at once within its time.
     static func endWait(in room: inout RoomState) {
         guard let order = room.site?.placed?.order else { return }
         // A user who reloads the page at this moment has come.
-        let missing = order.userSeats.filter { seat in
-            guard let player = room.players[seat] else { return true }
-            return player.offlineSince.map { room.now - $0 >= RoomSettings.standInAfter } ?? false
+        let missing = order.userSeats.filter {
+            room.players[$0] == nil || Clocks.isAbsent($0, in: room)
         }
         let hasUser = missing.count < order.userSeats.count
         guard !missing.isEmpty, order.onAbsence == .forfeit || !hasUser else {
             return start(in: &room)
         }
+        for seat in missing where order.onAbsence == .forfeit {
+            room.site?.sheet?.places[seat.index].hasForfeited = true
+        }
         Results.close(
-            .noShow, winner: hasUser ? Forfeits.winner(without: missing, in: room) : nil,
-            by: order.onAbsence == .forfeit ? missing : [], in: &room)
+            .noShow, winner: hasUser ? Forfeits.winner(without: missing, in: room) : nil, in: &room)
     }
 
     private static func start(in room: inout RoomState) {
+        room.site?.clock = ChessClock()
         Matches.start(in: &room)
         Results.announceStart(in: &room)
     }

@@ -41,16 +41,10 @@ enum Results {
     }
 
     /// Ends the match early, unless it has a result, and then the room.
-    ///
-    /// - Parameter forfeiters: the seats whose users have caused a forfeit.
-    static func close(
-        _ reason: MatchEnding.Reason, winner: Team? = nil, by forfeiters: [Seat] = [],
-        in room: inout RoomState
-    ) {
+    static func close(_ reason: MatchEnding.Reason, winner: Team? = nil, in room: inout RoomState) {
         guard room.site?.closing == nil else { return }
         let closing = room.hasOpenMatch ? reason : .completed
         room.site?.closing = closing
-        for seat in forfeiters { room.site?.sheet?.places[seat.index].hasForfeited = true }
         record(reason, winner: winner, in: &room)
         room.audience.markChanged()
     }
@@ -97,7 +91,6 @@ enum Results {
             reason: reason, winner: winner,
             score: room.table.identity.variant.teams.map { score[$0] },
             time: reason == .lost ? room.site?.placed?.time ?? 0 : room.wallClock)
-        room.site?.countdown = nil
         add(.ended(sheet, ending), in: &room)
     }
 

@@ -12,7 +12,8 @@ enum TableRequests {
         switch (request, sender.seat) {
         case (.unknown, _): throw .notSupported
         case (.replay, _): break  // It only has a reply.
-        case (.silent, let own): if let own { Absences.beginStandIn(for: own, in: &room) }
+        case (.silent, let own): if let own { Absences.fellSilent(own, in: &room) }
+        case (.heard, _): break  // Each input is a sign of life.
         case (.report(let seat), _): try Reports.add(seat, by: sender, in: &room)
         case (.reportSpectator(let ticket), _):
             try Reports.add(spectator: ticket, by: sender, in: &room)
@@ -154,7 +155,7 @@ extension RoomRequest {
         case .remove: WrongField("seat", "must name the seat of a bot or of another player")
         case .report: WrongField("seat", "must name the seat of a player")
         case .reportSpectator: WrongField("ticket", "must name a spectator with a name")
-        case .options, .start, .again, .back, .replay, .silent, .admit, .concede, .claim,
+        case .options, .start, .again, .back, .replay, .silent, .heard, .admit, .concede, .claim,
             .drawPartners, .strength, .unknown:
             nil
         }

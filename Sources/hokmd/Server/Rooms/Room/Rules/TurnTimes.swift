@@ -22,7 +22,7 @@ enum TurnTimes {
 
     /// When the room stops waiting for the move; nil if it never does, or nothing follows from that.
     static func deadline(in room: borrowing RoomState) -> Instant? {
-        if room.site != nil, hasStake(room) {
+        if room.site != nil, room.terms != nil, room.position.isRunning {
             if room.site?.attendance.isOverdue == true { return nil }
             if room.table.turnEnd == nil { return room.site?.attendance.turnEnd }
         }
@@ -30,10 +30,6 @@ enum TurnTimes {
         guard let seat = room.table.turn?.seat, room.players[seat] != nil else { return shown }
         let spent = room.timeUsages.isEmpty ? .zero : room.timeUsage(on: seat)?.lag ?? .zero
         return shown + max(.zero, fullReserve(in: room) - spent)
-    }
-
-    private static func hasStake(_ room: borrowing RoomState) -> Bool {
-        room.site?.origin != nil && room.position.isRunning && room.matchNumber == 1
     }
 
     /// Counts a move.

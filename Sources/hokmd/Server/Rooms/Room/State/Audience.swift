@@ -74,8 +74,11 @@ struct Audience {
         awaited.append((session, now + RoomSettings.absenceMax))
     }
 
-    mutating func restartAwaiting(now: Instant) {
-        for index in awaited.indices { awaited[index].until = now + RoomSettings.absenceMax }
+    mutating func postponeAwaiting(by pause: Duration, now: Instant) {
+        for (index, each) in awaited.enumerated() {
+            let latest = max(each.until, now + RoomSettings.absenceMax)
+            awaited[index].until = min(each.until + pause, latest)
+        }
     }
 
     mutating func stopAwaiting(_ session: SessionID) { awaited.removeAll { $0.session == session } }

@@ -16,7 +16,7 @@ struct MatchSheet: Equatable {
         var botMoves = 0
         /// Whether `person` was missing at the end.
         var isAbsent = false
-        /// Whether the match has ended because this seat's user left, stayed away or did not come.
+        /// Whether this seat's user has lost by leaving, staying away or not coming.
         var hasForfeited = false
     }
 

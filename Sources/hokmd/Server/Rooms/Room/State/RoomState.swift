@@ -80,7 +80,7 @@ struct RoomState {
         table.postponeDeadline(by: pause.wholeMilliseconds, at: now.tableTime)
         players.postpone(by: pause, at: now)
         rematchAt = rematchAt.map { min($0 + pause, now + RoomSettings.rematchAfter) }
-        postponeCountdowns(by: pause, at: now)
+        audience.postponeAwaiting(by: pause, now: now)
     }
 
     mutating func backdateDeadline(by time: Duration) {
@@ -125,12 +125,11 @@ struct RoomState {
         return true
     }
 
-    /// Gives the turn and the returning players their full time from now on.
-    mutating func restartClocks(at now: Instant) {
+    /// Gives the turn its full time from now on.
+    mutating func restartTurn(at now: Instant) {
         table.postponeDeadline(
             by: Int64(table.identity.turnMilliseconds ?? 0) + Restoration.holdMax.wholeMilliseconds,
             at: now.tableTime)
-        audience.restartAwaiting(now: now)
     }
 
     // MARK: Actions
@@ -141,6 +140,9 @@ struct RoomState {
     mutating func attempt(_ action: Action, by seat: Seat, as maker: MatchJournal.Maker = .player)
         throws(RuleViolation)
     {
+        if site != nil, action.isMove, Forfeits.preventWin(by: action, of: seat, in: &self) {
+            return
+        }
         let hand = position.handNumber
         let hakem = position.hakem
         let wasPaused = !action.isMove && position.isPaused
@@ -152,10 +154,9 @@ struct RoomState {
             site?.sheet?.journal?.record(action, by: seat, maker, events: events, time: time)
         }
         if action.isMove || position.isPaused != wasPaused {
-            if site != nil {
-                Forfeits.turnChanged(after: seat, action.isMove ? maker : nil, in: &self)
-            }
+            site?.attendance.turnEnd = nil
             if action.isMove {
+                site?.attendance.isOverdue = false
                 TurnTimes.moved(seat, maker, deadline: deadline, in: &self)
             } else if position.isPaused {
                 TurnTimes.paused(in: &self)
@@ -231,10 +232,16 @@ struct RoomState {
 
     /// Does nothing if the seat has no player, or the table shows this already.
     mutating func setOnline(_ isOnline: Bool, _ seat: Seat) {
-        // Where a stand-in leads to a forfeit, any sign of the player ends it. Not all clients send `back`.
-        defer { if isOnline, terms?.forfeits == true { setAbsence(.present, seat) } }
+        defer { if isOnline { recordSignOfLife(seat) } }
         guard players[seat] != nil, position.seats[seat.index]?.isOnline != isOnline else { return }
         apply(.presence(online: isOnline), by: seat)
+    }
+
+    /// With a stake, any sign of life ends an absence. Not all clients send `back`.
+    mutating func recordSignOfLife(_ seat: Seat) {
+        guard terms != nil else { return }
+        site?.attendance[seat].isSilent = false
+        setAbsence(.present, seat)
     }
 
     /// Does nothing if the seat has no player for whom a bot can stand in, or nothing would change.

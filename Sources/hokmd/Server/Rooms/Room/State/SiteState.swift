@@ -13,15 +13,6 @@ struct SiteState {
         case matchmaker(pool: String)
     }
 
-    /// The time until an ordered match starts without some users, or a match is abandoned.
-    struct Countdown: Equatable {
-        /// Only records of release 0.3.0 have `forfeit`. The next change of the room replaces it.
-        enum Kind: UInt8 { case join, forfeit, abandon }
-
-        let kind: Kind
-        var end: Instant
-    }
-
     struct User {
         let key: UInt64
         let id: String
@@ -51,7 +42,8 @@ struct SiteState {
     var reports: [UInt64] = []
     /// The match that has no result yet, if the site gets one.
     var sheet: MatchSheet?
-    var countdown: Countdown?
+    /// The time until an ordered match starts without some users, and then until it is abandoned.
+    var clock = ChessClock()
     /// In the order in which they go to the store, each with the first revision that has it.
     var unstored: [(event: SiteEvent, revision: UInt64)] = []
     /// Set if the room ends as soon as nothing is `unstored`.
@@ -72,13 +64,13 @@ struct SiteState {
 /// What an absence means in a match with a stake.
 struct StakeTerms {
     let forfeits: Bool
-    /// The time of a countdown to a forfeit.
-    let grace: Duration
+    /// For how long each user may be absent or overdue.
+    let reserve: Duration
 
     /// Whatever an order's `joinWithin` is.
-    fileprivate static let graceMax = Duration.seconds(120)
+    fileprivate static let reserveMax = Duration.seconds(120)
     /// That of an order with the default `joinWithin`.
-    fileprivate static let graceInPools = Duration.seconds(60)
+    fileprivate static let reserveInPools = Duration.seconds(60)
 }
 
 /// An order with what the cluster has added when it accepted it.
@@ -126,10 +118,10 @@ extension RoomState {
         case .order(let placed):
             StakeTerms(
                 forfeits: placed.order.onAbsence == .forfeit,
-                grace: min(placed.order.joinWithin, StakeTerms.graceMax))
+                reserve: min(placed.order.joinWithin, StakeTerms.reserveMax))
         case .matchmaker where matchNumber == 1:
             StakeTerms(
-                forfeits: site?.poolSettings.forfeits == true, grace: StakeTerms.graceInPools)
+                forfeits: site?.poolSettings.forfeits == true, reserve: StakeTerms.reserveInPools)
         case .matchmaker, nil: nil
         }
     }
@@ -138,31 +130,6 @@ extension RoomState {
     var hasOpenMatch: Bool {
         site?.sheet != nil
             || site?.pool != nil && site?.closing == nil && matchNumber == 1 && !position.isOver
-    }
-
-    /// Starts the countdown of this kind unless it runs, or stops the running one.
-    mutating func count(_ kind: SiteState.Countdown.Kind?) {
-        guard kind != site?.countdown?.kind else { return }
-        let countdown = kind.map { SiteState.Countdown(kind: $0, end: now + duration(of: $0)) }
-        site?.countdown = countdown
-        audience.markChanged()
-    }
-
-    /// Extends the site's times by a pause that ends now, but not beyond their full length.
-    mutating func postponeCountdowns(by pause: Duration, at now: Instant) {
-        guard let terms else { return }
-        if let countdown = site?.countdown {
-            let end = min(countdown.end + pause, now + duration(of: countdown.kind))
-            site?.countdown?.end = end
-        }
-        site?.attendance.postpone(
-            by: pause, forfeitMax: now + terms.grace,
-            turnMax: now + Duration.milliseconds(TurnTimes.turnMax)
-        )
-    }
-
-    private func duration(of kind: SiteState.Countdown.Kind) -> Duration {
-        kind == .join ? site?.placed?.order.joinWithin ?? .zero : Forfeits.abandonedAfter
     }
 
     /// No client can send a key with this bit.

@@ -78,7 +78,9 @@ struct RoomsRuntime {
 
     /// Stops the remaining rooms and leaves them in the store.
     func park(within time: Duration) async {
-        await service.park(within: min(time, Self.parkTimeMax))
+        // A store takes no room before the end of its import.
+        let isImporting = gossip.snapshot.view?.awaitsImport == true
+        await service.park(within: isImporting ? .zero : min(time, Self.parkTimeMax))
     }
 
     func stop() async {

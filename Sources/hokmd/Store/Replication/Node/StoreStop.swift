@@ -40,7 +40,8 @@ enum StoreStop: Equatable {
             return
         }
         let until = deadline ?? turn.now + Self.serversAwaitedMax
-        self = until <= turn.now ? .over : .awaitingServers(until: until)
+        // No server has a room during an import.
+        self = until <= turn.now || view.awaitsImport ? .over : .awaitingServers(until: until)
         let hasAllRooms = turn.links.servers.allSatisfy {
             $0.hasStopped || $0.hasFlushed && !turn.roster.isLeaving($0.instance.id)
         }

@@ -39,6 +39,8 @@ final class OrderedMatch: SocketOwner {
     private var devices: [UserDevice] = []
     /// The seats whose users never move.
     private var cheaters: [Int] = []
+    /// The seats whose users have been told that they have forfeited, while the others play on.
+    var dismissed: [Int] = []
 
     /// A server answers within 4 s.
     private static let answerMax = 6_000
@@ -269,9 +271,15 @@ final class OrderedMatch: SocketOwner {
             forfeiters.allSatisfy { $0["team"] != result["winner"] }
                 && (result["reason"] != "forfeit" || !forfeiters.isEmpty),
             "the result does not say who has forfeited: \(result)")
+        expect(
+            result["reason"] == "lost" || dismissed.allSatisfy { seats[$0]["forfeited"] == true },
+            "a forfeit that its user has seen is undone: \(result)")
         if order.onAbsence == .forfeit, !cheaters.isEmpty {
             site.count("cheated")
-            expect(result["hands"] == [], "a bot has played a hand for a user: \(result)")
+            let haveForfeited = cheaters.allSatisfy { seats[$0]["forfeited"] == true }
+            expect(
+                result["hands"] == [] || seats.count == 3 && haveForfeited,
+                "a bot has played a hand for a user who has not forfeited: \(result)")
         }
         do {
             let hasRecord = try MatchRecord(of: result) != nil

@@ -141,6 +141,10 @@ final class UserDevice: SocketOwner {
             }
             joined(message)
         case "error" where !isJoined: return refused(message["code"]?.string ?? "")
+        case "notice" where message["text"] == "you have forfeited the match":
+            // The match goes on, so this is not yet its result.
+            if let seat { match.dismissed.append(seat) }
+            return quit()
         case "seat":
             match.expect(message["seat"]?.int == seat, "\(name) is moved: \(message)")
         default: break

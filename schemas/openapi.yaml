@@ -9,6 +9,7 @@ info:
     `server-message.schema.json`.
 
     A body must be `application/json` and may have 16 KiB. Times must be in the years 1900 to 2999.
+    An answer names the query parameters that had no effect in its header `Ignored-Parameters`.
     Later releases may add fields to answers and webhooks.
 servers:
   - url: http://127.0.0.1:7801
@@ -98,6 +99,11 @@ paths:
           in: query
           description: Only the matches of this user.
           schema: {type: string, minLength: 1, maxLength: 128}
+        - name: pool
+          in: query
+          allowEmptyValue: true
+          description: Only the matches of this pool. The empty text is the pool of the users whose tokens name none.
+          schema: {type: string, maxLength: 128}
         - name: state
           in: query
           allowEmptyValue: true
@@ -126,7 +132,7 @@ paths:
                 required: [matches, cursor]
                 properties:
                   matches: {type: array, items: {$ref: "#/components/schemas/Match"}}
-                  cursor: {type: [string, "null"], description: Null on the last page. Any page may be shorter than `limit`.}
+                  cursor: {type: [string, "null"], description: Null on the last page. Any page may be shorter than `limit` or empty.}
                   answered_by: {$ref: "reports.yaml#/AnsweredBy"}
         default: {$ref: "#/components/responses/Refusal"}
 
@@ -144,12 +150,12 @@ paths:
     post:
       operationId: eraseUser
       tags: [users]
-      summary: Takes a user's ID, name and chat out of the stored results and events.
-      description: Each `ref` stays as it is.
+      summary: Takes a user's ID, name and chat out of the rooms, the stored events and the replicas' files.
+      description: The user leaves all tables. Each `ref` stays as it is. Repeat the request after a 409 or a 503.
       requestBody: {$ref: "#/components/requestBodies/User"}
       responses:
         "200": {$ref: "#/components/responses/Done"}
-        "409": {$ref: "#/components/responses/Refusal", description: A match runs or an event is undelivered.}
+        "409": {$ref: "#/components/responses/Refusal", description: A match runs or an event is on its way to the site.}
         default: {$ref: "#/components/responses/Refusal"}
 
   /v1/backup:
@@ -522,7 +528,7 @@ paths:
                 expires:
                   description: How long the invitation is valid; more than 0, and up to 24h.
                   type: [string, "null"]
-                  pattern: "^[0-9]{1,9}(\\.[0-9]{1,9})?(us|ms|s|m|h|d)$"
+                  pattern: "^([0-9]{1,9}(\\.[0-9]{1,9})?(us|ms|s|m|h|d))+$"
                   default: 1h
                 by: {$ref: "#/components/schemas/By"}
       responses:
@@ -942,9 +948,11 @@ components:
             no_trump: {type: [boolean, "null"], default: false}
             redeal: {type: [boolean, "null"], default: false}
         join_within:
-          description: How long the room waits for its users, from 1s to 24h.
-          type: [string, "null"]
-          pattern: "^[0-9]{1,9}(\\.[0-9]{1,9})?(us|ms|s|m|h|d)$"
+          description: How long the room waits for its users, from 1s to 24h, such as `90`, `"90s"` or `"1m30s"`.
+          type: [string, number, "null"]
+          minimum: 1
+          maximum: 86400
+          pattern: "^([0-9]{1,9}(\\.[0-9]{1,9})?(us|ms|s|m|h|d))+$|^[0-9]{1,9}(\\.[0-9]{1,9})?$"
           default: 60s
         on_absence: {enum: [bot, forfeit, null], default: bot}
         watchers: {type: [boolean, "null"], default: false}
@@ -1048,7 +1056,7 @@ components:
         bot: {type: boolean}
         bot_moves: {type: integer}
         absent: {type: boolean}
-        forfeited: {type: boolean, description: "Whether this user has caused the `forfeit` or the `no_show`."}
+        forfeited: {type: boolean, description: "Whether this user has forfeited or caused the `no_show`. Of three players, the other two may have completed the match."}
         replaced_by:
           description: A latecomer who took the seat.
           type: [object, "null"]
@@ -1083,7 +1091,7 @@ components:
       properties:
         room: {type: string}
         user: {type: [string, "null"]}
-        name: {type: string}
+        name: {type: [string, "null"], description: Null for an erased user.}
         reporter:
           description: Null for a guest who watches without a name.
           type: [object, "null"]
@@ -1092,7 +1100,7 @@ components:
             name: {type: [string, "null"]}
         match: {type: [string, "null"], description: Null before the match.}
         chat:
-          description: The players' last 20 lines in this hand and the one before.
+          description: The players' last 20 lines in this hand and the one before, also of players who have left.
           type: array
           items:
             type: object

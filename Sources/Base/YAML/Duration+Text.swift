@@ -7,25 +7,33 @@ extension Duration {
     /// The number of digits allowed before and after the point. More are probably a typing error.
     private static let digitsMax = 9
 
-    /// Parses a time of zero or more with its unit: `250us`, `500ms`, `1.5s`, `10m`, `2h`, `7d`.
-    /// Only `0` needs no unit. Returns `nil` for any other text and for times above about 290
-    /// years.
+    /// Parses a time of zero or more with its unit: `250us`, `500ms`, `1.5s`, `10m`, `2h`, `7d`, or
+    /// a sum with descending units, such as `1m30s`. Only `0` needs no unit. Returns `nil` for any
+    /// other text and for times above about 290 years.
     package init?(text: some StringProtocol) {
-        guard text.utf8.allSatisfy({ $0 < 0x80 }) else { return nil }
-        let number = text.prefix { $0 == "." || $0.isWholeNumber }
-        let unit = text[number.endIndex...]
+        guard !text.isEmpty, text.utf8.allSatisfy({ $0 < 0x80 }) else { return nil }
+        var rest = text == "0" ? "" : Substring(text)
+        var units = Self.units[...]
+        var sum = 0
+        while !rest.isEmpty {
+            let number = rest.prefix { !$0.isLetter }
+            let name = rest[number.endIndex...].prefix(while: \.isLetter)
+            units = units.drop { $0.name != name }
+            guard let unit = units.popFirst(),
+                let term = Self.nanoseconds(number, scale: unit.nanoseconds), term <= .max - sum
+            else { return nil }
+            sum += term
+            rest = rest[name.endIndex...]
+        }
+        self = .nanoseconds(sum)
+    }
+
+    private static func nanoseconds(_ number: Substring, scale: Int) -> Int? {
         let parts = number.split(separator: ".", omittingEmptySubsequences: false)
-        guard (1...2).contains(parts.count),
+        guard (1...2).contains(parts.count), parts.joined().allSatisfy(\.isWholeNumber),
             parts.allSatisfy({ (1...Self.digitsMax).contains($0.utf8.count) }),
             let whole = Int(parts[0])
         else { return nil }
-        if unit.isEmpty, number == "0" {
-            self = .zero
-            return
-        }
-        guard let scale = Self.units.first(where: { $0.name == unit })?.nanoseconds else {
-            return nil
-        }
         let (product, overflow) = whole.multipliedReportingOverflow(by: scale)
         guard !overflow else { return nil }
         var nanoseconds = product
@@ -39,7 +47,7 @@ extension Duration {
                 nanoseconds = sum
             }
         }
-        self = .nanoseconds(nanoseconds)
+        return nanoseconds
     }
 
     /// The shortest text that `init(text:)` parses to the same time: a whole number in the largest

@@ -39,7 +39,7 @@ struct MessageFields {
     private var symbol: UInt64?
     private var name, room, token, text, call, card: String?
     private(set) var auth: String?
-    private var seat, hand, ply, ticket, days: Int?
+    private var seat, hand, ply, ticket, person, days: Int?
     private var version: Int64?
     private var keep, isReady, agrees: Bool?
     private var picture: UInt8 = 0
@@ -94,6 +94,7 @@ struct MessageFields {
         case .join, .quick, .watch, .remove: try readPlace(&scanner)
         case .report:
             try readPlace(&scanner)
+            if scanner.key(is: "person") { person = try scanner.int(in: 0 ... .max) }
             fallthrough
         case .admit:
             if scanner.key(is: "ticket") { ticket = try scanner.int(in: Latecomers.ticketRange) }
@@ -258,6 +259,7 @@ struct MessageFields {
 
     private func report() throws(ClientMessageError) -> RoomRequest {
         if seat == nil, let ticket { return .reportSpectator(ticket: ticket) }
+        if seat == nil, let person { return .reportPerson(number: UInt64(person)) }
         return .report(try required(namedSeat, "seat"))
     }
 

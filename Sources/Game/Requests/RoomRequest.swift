@@ -24,6 +24,8 @@ public enum RoomRequest: Equatable, Sendable {
     case drawPartners
     case strength(BotStrength)
     case reportSpectator(ticket: Int)
+    /// - Parameter number: that of the frames `people` and `spectators`.
+    case reportPerson(number: UInt64)
     /// From a gateway of a later release. The room refuses it, and the link stays up.
     case unknown(tag: UInt8, fields: [UInt8])
 
@@ -35,7 +37,7 @@ extension RoomRequest {
     /// The raw values are sent, so a new tag goes at the end.
     enum Tag: UInt8 {
         case sit, arrange, remove, options, start, again, back, replay, report, silent
-        case admit, concede, claim, drawPartners, strength, reportSpectator, heard
+        case admit, concede, claim, drawPartners, strength, reportSpectator, heard, reportPerson
     }
 
     public func encode(into writer: inout WireWriter) {
@@ -67,6 +69,7 @@ extension RoomRequest {
         case .drawPartners: write(.drawPartners)
         case .strength(let strength): write(.strength) { $0.text(strength.rawValue) }
         case .reportSpectator(let ticket): write(.reportSpectator) { $0.count(ticket) }
+        case .reportPerson(let number): write(.reportPerson) { $0.varint(number) }
         case .unknown(let tag, let fields):
             writer.byte(tag)
             writer.bytes(fields)
@@ -117,6 +120,7 @@ extension RoomRequest {
             return .strength(strength)
         case .reportSpectator:
             return .reportSpectator(ticket: try reader.count(max: ticketRange.upperBound))
+        case .reportPerson: return .reportPerson(number: try reader.varint())
         }
     }
 }

@@ -10,6 +10,17 @@ import Testing
         try AdminRoute(AdminRequest(method, target, body: Array(body.utf8)))
     }
 
+    @Test func `a list takes a pool, and each route names the parameters that it ignores`() throws {
+        #expect(
+            try route(.get, "/v1/matches?pool=a+b") == .query(NodeQuery(.matches, ["pool": "a b"])))
+        for (target, ignored) in [
+            "/v1/matches?pool=a&pol=b&user=c&user=d&state=ended&limit=": ["pol", "user"],
+            "/v1/status?x": ["x"], "/v1/rooms?limit=5": [], "/v1/history?range=7d&days=1": ["days"],
+        ] {
+            #expect(AdminRequest(.get, target).ignoredParameters == ignored)
+        }
+    }
+
     @Test(
         arguments: [
             ("/", .dashboard(isCompressed: false)), ("/metrics", .metrics), ("/healthz", .health),

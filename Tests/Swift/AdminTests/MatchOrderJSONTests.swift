@@ -54,7 +54,10 @@ import Testing
         (#""options":{"players":4}"#, "options.players must be the number of seats, 2"),
         (#""options":{"public":true}"#, "options.public is unknown"),
         (#""options":{"redeal":1}"#, "options.redeal must be true or false"),
-        (#""join_within":60"#, "join_within must be a time"),
+        (#""join_within":0"#, "join_within must be a time"),
+        (#""join_within":60000000"#, "join_within must be a time"),
+        (#""join_within":"1m30""#, "join_within must be a time"),
+        (#""join_within":true"#, "join_within must be a time"),
         (#""join_within":"999ms""#, "join_within must be a time"),
         (#""join_within":"25h""#, "join_within must be a time"),
         (#""on_absence":"wait""#, "on_absence must be one of bot, forfeit"),
@@ -104,6 +107,11 @@ import Testing
         for other in ["[9007199254740993,2]", "[2,9007199254740992]", #"["9007199254740992",2]"#] {
             #expect(try order(with: #""ref":{"a":"x","b":\#(other)}"#).digest != digest)
         }
+    }
+
+    @Test(arguments: ["90", "90.0", #""90""#, #""1m30s""#, #""90s""#, #""1.5m""#, #""90000ms""#])
+    func `the time to join is a number of seconds or a text`(time: String) throws {
+        #expect(try order(with: #""join_within":\#(time)"#).joinWithin == .seconds(90))
     }
 
     @Test func `the digest stays what earlier releases have stored`() throws {

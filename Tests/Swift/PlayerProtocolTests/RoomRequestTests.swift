@@ -29,6 +29,7 @@ import Testing
         (#"{"type":"draw_partners"}"#, .drawPartners, [13, 0]),
         (#"{"type":"strength","bots":"easy"}"#, .strength(.easy), [14, 5, 4, 101, 97, 115, 121]),
         (#"{"type":"report","ticket":5}"#, .reportSpectator(ticket: 5), [15, 1, 5]),
+        (#"{"type":"report","person":5}"#, .reportPerson(number: 5), [17, 1, 5]),
     ]
 
     @Test(arguments: requests)

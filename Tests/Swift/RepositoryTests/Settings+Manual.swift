@@ -47,7 +47,7 @@ extension Settings {
         reports the same without starting, and checks the machine too.
         .Pp
         A time is written with its unit:
-        .Li 250us , 500ms , 1.5s , 10m , 2h , 7d ;
+        .Li 250us , 500ms , 1.5s , 1m30s , 2h , 7d ;
         only
         .Li 0
         needs none.

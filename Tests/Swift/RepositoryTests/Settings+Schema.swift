@@ -36,7 +36,7 @@ extension Setting {
     }
 
     private var valueSchema: JSONValue {
-        let time = #"(0|\d+(\.\d+)?(us|ms|s|m|h|d))"#
+        let time = #"(0|(\d+(\.\d+)?(us|ms|s|m|h|d))+)"#
         func text(_ pattern: String, orNumber: Bool = false) -> JSONValue {
             ["type": orNumber ? ["string", "integer"] : "string", "pattern": .string(pattern)]
         }

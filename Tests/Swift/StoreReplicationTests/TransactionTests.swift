@@ -17,6 +17,7 @@ import Testing
     @discardableResult
     private func commit<Value>(
         at time: StoreTime = 0, isOwed: Bool = true, phase: StorePhase = .inUse,
+        hasWebhook: Bool = true,
         _ body: (inout Transaction) throws -> Value
     ) throws -> Value {
         var header = StoreHeader()
@@ -26,7 +27,8 @@ import Testing
         let view = View(
             number: 1, lineage: GossipLimits.lineageMin, servers: [], voters: Voters([]),
             store: store)
-        var transaction = Transaction(on: disk, header: header, in: view, events: [.matchEnded])
+        var transaction = Transaction(
+            on: disk, header: header, in: view, events: [.matchEnded], hasWebhook: hasWebhook)
         let value = try body(&transaction)
         let base = disk.contents.state.position
         let position = StorePosition(lineage: 1, view: 1, number: (base?.number ?? 0) + 1, stamp: 1)
@@ -51,6 +53,17 @@ import Testing
             try apply(.load(code), .lookUp("m1")) == [
                 .room(room(1, revision: 2)), .entry(.result("m1")),
             ])
+    }
+
+    @Test func `only an event on its way to a site can't be amended`() throws {
+        let result = SiteEntry.result("m1")
+        let amend = StoreCommand.amend("m1", former: ShortHash.number(of: result.data), result.data)
+        #expect(try apply(.post(result), amend) == [.done, .refused])
+        #expect(try commit(hasWebhook: false) { try $0.apply(amend) } == .done)
+        // The retries of an event without a stake end after three days.
+        _ = try apply(.adopt(.result("m2"), isGivenUp: true))
+        let former = ShortHash.number(of: SiteEntry.result("m2").data)
+        #expect(try apply(.amend("m2", former: former, [1])) == [.done])
     }
 
     @Test func `an unknown result uses its ID up, and yields to any real entry`() throws {

@@ -59,7 +59,8 @@ import YAML
         ("0", Duration.zero), ("0s", .zero), ("250us", .microseconds(250)),
         ("500ms", .milliseconds(500)), ("1.4s", .milliseconds(1400)), ("20s", .seconds(20)),
         ("1.5m", .seconds(90)), ("2h", .seconds(7200)), ("7d", .seconds(604_800)),
-        ("0.000001s", .microseconds(1)),
+        ("0.000001s", .microseconds(1)), ("1h30m", .seconds(5400)),
+        ("1m1.5s5ms", .milliseconds(61_505)),
     ])
     func `times are read with their unit`(text: String, expected: Duration) throws {
         #expect(try value(text).duration() == expected)
@@ -67,7 +68,8 @@ import YAML
     }
 
     @Test(arguments: [
-        "", "5", "-5s", "s", ".5s", "5.s", "1.2.3s", "5 s", "5S", "5sec", "1h30m", "999999999d",
+        "", "5", "-5s", "s", ".5s", "5.s", "1.2.3s", "5 s", "5S", "5sec", "999999999d",
+        "30m1h", "1m1m", "1m30", "1m 30s", "1m-30s", "106751d24h",
         "1.5\u{301}s", "٣s", "1000000000s", "1.0000000001s",
     ])
     func `a text that is not a time is refused`(text: String) {

@@ -25,7 +25,7 @@ RULES = re.compile("|".join([
     # The range of a time with its unit, of a year, and of an offset from UTC.
     r"'((?!19|2)\d{4}-.*|.*[+-](1[4-9]|2\d):\d\d)' where a time",
     r"join_within must be a time from",
-    r"^'[\d.]+(us|ms|s|m|h|d)' where a time of up to 24h",
+    r"^'[\d.usmhd]+…?' where a time of up to 24h",
 ]))
 
 

@@ -43,6 +43,15 @@ public struct MatchLog: Sendable {
         ending = [position]
     }
 
+    mutating func rename(_ guests: [Guest.Number], to name: String) {
+        for seat in Seat.all {
+            guard let number = end?.seats[seat.index]?.guest?.number, guests.contains(number) else {
+                continue
+            }
+            ending[0].seats[seat.index]?.name = name
+        }
+    }
+
     /// The events of a hand, with those that were private.
     ///
     /// - Returns: `nil` before the end of the match, or if it has no such hand or the hand is void.

@@ -111,6 +111,13 @@ public struct Table: Sendable {
         deadline = nil
     }
 
+    /// Drops the history, which has names and chat, and renames these former guests in the replay. A
+    /// client that has missed events gets the state instead.
+    package mutating func forget(_ guests: [Guest.Number], as name: String) {
+        history = TableHistory(base: position, version: version)
+        log.rename(guests, to: name)
+    }
+
     /// Whether the match is over although its last hand has no result.
     package var isConceded: Bool {
         position.isOver && position.company != nil && log.hands.count < position.handNumber

@@ -59,6 +59,7 @@ struct GameService: Service {
         defer { importing.cancel() }
         let posting = Task { await siteEvents.run() }
         defer { posting.cancel() }
+        if let store { revocations.attach(store) }
         let following = Task { await revocations.run() }
         defer { following.cancel() }
         var rooms: RoomsRuntime?

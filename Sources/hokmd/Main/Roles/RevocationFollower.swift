@@ -8,6 +8,7 @@ import Platform
 import PlayerProtocol
 import Rooms
 import StoreMessages
+import StoreRuntime
 import Synchronization
 
 /// Keeps this node's copy of the store's revocations, for its rooms and for its check of tokens.
@@ -21,6 +22,8 @@ final class RevocationFollower: Sendable {
         var isLoaded = false
         var rooms: RoomsService?
         var authenticator: Authenticator?
+        var store: StoreService?
+        var erasure: Revocation?
     }
 
     /// The answer to the query `revoked`.
@@ -45,6 +48,7 @@ final class RevocationFollower: Sendable {
     init(_ queries: NodeQueries) { self.queries = queries }
 
     func attach(_ rooms: RoomsService) async { await update { $0.rooms = rooms } }
+    func attach(_ store: StoreService) { state.withLock { $0.store = store } }
     func attach(_ authenticator: Authenticator) async {
         await update { $0.authenticator = authenticator }
     }
@@ -79,6 +83,11 @@ final class RevocationFollower: Sendable {
                     last.storedAt = Self.beforeAll
                 }
                 isComplete = await read(from: primary, after: &last)
+                let (store, mark) = state.withLock { ($0.store, $0.erasure) }
+                if isComplete, let mark {
+                    // The next round repeats it after a failure.
+                    try? await store?.discardSpareFile(before: mark, in: snapshot)
+                }
             }
             let wasLoaded = state.withLock { $0.isLoaded }
             if !wasLoaded, isComplete || end <= .now { await update { $0.isLoaded = true } }
@@ -103,7 +112,8 @@ final class RevocationFollower: Sendable {
                     primary, last.query(.revocations), within: .seconds(1)),
                 let page = try? [Revocation](json: answer.json)
             else { return false }
-            await add(page)
+            if let mark = page.last(where: \.isErasureMark) { state.withLock { $0.erasure = mark } }
+            await add(page.filter { !$0.isErasureMark })
             last = page.last ?? last
             if page.count < UserActions.revocationsPerPage { return true }
         }

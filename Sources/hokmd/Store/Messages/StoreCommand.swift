@@ -28,7 +28,7 @@ public enum StoreCommand: Equatable, Sendable {
     /// - Parameter isGivenUp: whether the site has not accepted it, and it is no longer retried.
     case adopt(SiteEntry, isGivenUp: Bool = false)
     case revoke(Revocation)
-    /// Replaces the data of an event that the site has accepted, if the `ShortHash` of its data is `former`.
+    /// Replaces the data of an event that is not on its way to a site, if the `ShortHash` of its data is `former`.
     case amend(String, former: UInt64, [UInt8])
     /// Does nothing. Its answer proves that all earlier batches have committed.
     case barrier

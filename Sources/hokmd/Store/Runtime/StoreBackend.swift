@@ -22,7 +22,7 @@ protocol StoreBackend: AnyObject {
 }
 
 final class FileBackend: StoreBackend {
-    private let file: ReplicaFile
+    let file: ReplicaFile
     private let meter: StoreMeter
     private var disk: StoreDisk
     /// A full disk still reads, so only a write ends the failure of a write.

@@ -91,6 +91,20 @@ package final class StoreService: StoreReading {
         }
     }
 
+    /// Deletes the outdated `store.db` of a node that is no longer a replica, and so gets no erasure.
+    /// The file stays while the store lacks a disk, because it may be needed then.
+    package func discardSpareFile(before mark: Revocation, in snapshot: ClusterSnapshot)
+        async throws
+    {
+        guard let view = snapshot.view, !snapshot.replicas.contains(snapshot.own.id),
+            snapshot.presentReplicas.count == StoreView.replicasMax
+        else { return }
+        try await perform { backend throws(StoreFailure) in
+            guard let file = (backend as? FileBackend)?.file else { return }
+            try file.discard(ifBefore: mark, lineage: view.lineage, view: view.number)
+        }
+    }
+
     private func perform<Value: Sendable>(
         _ body: @escaping @Sendable (any StoreBackend) throws(StoreFailure) -> Value
     ) async throws -> Value {

@@ -44,7 +44,8 @@ private enum LaterPart: RecordPart {
 
     @Test(arguments: [RecordFormat.release03, .tagged])
     func `an unknown part hides no later one`(format: RecordFormat) throws {
-        let stage = TableStage(players: 2)
+        let stage = TableStage(players: 3)
+        stage.send(stage[2], .leave)
         stage.ask(stage[0], .strength(.easy))
         stage.watch(name: "Bo")
         _ = stage.room.state.register(SignedUser(id: "u1"))

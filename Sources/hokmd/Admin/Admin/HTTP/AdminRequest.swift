@@ -83,6 +83,24 @@ struct AdminRequest: Equatable, Sendable {
         return nil
     }
 
+    /// The names of the first few query parameters that have no effect: unknown ones, and repeats.
+    /// A route reads a parameter exactly if it refuses an overlong value, so this needs no list.
+    var ignoredParameters: [String] {
+        let overlong = String(repeating: "x", count: AdminLimits.parameterBytesMax + 1)
+        var seen: Set<Substring> = []
+        return queryText.split(separator: "&").prefix(Self.examinedParametersMax).compactMap {
+            let name = $0.prefix { $0 != "=" }
+            var probe = self
+            probe.queryText = "\(name)=\(overlong)"
+            let isRepeat = !seen.insert(name).inserted
+            guard isRepeat || (try? AdminRoute(probe)) != nil else { return nil }
+            return String(decoding: name.utf8.filter { (0x21...0x7E).contains($0) }, as: UTF8.self)
+        }
+    }
+
+    /// Twice as many as any route reads.
+    private static let examinedParametersMax = 12
+
     /// A query with these parameters of the request. Others are ignored, so that they do not make
     /// equal queries differ in the cache.
     func query(_ topic: NodeQuery.Topic, _ names: String...) throws(AdminRequestError) -> NodeQuery
@@ -114,6 +132,13 @@ struct AdminRequest: Equatable, Sendable {
                 throw .invalid("user must have 1 to \(SignedUser.textBytesMax) bytes")
             }
             query.parameters["user"] = user
+        }
+        // The empty text is the pool of the users whose tokens name none.
+        if let pool = parameter("pool", plusIsSpace: true) {
+            guard pool.utf8.count <= SignedUser.textBytesMax else {
+                throw .invalid("pool may have at most \(SignedUser.textBytesMax) bytes")
+            }
+            query.parameters["pool"] = pool
         }
         switch query.parameters["state"] {
         case nil, "ended": query.parameters["state"] = nil

@@ -40,7 +40,9 @@ struct AdminResponder: Sendable {
             if owner != nil { actions.loggedIn(requester) }
             do throws(AdminRequestError) {
                 let route = try AdminRoute(request)
+                let ignored = request.ignoredParameters
                 let reply = reply(for: route, to: requester, isFirst: isFirst)
+                    .map { $0.naming(ignored: ignored) }
                 if request.isAboutMatches { return reply.map(\.withRetryAfter) }
                 guard route == .report(.status) else { return reply }
                 let json = (owner ?? Operator()).json(hasTokens: tokens != nil)

@@ -52,6 +52,14 @@ struct AdminResponse: Equatable, Sendable {
         return response
     }
 
+    /// A refusal would break the programs that send such parameters, for example to avoid a cache.
+    func naming(ignored parameters: [String]) -> AdminResponse {
+        guard !parameters.isEmpty else { return self }
+        var response = self
+        response.headers.add(name: "Ignored-Parameters", value: parameters.joined(separator: ", "))
+        return response
+    }
+
     /// The response with one more member in its JSON object, which is not parsed for this.
     func adding(_ key: String, _ value: JSONValue) -> AdminResponse {
         guard status == 200, let end = body.lastIndex(of: UInt8(ascii: "}")) else { return self }

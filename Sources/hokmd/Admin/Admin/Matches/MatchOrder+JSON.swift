@@ -31,8 +31,9 @@ extension MatchOrder {
         try readOptions(body["options"])
         let times = Self.joinWithinRange
         joinWithin =
-            try body["join_within"].read("a time from \"1s\" to \"24h\"") { value in
-                value.string.flatMap { Duration(text: $0) }
+            try body["join_within"].read("a time from 1s to 24h, such as 90 or \"1m30s\"") {
+                let text = $0.string ?? $0.description
+                return Duration(text: text.contains(where: \.isLetter) ? text : text + "s")
                     .map { Duration.milliseconds($0.wholeMilliseconds) }
                     .flatMap { times.contains($0) ? $0 : nil }
             } ?? joinWithin

@@ -68,7 +68,8 @@ struct SessionMonitor {
             guard moderation.filter.refuses(text, in: .chat) else { return nil }
             report(.word, .chatRefused, now: now)
             return .textRefused
-        case .input(.table(.report)), .input(.table(.reportSpectator)):
+        case .input(.table(.report)), .input(.table(.reportSpectator)),
+            .input(.table(.reportPerson)):
             guard case .inRoom = phase else { return .notJoined }
             guard withQuotas({ $0.reports.take($1, now: now) }) ?? true else {
                 report(.reports, .rateLimited, now: now)

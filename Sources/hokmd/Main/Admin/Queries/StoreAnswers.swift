@@ -43,6 +43,8 @@ struct StoreAnswers {
     private static let limits = 1...1_000
     /// More results would hardly ever fit into an answer.
     private static let pageEntriesMax = 200
+    /// The search for the results of a pool goes on with the next page after this time.
+    private static let searchTimeMax = Duration.seconds(1)
 
     func answer(_ query: NodeQuery) async -> NodeAnswer {
         do {
@@ -99,16 +101,8 @@ struct StoreAnswers {
         let since = try Self.position(parameters, "since")
         let start = try parameters["cursor"].map(Self.position(cursor:)) ?? since
         let count = min(try Self.limit(parameters), Self.pageEntriesMax)
-        let results = try await current().committed {
-            guard let user = parameters["user"] else {
-                return try await store.read { file throws(StoreFailure) in
-                    try file.results(after: start, limit: count + 1)
-                }
-            }
-            return try await store.read { reader throws(StoreFailure) in
-                try reader.events(of: user, after: start, resultsOnly: true, limit: count + 1).map(
-                    \.entry)
-            }
+        let (results, searchedTo) = try await current().committed {
+            try await self.results(after: start, count: count + 1, parameters)
         }
         var writer = JSONWriter(reserving: 4_096)
         var taken = 0
@@ -123,10 +117,36 @@ struct StoreAnswers {
             taken += 1
         }
         writer.endArray()
-        let last = taken < results.count ? results.prefix(taken).last : nil
+        let last = taken < results.count ? results.prefix(taken).last : searchedTo
         writer.member("cursor", encoding: last.map { "\($0.time).\($0.key)" })
         writer.endObject()
         return .json(writer.bytes)
+    }
+
+    /// Returns at least `count` results, unless there are fewer or the search has stopped at `searchedTo`.
+    private func results(after first: EventPosition, count: Int, _ parameters: [String: String])
+        async throws -> (results: [SiteEntry], searchedTo: SiteEntry?)
+    {
+        let pool = parameters["pool"]
+        let limit = pool == nil ? count : Self.pageEntriesMax
+        let end = ContinuousClock.now + Self.searchTimeMax
+        var start = first
+        var found: [SiteEntry] = []
+        while true {
+            let page = try await store.read { [start] reader throws(StoreFailure) -> [SiteEntry] in
+                guard let user = parameters["user"] else {
+                    return try reader.results(after: start, limit: limit)
+                }
+                return try reader.events(of: user, after: start, resultsOnly: true, limit: limit)
+                    .map(\.entry)
+            }
+            found += page.filter { pool == nil || $0.pool == pool }
+            guard found.count < count, page.count == limit, let last = page.last else {
+                return (found, nil)
+            }
+            guard .now < end else { return (found, last) }
+            start = EventPosition(time: last.time, key: last.key)
+        }
     }
 
     static func limit(_ parameters: [String: String]) throws(AdminRefusal) -> Int {

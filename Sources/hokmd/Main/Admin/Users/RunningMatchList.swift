@@ -69,10 +69,13 @@ struct RunningMatchList {
         var filter = RunningMatches.Filter(
             view: query.parameters["view"].flatMap { UInt64($0) } ?? 0)
         filter.user = query.parameters["user"]
+        filter.pool = query.parameters["pool"]
+        filter.erasesUser = query.parameters["erase"] != nil
         filter.after = query.parameters["cursor"] ?? ""
         filter.state = query.parameters["state"].flatMap { $0 == "running" ? nil : $0 }
         guard let page = try? await rooms?.matches(filter).get() else {
-            return .refused(.unavailable, "rooms are moving to \(queries.name)")
+            return .refused(
+                .unavailable, "rooms are moving to \(queries.name), or wait for the store")
         }
         return .json(page.encodedJSON)
     }

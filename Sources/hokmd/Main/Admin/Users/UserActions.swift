@@ -11,7 +11,7 @@ struct UserActions {
     /// The outcome of one step of an erasure.
     struct Erased: Codable {
         var count = 0
-        /// The events that must stay as they are, because the site has not accepted them.
+        /// The events that must stay as they are, because they are on their way to the site.
         var undelivered = 0
         /// The position of the last event, if more may follow.
         var time: UInt64?
@@ -42,6 +42,10 @@ struct UserActions {
     }
 
     private func erase(_ parameters: [String: String]) async throws -> Erased {
+        // That disk would get the erasure only after the answer, and its refill would begin anew.
+        guard store.status.learners.isEmpty else {
+            throw StoreFailure("a disk is catching up with the store; repeat this")
+        }
         let user = parameters["user"] ?? ""
         let start = EventPosition(
             time: parameters["time"].flatMap { UInt64($0) } ?? 0, key: parameters["key"] ?? "")
@@ -58,6 +62,7 @@ struct UserActions {
         }
         let count = try await store.submit(commands).count { $0 == .done }
         let last = events.count == Self.eventsPerStep ? events.last : nil
+        if last == nil, count == commands.count { try await store.submit([.revoke(.erasureMark)]) }
         return Erased(
             count: count, undelivered: commands.count - count, time: last?.time, key: last?.key)
     }

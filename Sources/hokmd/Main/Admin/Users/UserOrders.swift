@@ -50,13 +50,18 @@ struct UserOrders {
         return (times.max(), answers.filter { (try? $0.answer.get()) == nil }.map(\.node))
     }
 
-    /// The site must get each result as it was made, so only delivered events change.
+    /// The rooms go first, so that none makes a new event about the user. The site must get each
+    /// event as it was made, so one that is on its way does not change.
     func erase(_ user: String) async throws(AdminRefusal) -> String {
-        let running = try await RunningMatchList(queries: queries).matches(
-            NodeQuery(.runningMatches, ["user": user]))
-        guard running.matches.isEmpty else {
-            throw AdminRefusal(
-                .conflict, "the user has a match without a result; repeat this when it has ended")
+        // The first round changes nothing, so that a refusal takes the user from no table.
+        for parameters in [["user": user], ["user": user, "erase": "true"]] {
+            let running = try await RunningMatchList(queries: queries).matches(
+                NodeQuery(.runningMatches, parameters))
+            guard running.matches.isEmpty else {
+                throw AdminRefusal(
+                    .conflict,
+                    "the user has a match without a result; repeat this when it has ended")
+            }
         }
         var query = NodeQuery(.erase, ["user": user])
         var count = 0

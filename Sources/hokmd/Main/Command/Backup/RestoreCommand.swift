@@ -149,12 +149,25 @@ struct RestoreCommand: ParsableCommand {
 
     private func list(_ orders: [SiteEntry], of manifest: BackupFile.Manifest) throws(Failure) {
         guard !orders.isEmpty, let folder = manifest.stateFolder else { return }
-        let lines = orders.map { "\($0.key)\t\(RFC3339.text(seconds: $0.time))\n" }.joined()
+        func lines(_ cell: (String) -> String) -> String {
+            orders.map { "\(cell($0.key))\t\(RFC3339.text(seconds: $0.time))\n" }.joined()
+        }
         let path = "\(folder)/open-matches.tsv"
-        try OwnedFile(private: path).write(Array(lines.utf8))
+        try OwnedFile(private: path).write(Array(lines(Self.spreadsheetText).utf8))
         print(
             "These matches were open at \(manifest.time), and may have ended since. The site gets no "
                 + "result for them: settle those that it lacks. The list is also in \(path).")
-        print(lines, terminator: "")
+        print(lines { $0 }, terminator: "")
+    }
+
+    /// Puts an apostrophe before an ID that a spreadsheet would read as a formula, a time, a date or
+    /// another number. No ID has an apostrophe of its own.
+    static func spreadsheetText(_ id: String) -> String {
+        // A spreadsheet shows a longer number with an exponent.
+        let isPlainNumber = UInt(id).map { "\($0)" == id && $0 < 100_000_000_000 } ?? false
+        let isNumeric =
+            id.contains(where: \.isNumber) && id.allSatisfy { "0123456789.:-eE".contains($0) }
+        let isFormula = id.first.map { "=+-@".contains($0) } ?? false
+        return isFormula || isNumeric && !isPlainNumber ? "'" + id : id
     }
 }

@@ -20,7 +20,7 @@ struct UsersCommand: ParsableCommand {
 
     struct Erase: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "erase", abstract: "Takes a user's ID and name out of the stored results.")
+            commandName: "erase", abstract: "Takes a user's ID, name and chat out of the store.")
         @Argument(help: "The ID of the user.")
         var user: String
         @OptionGroup var options: OperatorOptions

@@ -13,15 +13,22 @@ enum SavedEvents {
     /// Files that were joined have a byte-order mark before each part.
     private static let byteOrderMark = Array("\u{FEFF}".utf8)
 
+    /// A page or a frame has three members, and a program that saves it may add some.
+    private static let membersMax = 32
+
     /// - Parameters:
     ///   - text: JSON values, one after the other.
-    ///   - body: receives the events in order, with the other objects between them.
-    static func read(_ text: [UInt8], _ body: (JSONValue) throws -> Void) throws {
+    ///   - endOfList: called after the last element of each list.
+    ///   - body: receives the values and the elements of lists, in order. A page or an `events` frame
+    ///     follows its elements, and lacks them.
+    static func read(
+        _ text: [UInt8], endOfList: () throws -> Void = {}, _ body: (JSONValue) throws -> Void
+    ) throws {
         var start = text.firstIndex { $0 > 0x20 } ?? text.count
         while start < text.count {
             if text[start...].starts(with: byteOrderMark) { start += byteOrderMark.count }
             do {
-                start += try readFirst(of: text.span.bytes.extracting(start...), body)
+                start += try readFirst(of: text.span.bytes.extracting(start...), endOfList, body)
             } catch let error as JSONError {
                 let fault = error.explained(in: text, from: start)
                 // The parser notices a line that was cut off only in the next one.
@@ -35,34 +42,44 @@ enum SavedEvents {
     }
 
     /// Reads the first value, and returns the offset of the second.
-    private static func readFirst(of bytes: RawSpan, _ body: (JSONValue) throws -> Void) throws
+    private static func readFirst(
+        of bytes: RawSpan, _ endOfList: () throws -> Void, _ body: (JSONValue) throws -> Void
+    ) throws
         -> Int
     {
         var scanner: JSONScanner
         do { scanner = try JSONScanner(bytes, depthMax: depthMax) } catch {
             guard case .syntax(.trailingBytes, let end) = error else { throw error }
-            return try readFirst(of: bytes.extracting(..<end), body)
+            return try readFirst(of: bytes.extracting(..<end), endOfList, body)
         }
-        try walk(&scanner, body)
+        try walk(&scanner, endOfList, body)
         return bytes.byteCount
     }
 
-    private static func walk(_ value: inout JSONScanner, _ body: (JSONValue) throws -> Void) throws
-    {
+    private static func walk(
+        _ value: inout JSONScanner, _ endOfList: () throws -> Void,
+        _ body: (JSONValue) throws -> Void
+    ) throws {
         if value.enterIfArray() {
-            while value.nextElement() { try walk(&value, body) }
+            while value.nextElement() { try walk(&value, endOfList, body) }
+            return try endOfList()
         }
-        guard value.kind == .object else { return }
-        let type = try value.part("type")?.string
-        // A replay comes before its events, since it has the number of their match.
-        if type == "replay" { try body(["type": "replay", "match": value.part("match") ?? .null]) }
+        let type = try value.part("type")
+        let name: StaticString = type == "events" ? "events" : "matches"
         var list = value
-        let hasList =
-            switch type {
-            case "events", "replay": list.descend(to: "events")
-            case nil: list.descend(to: "matches")
-            default: false
+        guard type?.string == nil || type == "events", list.descend(to: name), list.kind == .array
+        else { return try body(value.part()) }
+        var members: [JSONValue.Member] = []
+        try value.enterObject()
+        while value.nextMember() {
+            guard members.count < membersMax else {
+                throw Fault(description: "a list has too many members beside it")
             }
-        if hasList, list.kind == .array { try walk(&list, body) } else { try body(value.part()) }
+            let key = value.key()
+            let isList = value.key(is: name) && value.kind == .array
+            members.append(.init(key, isList ? [] : try value.part()))
+            if isList { try walk(&value, endOfList, body) }
+        }
+        try body(.object(members))
     }
 }

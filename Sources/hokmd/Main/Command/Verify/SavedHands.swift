@@ -52,7 +52,14 @@ struct SavedHands {
     mutating func verify(_ event: JSONValue) throws(Fault) {
         do throws(Fault) {
             switch event["type"]?.string {
-            case "rematch", "replay": match = event["match"]?.int ?? match
+            case "rematch": match = event["match"]?.int ?? match
+            case "replay":
+                match = event["match"]?.int ?? match
+                let events = event["events"]?.array ?? []
+                let count = verdicts.count + events.count { $0["type"] == "hand" }
+                for each in events { try verify(each) }
+                // A client may have missed a deal, but a replay has all of its hand.
+                guard verdicts.count >= count else { throw .malformed(event: "replay") }
             case "joined":
                 guard let state = event["state"], !state.isNull else { return }
                 match = state["match"]?.int ?? 1
@@ -66,6 +73,9 @@ struct SavedHands {
                 committed = nil
             default: try committed?.record(event)
             }
-        } catch { throw match > 1 ? .inRematch(match, error) : error }
+        } catch {
+            if case .inRematch = error { throw error }
+            throw match > 1 ? .inRematch(match, error) : error
+        }
     }
 }

@@ -1,5 +1,7 @@
+import Core
 import Game
 import JSON
+import Policy
 import RoomMessages
 
 /// A match's result as a site has saved it. Reading it checks its seeds against their commitments,
@@ -37,45 +39,46 @@ struct SavedResult: CustomStringConvertible {
                 throw Fault(description: "a result has no id")
             }
             do throws(Fault) {
-                let result = try SavedResult(value, id: id)
                 let text = value.bytes
-                let earlier = seen.updateValue(text, forKey: id)
-                try require([nil, text].contains(earlier), "it has two different results")
-                if earlier == nil { results.append(result) }
+                if seen[id] != text {
+                    results.append(try SavedResult(value, id: id))
+                    let earlier = seen.updateValue(text, forKey: id)
+                    try require(earlier == nil, "it has two different results")
+                }
+                if !isResult(saved) { try compare(value, withEnvelope: saved) }
             } catch { throw Fault(description: "match \(id): \(error)") }
         }
     }
 
-    /// If the text is what `/v1/matches/ID/record` returns, checks that all of it follows from its result.
-    static func verifyRecordFile(_ text: [UInt8]) throws {
-        let start = text.drop { $0 <= 0x20 }
-        guard start.first == UInt8(ascii: "["), text.count <= recordFileBytesMax,
-            let file = try? JSONValue.parse(text, depthMax: MatchRecord.depthMax),
-            let header = file[0],
-            header["presence"] != nil || header["unfinished"] != nil
-                || header["type"] == "hokm_replay" && header["result"] != nil
-        else { return }
-        guard let result = header["result"], let record = try MatchRecord(of: result),
-            let expected = try? JSONValue.parse(
-                record.file(result: result.bytes), depthMax: MatchRecord.depthMax),
-            MatchRecord.isSame(file, expected)
-        else {
-            throw Fault(description: "the record was changed: it does not follow from its result")
-        }
+    /// It goes by several members, so that no change of one hides a result from the check.
+    static func isResult(_ value: JSONValue) -> Bool {
+        value["record"]?.string != nil
+            || value["seats"] != nil && (value["reason"] != nil || value["ended_at"] != nil)
     }
 
-    /// As in the page, which opens such a file too.
-    private static let recordFileBytesMax = 8 << 20
+    static func result(in value: JSONValue) -> JSONValue? {
+        if isResult(value) { return value }
+        if value["type"] == "match.ended" { return .some(value["data"] ?? .null) }
+        if let result = value["result"], isResult(result) { return result }
+        return value["state"] == "ended" && value["id"] != nil
+            ? .some(value["result"] ?? .null) : .none
+    }
 
-    private static func result(in value: JSONValue) -> JSONValue? {
-        if let type = value["type"] {
-            if type == "hokm_replay" { return value["result"] }
-            return type == "match.ended" ? .some(value["data"] ?? .null) : .none
+    /// The checksum does not cover what a match or a webhook's body repeats of its result.
+    private static func compare(_ result: JSONValue, withEnvelope envelope: JSONValue) throws(Fault)
+    {
+        // A site's own envelope may have an ID of its own, and the whole record.
+        let ownKeys = envelope["state"] == nil ? ["id", "record"] : ["record"]
+        for member in envelope.members ?? [] where !ownKeys.contains(member.key) {
+            let isSame = result[member.key].map { MatchRecord.isSame($0, member.value) } ?? true
+            try require(isSame, "the \(member.key) beside its result is another one")
         }
-        // A changed state must not hide a result from the check.
-        if let result = value["result"], result.kind == .object { return result }
-        if let state = value["state"] { return state == "ended" ? .some(.null) : .none }
-        return value["reason"] != nil && value["error"] == nil ? .some(value) : .none
+        let state = envelope["state"]?.string
+        try require(state != "waiting" && state != "playing", "its state contradicts its result")
+        guard envelope["type"] == "match.ended", let end = result["ended_at"]?.string,
+            let time = envelope["timestamp"]?.string
+        else { return }
+        try require(Moment(text: time) == Moment(text: end), "its timestamp is not its end")
     }
 
     private init(_ value: JSONValue, id: String) throws(Fault) {

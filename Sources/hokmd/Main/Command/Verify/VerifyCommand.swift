@@ -18,7 +18,8 @@ struct VerifyCommand: ParsableCommand {
 
             FILE may also contain results: bodies of webhooks, or matches, pages and records from \
             /v1/matches. Each seed is checked against its commitment, and the moves are played again \
-            to check the hands, the score and the winner.
+            to check the hands, the score and the winner. The check fails if the file has a value \
+            that is none of these, and no other message of hokmd.
 
             If FILE is a backup, or - for one on standard input, all of it is checked as a restore would.
             """)
@@ -33,21 +34,10 @@ struct VerifyCommand: ParsableCommand {
         if file == BackupFile.standardStream || BackupFile.isBackup(file) {
             return try verifyBackup()
         }
-        var hands = SavedHands()
-        var matches = SavedResult.List()
         do {
             let text = try File.readText(file, bytesMax: Self.bytesMax)
-            try SavedResult.verifyRecordFile(text)
-            try SavedEvents.read(text) {
-                try hands.verify($0)
-                try matches.verify($0)
-            }
+            for verdict in try SavedFile.verify(text) { print(verdict) }
         } catch { throw Failure(.failed, "\(file): \(error)") }
-        let verdicts: [any CustomStringConvertible] = hands.verdicts + matches.results
-        guard !verdicts.isEmpty else {
-            throw Failure(.failed, "\(file): the file contains no hand with its deal and no result")
-        }
-        for verdict in verdicts { print(verdict.description) }
     }
 
     private func verifyBackup() throws(Failure) {

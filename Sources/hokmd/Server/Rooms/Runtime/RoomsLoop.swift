@@ -169,7 +169,11 @@ final class RoomsLoop {
     func use(_ revocations: Revocations?) { run { $0.use(revocations, now: $1) } }
 
     func matches(_ filter: RunningMatches.Filter) -> RunningMatches? {
-        RunningMatches(filter, in: server.manager)
+        var isErased = true
+        if filter.erasesUser, let user = filter.user {
+            run { $0.change(now: $1) { isErased = $0.erase(user) } }
+        }
+        return isErased ? RunningMatches(filter, in: server.manager) : nil
     }
 
     func setWeightFactor(_ factor: UInt32) { server.reporter.weightFactor = factor }

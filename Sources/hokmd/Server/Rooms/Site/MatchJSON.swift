@@ -90,7 +90,7 @@ public enum MatchJSON {
     }
 
     /// The matchmaker has formed only the first match of a table.
-    private static func pool(of match: Int, in room: borrowing RoomState) -> String? {
+    static func pool(of match: Int, in room: borrowing RoomState) -> String? {
         match == 1 ? room.site?.pool : nil
     }
 
@@ -179,17 +179,17 @@ public enum MatchJSON {
         return writer.bytes
     }
 
-    /// The latest lines of the table's history, which has the present hand and the one before.
+    /// The latest lines of the table's history, which has the present hand and the one before. A line
+    /// whose author the room has forgotten is left out, because no erasure would find it.
     private static func chat(in room: borrowing RoomState) -> [ChatJSON] {
+        let players = room.knownPlayers
         var lines: [ChatJSON] = []
         for commit in room.table.commits(after: room.table.history.baseVersion) ?? [] {
             for case .said(let seat, let text) in commit.events {
-                let present = Seat.all.first {
-                    commit.seating.after.seat(of: room.position.number(on: $0)) == seat
-                }
-                let author = present.flatMap { room.person(on: $0) }
+                let player = players.last { commit.seating.after.seat(of: $0.number) == seat }
+                guard let author = player?.person else { continue }
                 lines.append(
-                    ChatJSON(seat: seat.index, user: author?.user, name: author?.name, text: text))
+                    ChatJSON(seat: seat.index, user: author.user, name: author.name, text: text))
             }
         }
         return Array(lines.suffix(chatMax))

@@ -12,6 +12,9 @@ package struct RunningMatches: Codable, Sendable {
         /// The number of the view in which the server must answer.
         let view: UInt64
         package var user: String?
+        /// Whether the server first erases that user from the rooms in which the user has no such match.
+        package var erasesUser = false
+        package var pool: String?
         /// `waiting` or `playing`; nil for both.
         package var state: String?
         package var after = ""
@@ -34,6 +37,10 @@ package struct RunningMatches: Codable, Sendable {
             // The site must not read of an order or a result before the store has it.
             guard running.room.state.hasOpenMatch, running.room.state.site?.heldRevision == nil,
                 filter.user.map({ Self.has($0, running.room.state) }) ?? true,
+                filter.pool == nil
+                    || filter.pool
+                        == MatchJSON.pool(
+                            of: running.room.state.matchNumber, in: running.room.state),
                 filter.state == nil || filter.state == MatchJSON.state(of: running.room.state)
             else { return nil }
             return (MatchJSON.id(of: running.room.state), running)
@@ -44,7 +51,7 @@ package struct RunningMatches: Codable, Sendable {
         hasMore = found.count > matches.count
     }
 
-    private static func has(_ user: String, _ room: borrowing RoomState) -> Bool {
+    static func has(_ user: String, _ room: borrowing RoomState) -> Bool {
         MatchJSON.places(of: room).contains { place in
             [place.person, place.replacedBy].contains {
                 $0?.user?.utf8.elementsEqual(user.utf8) == true

@@ -75,6 +75,9 @@ struct StoreGate {
     }
 
     var isStoreBehind: Bool { unstored != nil }
+    func awaitsRecord(upTo revision: UInt64) -> Bool {
+        unstored.map { $0.lowerBound <= revision } ?? false
+    }
     var hasExactRecord: Bool { record == .exact }
     var hasSeenRoom: Bool { revision != nil }
     private var mayBeExact: Bool { record == .possiblyExact || record == .exact }

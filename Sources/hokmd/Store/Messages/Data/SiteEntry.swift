@@ -73,9 +73,10 @@ public struct SiteEntry: Equatable, Sendable {
     public var isResult: Bool { event == .matchEnded }
 
     /// Whether this is the result of an order or of a pool, on which a site may pay out.
-    package var hasStake: Bool {
-        isResult && (digest != 0 || (try? JSONValue.parse(data))?["pool"]?.string != nil)
-    }
+    package var hasStake: Bool { isResult && (digest != 0 || pool != nil) }
+
+    /// The pool of a result. An ordered match has none.
+    package var pool: String? { digest == 0 ? (try? JSONValue.parse(data))?["pool"]?.string : nil }
 
     /// The `ShortHash` of each user whom the event names.
     package var users: Set<UInt64> {

@@ -80,7 +80,8 @@ struct StoreMachine {
         let header = advance(stored, for: proposal, now: now)
         precondition(header.time >= stored.time, "the store's clock never goes back")
         var transaction = Transaction(
-            on: contents, header: header, in: proposal.view, events: events)
+            on: contents, header: header, in: proposal.view, events: events,
+            hasWebhook: proposal.hasWebhook)
         var prepared = PreparedBatch(site: site)
         for each in proposal.outcomes { try transaction.record(each.outcome, of: each.key) }
         if upkeepAt <= now, !proposal.isFirst, transaction.byteCount < StoreBatch.bytesMax {

@@ -11,6 +11,8 @@ struct Transaction {
     private let view: View
     /// The events that the site wants. Orders and results are stored in any case.
     private let events: Set<WebhookEvent>
+    /// Whether any node of the cluster has a webhook.
+    private let hasWebhook: Bool
     private(set) var header: StoreHeader
     private var changes: [StoreRow.Key: StoreRow] = [:]
     /// The stored codes by their owners, once a command has needed them.
@@ -26,8 +28,9 @@ struct Transaction {
 
     init(
         on contents: any StoreContents, header: StoreHeader, in view: View,
-        events: Set<WebhookEvent>
+        events: Set<WebhookEvent>, hasWebhook: Bool = true
     ) {
+        self.hasWebhook = hasWebhook
         self.contents = contents
         self.header = header
         self.view = view
@@ -72,7 +75,7 @@ struct Transaction {
             new.storedAt = header.time
             put(.revocation(new))
         case .amend(let key, let former, let data):
-            guard var stored = try event(key), stored.stage == .settled, stored.entry.isDelivered,
+            guard var stored = try event(key), stored.stage == .settled || !hasWebhook,
                 ShortHash.number(of: stored.entry.data) == former, !data.isEmpty
             else { return .refused }
             stored.entry.data = data

@@ -37,6 +37,7 @@ package final class Database {
     }
 
     private var handle: OpaquePointer?
+    private let wiper = PageWiper()
     private let logPagesCount = UnsafeMutablePointer<CInt>.allocate(capacity: 1)
 
     /// Opens an existing file, and reads nothing yet.
@@ -44,6 +45,7 @@ package final class Database {
         logPagesCount.initialize(to: 0)
         try check(sqlite3_open_v2(path, &handle, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, nil))
         guard sqlite3_db_readonly(handle, "main") == 0 else { throw .readOnly }
+        wiper.attach(to: handle)
         // A file that is refused or has been replaced must stay as it is.
         hokmd_sqlite_checkpoint_on_close(handle, 0)
         // The hook also turns off SQLite's own checkpoints, which would delay a commit.
@@ -63,12 +65,12 @@ package final class Database {
         logPagesCount.deallocate()
     }
 
-    /// Makes each commit wait for the disk.
+    /// Makes each commit wait for the disk, and overwrite what it deletes.
     package func beginWriting() throws(StoreProblem) {
         try execute(
             """
             PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA temp_store = MEMORY;
-            PRAGMA secure_delete = OFF; PRAGMA cell_size_check = ON
+            PRAGMA secure_delete = ON; PRAGMA cell_size_check = ON
             """)
     }
 
@@ -80,6 +82,15 @@ package final class Database {
         let mode = truncatesLog ? SQLITE_CHECKPOINT_TRUNCATE : SQLITE_CHECKPOINT_PASSIVE
         logPagesCount.pointee = 0
         try check(sqlite3_wal_checkpoint_v2(handle, nil, mode, nil, nil))
+    }
+
+    /// Writes all rows anew, which leaves nothing of deleted ones. It needs twice the file's size in `folder`.
+    func vacuum(in folder: String) throws(StoreProblem) {
+        let literal = folder.split(separator: "'", omittingEmptySubsequences: false).joined(
+            separator: "''")
+        // If this fails, later statements only use a temporary file instead of memory.
+        defer { try? execute("PRAGMA temp_store = MEMORY; PRAGMA temp_store_directory = ''") }
+        try execute("PRAGMA temp_store = FILE; PRAGMA temp_store_directory = '\(literal)'; VACUUM")
     }
 
     /// Makes the release of the connection copy the write-ahead log into the file, and delete it.

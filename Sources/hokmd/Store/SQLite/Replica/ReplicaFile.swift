@@ -68,6 +68,15 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
         return true
     }
 
+    /// Deletes the file of a former replica if it still has what that erasure has taken from the store.
+    package func discard(ifBefore mark: Revocation, lineage: UInt64, view: UInt64)
+        throws(StoreFailure)
+    {
+        try translating { () throws(StoreProblem) in
+            try folder.discard(ifBefore: mark, lineage: lineage, view: view)
+        }
+    }
+
     /// Call it after jobs, and each second. It does not open the file.
     package func maintain() {
         if let time = folder.draft?.writtenAt, time + Self.draftIdleMax < .now {
@@ -120,9 +129,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
     }
 
     package func revocation(of user: UInt64) throws(StoreFailure) -> Revocation? {
-        try reading { tables throws(StoreProblem) in
-            try tables.revocations("WHERE id = ?", [.number(user)]).first
-        }
+        try reading { tables throws(StoreProblem) in try tables.revocation(of: user) }
     }
 
     package func orders(after key: String, limit: Int) throws(StoreFailure) -> [SiteEntry] {
@@ -173,9 +180,18 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
                 tables.summary.state = DiskState(position: batch.position)
             }
         }
+        let mark = StoreRow.revocation(.erasureMark).key
+        let erases = batches.contains { $0.rows.contains { $0.key == mark } }
+        if erases { folder.removeReplaced() }
         try translating { () throws(StoreProblem) in
             try folder.attempt(reseal)
-            try folder.attempt { open throws(StoreProblem) in try open.transaction(apply) }
+            try folder.attempt { open throws(StoreProblem) in
+                if erases {
+                    try open.erasingTransaction(apply)
+                } else {
+                    try open.transaction(apply)
+                }
+            }
         }
         for batch in batches where listed?.position == batch.base {
             listed?.position = batch.position

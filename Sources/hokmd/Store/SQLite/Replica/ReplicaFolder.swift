@@ -12,7 +12,7 @@ internal import SystemPackage
 /// | of another cluster | a `ForeignFile`, unless it is empty |
 /// | with orders or results that its refill has lost | a `ForeignFile` |
 /// | damaged, from before a recovery, or ahead of its refill | `store.db.old`, `.old.2`, …, for good |
-/// | behind its refill | `store.db.replaced`, until the next refill begins |
+/// | behind its refill | `store.db.replaced`, until the next refill or erasure; nothing if it lacks an erasure |
 /// | without any batch | nothing |
 final class ReplicaFolder {
     private struct Repair {
@@ -88,6 +88,7 @@ final class ReplicaFolder {
     {
         var position = position
         var former = former
+        let lacksErasure = try erasureMark() != draft?.tables.erasureMark()
         if try isForeign(to: position.lineage) {
             // A founder keeps its entries, so that no used ID is free for a moment.
             if position.number == 0, position.stamp == 0, let tables = connection?.tables {
@@ -116,7 +117,7 @@ final class ReplicaFolder {
             {
                 try FormerFile.putAside(
                     files.path, as: Self.replacedLabel, companions: Self.companions)
-                if former == nil { removeReplaced() }
+                if former == nil || lacksErasure { removeReplaced() }
                 try Folder.sync(Folder.containing(files.path))
             }
         } catch { throw StoreProblem(error) }
@@ -129,6 +130,19 @@ final class ReplicaFolder {
         let check = try attempt { open throws(StoreProblem) in try RefillCheck(former: open.tables)
         }
         return try check.findsLoss(in: refill, entryBytesMax: entryBytesMax)
+    }
+
+    private func erasureMark() throws(StoreProblem) -> Revocation? {
+        try attempt { open throws(StoreProblem) in try open.tables.erasureMark() }
+    }
+
+    /// Deletes the file if it has left the store of this view before that erasure.
+    func discard(ifBefore mark: Revocation, lineage: UInt64, view: UInt64) throws(StoreProblem) {
+        guard draft == nil, let position = connection?.tables.summary.state.position,
+            position.lineage == lineage, position.view < view,
+            try erasureMark().map({ $0.storedAt < mark.storedAt }) ?? true
+        else { return }
+        try retire(as: Self.replacedLabel)
     }
 
     func isForeign(to lineage: UInt64) throws(StoreProblem) -> Bool {
@@ -248,7 +262,11 @@ final class ReplicaFolder {
         if let key = keys.first(where: { $0.id == opened.tables.summary.keyID }) {
             try opened.tables.use(key)
         }
-        if !isVerified { try opened.verify() }
+        if !isVerified {
+            try opened.verify()
+            // The store must also run on a disk that lacks the space. The next start tries again.
+            if opened.tables.hasRoomsKey { try? opened.wipeOnce() }
+        }
         connection = opened
         isVerified = true
         return opened
@@ -267,7 +285,7 @@ final class ReplicaFolder {
         loss = "\(reason); it was rebuilt with \(kept.rooms) rooms and \(kept.entries) entries"
     }
 
-    private func removeReplaced() {
+    func removeReplaced() {
         for ending in [""] + Self.companions {
             unlink("\(files.path).\(Self.replacedLabel)\(ending)")
         }

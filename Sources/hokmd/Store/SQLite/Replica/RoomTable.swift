@@ -59,6 +59,17 @@ struct RoomTable {
         }
     }
 
+    /// Replaces each base by the present record of its room, in the caller's transaction.
+    func renewBases() throws(StoreProblem) {
+        let codes = try tables.read(
+            "SELECT id - ? FROM bases", [.integer(StoreSchema.basesStart)], RoomID.init(row:))
+        for code in codes {
+            let present = try room(code)
+            try put(nil, at: code)
+            try put(present, at: code)
+        }
+    }
+
     /// Passes the intact rooms of a damaged file to `keep`.
     ///
     /// - Returns: the number of rooms that are lost.

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Keys
+internal import Platform
 internal import StoreMessages
 
 /// An open `store.db` that has all its commits. Every method blocks.
@@ -11,6 +12,8 @@ final class StoreConnection {
     /// A migrated file keeps the size of its pages.
     private let pageBytes: Int
     private var identity: [Int] = []
+    /// Whether the write-ahead log and the cache may have what an erasure has deleted.
+    private var owesWipe = false
     private var upkeepAt = ContinuousClock.now
     /// The row after which the scrub continues, and when.
     private var scrub: (key: StoreRow.Key?, at: ContinuousClock.Instant) = (nil, .now)
@@ -42,13 +45,17 @@ final class StoreConnection {
         guard let summary = summaries.first else { throw .damaged }
         guard summary.commit >= mark.stored else { throw .commitsMissing }
         tables.summary = summary
+        let wiped = try tables.read("SELECT value FROM summary WHERE id = 2") { $0.integer(0) }
+        tables.isWiped = wiped == [Int64(clamping: summary.commit)]
         try database.beginWriting()
         try database.execute(
             "PRAGMA cache_size = -4096; PRAGMA journal_size_limit = \(2 * writeAheadBytesMax)")
         // After a crash or a failed sync, the last commit may be only in the kernel's cache. A
-        // checkpoint syncs the write-ahead log before it needs any space.
-        do { try database.checkpoint(truncatesLog: false) } catch {
+        // checkpoint syncs the write-ahead log before it needs any space. The crash may also have
+        // interrupted an erasure.
+        do { try database.checkpoint(truncatesLog: true) } catch {
             guard error == .full else { throw error }
+            owesWipe = true
         }
         identity = presentIdentity
         if summary.state.position != nil { mark.record(summary.commit) }
@@ -113,6 +120,36 @@ final class StoreConnection {
         mark.record(tables.summary.commit)
     }
 
+    /// Commits the end of an erasure, and then the files have no earlier state of any row.
+    ///
+    /// The log goes first, in steps that fit into the write-ahead log. No listed replica needs it,
+    /// because a primary makes a batch only when all of them have the earlier ones.
+    func erasingTransaction(_ body: (StoreTables) throws(StoreProblem) -> Void) throws(StoreProblem)
+    {
+        while tables.summary.logBytes > 0 {
+            let rest = max(0, tables.summary.logBytes - writeAheadBytesMax / 2)
+            try transaction { tables throws(StoreProblem) in try tables.trimLog(to: rest) }
+            try checkpoint()
+        }
+        try transaction { tables throws(StoreProblem) in
+            try body(tables)
+            try tables.rooms.renewBases()
+        }
+        owesWipe = true
+        try checkpoint()
+    }
+
+    /// Removes what release 0.4.0 has deleted from the file without overwriting it.
+    func wipeOnce() throws(StoreProblem) {
+        guard !tables.isWiped else { return }
+        owesWipe = true
+        // `maintain` repeats a checkpoint that fails.
+        defer { try? checkpoint() }
+        try tables.database.vacuum(in: Folder.containing(files.path))
+        tables.isWiped = true
+        try transaction { _ in }
+    }
+
     /// Does what need not delay a commit. The scrub verifies all rows after each start and once a
     /// day, so that damage is found while other replicas still have them.
     func maintain() throws(StoreProblem) {
@@ -123,6 +160,7 @@ final class StoreConnection {
         upkeepAt = .now + Self.upkeepInterval
         guard isInPlace else { throw .removed }
         mark.sync()
+        if owesWipe { try checkpoint() }
         if scrub.at <= .now {
             scrub.key = try tables.rows(after: scrub.key, bytesMax: Self.bytesPerUpkeep).last?.key
             if scrub.key == nil { scrub.at = .now + Self.scrubInterval }
@@ -136,6 +174,9 @@ final class StoreConnection {
     private func checkpoint() throws(StoreProblem) {
         guard isInPlace else { throw .removed }
         defer { identity = identity.prefix(2) + presentIdentity.suffix(2) }
-        try tables.database.checkpoint(truncatesLog: false)
+        try tables.database.checkpoint(truncatesLog: owesWipe)
+        // `PageWiper` does not reach the cache, whose pages would return to the write-ahead log.
+        if owesWipe { try tables.database.execute("PRAGMA shrink_memory") }
+        owesWipe = false
     }
 }

@@ -23,10 +23,11 @@ final class StoreDraft {
         do { try PrivateFile.create(path, []) } catch { throw StoreProblem(error) }
         self.files = files
         tables = StoreTables(try Database(path: path))
+        tables.isWiped = true
         try tables.use(key)
         try tables.database.execute(
             """
-            PRAGMA journal_mode = OFF; PRAGMA synchronous = FULL; PRAGMA secure_delete = OFF;
+            PRAGMA journal_mode = OFF; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON;
             \(StoreSchema.creation); PRAGMA cache_size = -2048
             """)
     }

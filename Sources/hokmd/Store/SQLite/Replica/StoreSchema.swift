@@ -8,7 +8,7 @@ internal import StoreMessages
 ///
 /// | table | value | protection |
 /// |---|---|---|
-/// | `summary` | the `Summary` | checksum |
+/// | `summary` | the `Summary`; a second row has the latest commit after which the file was wiped | checksum |
 /// | `spare` | the same at the latest change of view or key, in case the other page is damaged | checksum |
 /// | `rooms` | a room of the `RoomTable`, under the number of its code | `RecordSeal` |
 /// | `bases` | an earlier record of an exact room, under `basesStart` plus that number | `RecordSeal` |

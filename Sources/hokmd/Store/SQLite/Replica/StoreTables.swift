@@ -12,6 +12,8 @@ final class StoreTables {
     var summary = Summary()
     /// Nil while this node lacks the key.
     var sealing: (key: Key, seal: RecordSeal)?
+    /// Whether every writer of the file has overwritten what it deleted. Release 0.4.0 does not.
+    var isWiped = false
     let codec = CopyCodec()
     private var statements: [String: Database.Statement] = [:]
 
@@ -68,6 +70,14 @@ final class StoreTables {
         try read("SELECT value FROM revocations " + clauses, values) { row throws(StoreProblem) in
             try Revocation(checked: row.bytes(0))
         }
+    }
+
+    func revocation(of user: UInt64) throws(StoreProblem) -> Revocation? {
+        try revocations("WHERE id = ?", [.number(user)]).first
+    }
+
+    func erasureMark() throws(StoreProblem) -> Revocation? {
+        try revocation(of: Revocation.erasureMark.user)
     }
 
     func roomCodes() throws(StoreProblem) -> [RoomID] {
@@ -185,7 +195,11 @@ final class StoreTables {
         summary.logBytes += added
         guard summary.logBytes > bytesMax else { return }
         // With some more, most commits need not write the first pages of the log.
-        while summary.logBytes > max(added, bytesMax - bytesMax / 64) {
+        try trimLog(to: max(added, bytesMax - bytesMax / 64))
+    }
+
+    func trimLog(to bytes: Int) throws(StoreProblem) {
+        while summary.logBytes > bytes {
             let oldest = try read("SELECT id, length(value) FROM log ORDER BY id LIMIT 1") {
                 (id: $0.integer(0), bytes: Int($0.integer(1)))
             }
@@ -221,6 +235,7 @@ final class StoreTables {
         summary.commit += 1
         let value = Database.Value.blob(summary.checkedBytes)
         try run("REPLACE INTO summary VALUES (1, ?)", [value])
+        if isWiped { try run("REPLACE INTO summary VALUES (2, ?)", [.number(summary.commit)]) }
         if withSpare { try run("REPLACE INTO spare VALUES (1, ?)", [value]) }
         try run("COMMIT")
     }

@@ -20,6 +20,7 @@ enum SpectatorRecord: RecordPart {
     static func decode(from reader: inout WireReader, into room: inout RoomState) throws(WireError)
     {
         room.spectators.wasWatched = true
+        room.spectators.identify(by: room.site)
         for session in room.spectators.all.map(\.session) {
             let name = try reader.text(maxBytes: PlayerText.nameBytesMax)
             guard !name.isEmpty else { continue }

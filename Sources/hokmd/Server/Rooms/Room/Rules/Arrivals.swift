@@ -95,7 +95,7 @@ enum Arrivals {
             }
             let spectator = Spectators.Spectator(
                 inputs: inputs, key: arrival.key, person: People.number(of: arrival.key, in: room),
-                appearance: appearance)
+                user: room.site?.user(arrival.key), appearance: appearance)
             room.spectators.add(spectator, room.audience)
         }
         room.spectators.wasWatched = room.options.isLevel2

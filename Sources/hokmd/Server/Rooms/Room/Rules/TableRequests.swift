@@ -17,6 +17,7 @@ enum TableRequests {
         case (.report(let seat), _): try Reports.add(seat, by: sender, in: &room)
         case (.reportSpectator(let ticket), _):
             try Reports.add(spectator: ticket, by: sender, in: &room)
+        case (.reportPerson(let number), _): try Reports.add(person: number, by: sender, in: &room)
         case (.sit, _) where !room.isOpen: throw .notAllowed
         case (.again, _) where room.site?.placed != nil: throw .notAllowed
         case (.sit(let wanted, let name, let picture), nil):
@@ -155,6 +156,7 @@ extension RoomRequest {
         case .remove: WrongField("seat", "must name the seat of a bot or of another player")
         case .report: WrongField("seat", "must name the seat of a player")
         case .reportSpectator: WrongField("ticket", "must name a spectator with a name")
+        case .reportPerson: WrongField("person", "must name a player or a spectator with a name")
         case .options, .start, .again, .back, .replay, .silent, .heard, .admit, .concede, .claim,
             .drawPartners, .strength, .unknown:
             nil

@@ -14,6 +14,7 @@ struct RoomState {
     let instance: UInt64
     private(set) var table: Table
     var players = Players()
+    var formerPlayers = FormerPlayers()
     var spectators = Spectators()
     var bans = SeatBans()
     var audience = Audience()
@@ -23,6 +24,8 @@ struct RoomState {
     var arePeopleOutdated = false
     /// When the rematch starts at the latest; nil while no player is ready.
     private(set) var rematchAt: Instant?
+    /// When the present turn began. No record has this.
+    private(set) var turnStart: Instant
     /// Set from a deal until `WaitingLine` has used it, at the end of the same change.
     var isDealFresh = false
     /// Set by a change that no restart may undo, until the room's `StoreGate` has seen it.
@@ -44,6 +47,7 @@ struct RoomState {
         self.table = table
         self.rematchAt = rematchAt
         self.now = now
+        turnStart = now
     }
 
     var position: Position { _read { yield table.position } }
@@ -148,6 +152,7 @@ struct RoomState {
         let wasPaused = !action.isMove && position.isPaused
         let deadline = table.turnEnd
         var events = try table.apply(action, by: seat, at: now.tableTime)
+        if action.isMove || position.handNumber != hand { turnStart = now }
         if site != nil {
             let time = wallClock
             site?.sheet?.record(events, hakem: hakem)
@@ -278,11 +283,12 @@ struct RoomState {
     ) {
         let inputs = spectators.remove(session)?.inputs ?? InputLog(session: session)
         if let former = players[seat] {
+            if let entry = entry(on: seat) { formerPlayers.add(entry) }
             if former.hasControls, let inputs = players.places[seat.index].inputs {
                 let spectator = Spectators.Spectator(
                     inputs: inputs, key: former.key,
                     person: People.number(of: former.key, in: self),
-                    formerPlayer: position.number(on: seat),
+                    user: site?.user(former.key), formerPlayer: position.number(on: seat),
                     appearance: position.seats[seat.index].map { ($0.name, $0.guest?.picture ?? 0) }
                 )
                 spectators.add(spectator, audience)
@@ -300,6 +306,7 @@ struct RoomState {
     /// Takes a seat from its player, whose tokens become invalid. In a match, a bot gets it.
     mutating func vacate(_ seat: Seat) {
         if position.isRunning { site?.attendance[seat].hasLeft = true }
+        if let entry = entry(on: seat) { formerPlayers.add(entry) }
         apply(.leave, by: seat)
         forgetPlayer(on: seat)
     }
@@ -308,6 +315,11 @@ struct RoomState {
         if position.isRunning, let key = players[seat]?.key { bans.addFormerSeat(seat, of: key) }
         if let inputs = players.places[seat.index].inputs { audience.stopAwaiting(inputs.session) }
         players.remove(seat, keepsPlace: options.bindsTokensToSeats)
+    }
+
+    /// See `Table.forget`.
+    mutating func forget(_ guests: [PlayerNumber], as name: String) {
+        table.forget(guests, as: name)
     }
 
     /// Frees the seat of an offline player, who may get it back with `reclaim`.

@@ -48,6 +48,8 @@ struct SiteState {
     var unstored: [(event: SiteEvent, revision: UInt64)] = []
     /// Set if the room ends as soon as nothing is `unstored`.
     var closing: MatchEnding.Reason?
+    /// The revision from which the latest erased user is gone. No record has it.
+    var erasedIn: UInt64 = 0
 
     /// Reports of players are dropped beyond this many events.
     static let unstoredMax = 8
@@ -76,7 +78,7 @@ struct StakeTerms {
 /// An order with what the cluster has added when it accepted it.
 struct PlacedOrder: Equatable {
     let id: String
-    let order: MatchOrder
+    var order: MatchOrder
     /// The instance number of the room that was opened for it.
     let instance: UInt64
     /// Seconds since 1970.

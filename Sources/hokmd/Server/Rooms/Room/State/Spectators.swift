@@ -13,6 +13,8 @@ struct Spectators {
         let key: UInt64
         /// The number that `People` derives from the key. The list of spectators needs it after each move.
         let person: UInt64
+        /// The ID of a signed user, which `SiteState` forgets when the spectator has gone.
+        var user: String?
         /// The player that this session was until a latecomer took the seat.
         var formerPlayer: PlayerNumber?
         /// Set while the spectator is in line.
@@ -94,10 +96,23 @@ struct Spectators {
         return all.remove(at: place)
     }
 
-    /// The spectator with this ticket, who may have gone.
-    func find(ticket: Int) -> Spectator? { (departed + all).last { $0.ticket == ticket } }
+    /// The spectators who have gone, and then the present ones.
+    var known: [Spectator] { departed + all }
 
-    /// - Returns: false if the spectator was reported before.
+    mutating func identify(by site: SiteState?) {
+        for index in all.indices { all[index].user = site?.user(all[index].key) }
+    }
+
+    /// Forgets a person who has gone, and renames the person among the latecomers.
+    mutating func forget(_ key: UInt64, named names: [String?], as name: String) {
+        departed.removeAll { $0.key == key }
+        latecomers = latecomers.map {
+            names.contains($0.name)
+                ? .init(seat: $0.seat, name: name, hand: $0.hand, isAdmitted: $0.isAdmitted) : $0
+        }
+    }
+
+    /// - Returns: false if the person was reported before.
     mutating func report(_ key: UInt64) -> Bool {
         guard !reported.contains(key) else { return false }
         reported = reported.suffix(Self.rememberedMax - 1) + [key]

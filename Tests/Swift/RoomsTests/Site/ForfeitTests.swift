@@ -264,7 +264,7 @@ import Testing
         #expect(stage.results.isEmpty)
     }
 
-    /// Each arrival needs a commit, and the next one is there before the disk has answered.
+    /// Each arrival needs a commit, which takes 250 ms, and the next one is there before its end.
     @Test func `a user who keeps the room busy does not stop the clock`() {
         stage.startOrdered(Self.order(turnSeconds: 5))
         playUntilTurn(of: 1)

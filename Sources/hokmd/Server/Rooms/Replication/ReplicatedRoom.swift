@@ -160,16 +160,22 @@ final class ReplicatedRoom {
     /// Takes the time in which the room could not hear its players out of its deadlines, each moment once.
     /// A paused room needs this before its times are read: for a change, or for a record.
     ///
-    /// - Parameter start: when a pause began for another reason than `pendingSince`.
-    func excuse(since start: Instant = .never, now: Instant) {
-        let start = min(start, pendingSince ?? .never)
-        guard start < now - RoomSettings.ignoredPauseMax, excusedUntil < now else { return }
-        room.postpone(by: now - max(start, excusedUntil), at: now)
+    /// - Parameters:
+    ///   - outage: since when the server has stood still, or has had no gateway.
+    ///   - commit: when the commit began that has just ended.
+    func excuse(outage: Instant = .never, commit: Instant = .never, now: Instant) {
+        let commit = min(commit, pendingSince ?? .never)
+        // A slow commit is no pause once the players see the turn. A stranger could cause one after another.
+        let isTurnShown = room.state.hasStrangers && room.state.turnStart < commit
+        let ignored = isTurnShown ? RoomSettings.pauseNoticeDelay : RoomSettings.ignoredPauseMax
+        let start = max(excusedUntil, min(outage, commit < now - ignored ? commit : .never))
+        guard start < now else { return }
+        room.postpone(by: now - start, at: now)
         excusedUntil = now
     }
 
     private func endPause(after pause: Duration, in turn: inout RoomsTurn) {
-        excuse(since: turn.now - pause, now: turn.now)
+        excuse(commit: turn.now - pause, now: turn.now)
         guard isPauseAnnounced, pendingSince.map({ $0 == turn.now }) ?? true else { return }
         isPauseAnnounced = false
         announcePause(false, in: &turn)

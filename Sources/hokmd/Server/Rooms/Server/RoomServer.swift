@@ -69,7 +69,7 @@ public struct RoomServer {
     public mutating func noticePause(now: Instant) {
         let before = exchange(&awakeAt, with: now)
         guard before < now - Self.reportInterval * 2 else { return }
-        for running in manager.rooms.all.values { running.excuse(since: before, now: now) }
+        for running in manager.rooms.all.values { running.excuse(outage: before, now: now) }
     }
 
     /// Does everything that is due.
@@ -422,7 +422,7 @@ public struct RoomServer {
         // No user can reach a server that has lost all its gateways.
         if gateways.areAllLost {
             for running in manager.rooms.all.values where running.room.state.terms != nil {
-                running.excuse(since: now - Self.reportInterval, now: now)
+                running.excuse(outage: now - Self.reportInterval, now: now)
             }
         }
         let load = load

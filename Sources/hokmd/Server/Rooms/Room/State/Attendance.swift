@@ -1,7 +1,7 @@
 internal import Core
 internal import Game
 
-/// The clocks of the users in a match with a stake. `Forfeits` has the rules.
+/// The clocks of the users in a match with a stake. `Clocks` has the rules.
 struct Attendance: Equatable {
     struct User: Equatable {
         var clock = ChessClock()

@@ -57,6 +57,7 @@ final class RoomOracle {
     /// The room and version at which each chat text appeared.
     private var chatTexts: [String: RoomVersion] = [:]
     private var layouts: [UInt64: Layout] = [:]
+    private var lineage: UInt64?
     private(set) var deck = DeckOracle()
     private var alive: [Int: ServerInstance] = [:]
     private let replicas: Int
@@ -85,6 +86,8 @@ final class RoomOracle {
     func excuse(_ instance: UInt64) { excused.insert(instance) }
 
     func learned(_ view: View, by server: ServerInstance) {
+        if let former = lineage, Lineage.supersedes(view.lineage, former) { recovered(to: view) }
+        lineage = lineage ?? view.lineage
         if layouts[view.number] == nil {
             layouts[view.number] = Layout(
                 placement: Rendezvous(view, replicas: replicas),
@@ -93,6 +96,17 @@ final class RoomOracle {
                 knownBy: [])
         }
         layouts[view.number]?.knownBy.insert(server)
+    }
+
+    /// A recovery from an earlier view uses the numbers of the later ones again.
+    private func recovered(to view: View) {
+        lineage = view.lineage
+        layouts = layouts.filter { $0.key < view.number }
+        for (instance, history) in histories {
+            histories[instance]?.safe = history.safe.map {
+                (min($0.epoch, view.number - 1), $0.holders)
+            }
+        }
     }
 
     /// Checks a frame that a server sends.

@@ -91,7 +91,10 @@ final class DiskEvidence {
     }
 
     func installed(_ newer: View) {
-        guard newer.number > view?.number ?? 0 else { return }
+        if let view, !Lineage.supersedes(newer.lineage, view.lineage) {
+            guard newer.number > view.number, !Lineage.supersedes(view.lineage, newer.lineage)
+            else { return }
+        }
         view = newer
         for wreck in wrecks { recordLosses(of: wreck) }
         let machines = Set(run.files.filter(isListed).map(\.machine))

@@ -29,6 +29,8 @@ def with_page_of(package: str, server: Server) -> Iterator[Relay]:
         node = BareNode(folder, "earlier", "all", flags=["--dry-run"])
         process = node.start(unpack(package, folder))
 
+        served = []
+
         def file(path: str) -> bytes | None:
             if path.startswith("/v1/"):
                 return None
@@ -37,11 +39,13 @@ def with_page_of(package: str, server: Server) -> Iterator[Relay]:
                     body, kind = answer.read(), answer.headers["Content-Type"]
             except urllib.error.HTTPError:
                 return response("404 Not Found")
+            served.append(kind)
             return f"HTTP/1.1 200 OK\r\nContent-Type: {kind}\r\nContent-Length: {len(body)}\r\n\r\n".encode() + body
 
         relay.answer = file
         try:
             yield relay
+            expect(any("javascript" in kind for kind in served), f"{package} did not serve the page")
         finally:
             process.end()
 
@@ -57,7 +61,6 @@ def earlier_pages(server: Server, driver: Chrome, draw: Random) -> str:
         for package in packages:
             origin = stack.enter_context(with_page_of(str(package), server))
             pages.append(Friend(origin, driver, draw, Path(package).name.split("_")[1], room=room).sit())
-            expect(pages[-1].see("m.quality") is None, f"{package} did not serve the page")
         host.to_front().press("[data-action=start]")
         host.press("[data-tool=chat]")
         host.press("[data-emote=hello]")

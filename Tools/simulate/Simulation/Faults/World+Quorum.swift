@@ -14,10 +14,14 @@ extension World {
     package func canLose(_ lost: [Int], isForGood: Bool, isOrderly: Bool = false) -> Bool {
         // Until the first view is chosen, every node is needed.
         guard let latest = viewCheck.latest, !latest.voters.isEmpty else { return false }
+        // A recovery uses the numbers of lost views again.
+        func isCurrent(_ view: View) -> Bool { !Lineage.supersedes(latest.lineage, view.lineage) }
         var documents = [latest]
         if !isOrderly {
             let others = nodes.filter { !lost.contains($0.index) && !$0.hasGone }
-            let known = others.compactMap { $0.disk.stored?.view }.max { $0.number < $1.number }
+            let known = others.compactMap { $0.disk.stored?.view }.filter(isCurrent).max {
+                $0.number < $1.number
+            }
             guard let known else { return false }
             documents.append(known)
         }
@@ -35,6 +39,7 @@ extension World {
                 }
             }
         }
+        documents = documents.filter(isCurrent)
         let intact = Set(
             nodes.filter { node in
                 let isLeaving = node.lifecycle != .staying

@@ -2,6 +2,7 @@ import Core
 import Platform
 import StoreMessages
 import StoreSQLite
+import SystemPackage
 import TestSupport
 import Testing
 
@@ -84,6 +85,18 @@ import Testing
             """)
         #expect(try traces() == ["store.db"])
         #expect(try disk.open().all == StoreRow.sample && traces() == [])
+    }
+
+    @Test(.tier(.check)) func `a large file is not rewritten at a start`() throws {
+        try disk.fill()
+        try disk.edit(
+            """
+            DELETE FROM summary WHERE id = 2;
+            INSERT INTO spare VALUES (9, zeroblob(130 << 20)); DELETE FROM spare WHERE id = 9
+            """)
+        #expect(try disk.open().all == StoreRow.sample)
+        let file = try FileDescriptor.open("\(disk.folder)/store.db", .readOnly)
+        #expect(try file.closeAfter { try file.seek(offset: 0, from: .end) } > 128 << 20)
     }
 
     @Test func `a former replica deletes its file only if that lacks the erasure`() throws {

@@ -20,6 +20,8 @@ final class StoreConnection {
 
     /// Checking a file of this size delays a start by a few tenths of a second.
     private static let checkedBytesMax = 32 << 20
+    /// Rewriting a file of this size delays a start by seconds. A gigabyte would outlast a service manager's patience.
+    private static let rewrittenBytesMax = 128 << 20
     /// A step takes a few milliseconds, and a gigabyte half an hour.
     private static let bytesPerUpkeep = 512 << 10
     private static let upkeepInterval = Duration.milliseconds(900)
@@ -141,7 +143,7 @@ final class StoreConnection {
 
     /// Removes what release 0.4.0 has deleted from the file without overwriting it.
     func wipeOnce() throws(StoreProblem) {
-        guard !tables.isWiped else { return }
+        guard !tables.isWiped, files.bytes <= Self.rewrittenBytesMax else { return }
         owesWipe = true
         // `maintain` repeats a checkpoint that fails.
         defer { try? checkpoint() }

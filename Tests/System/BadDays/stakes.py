@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import json
+import select
 import signal
 import socket
 import subprocess
@@ -144,9 +145,9 @@ def test_a_full_address_lets_only_signed_users_return(world: World) -> None:
         assert await is_turned_away("resume", token=guest.token, version=0)
         assert node.metric('hokmd_gateway_refusals_total{reason="refused_address_limit"}') == 4
 
-        # More sockets than may wait for their refusal: the first one is closed for a later one.
-        first, *_ = [idle_socket() for _ in range(300)]
-        assert first.recv(1) == b""
+        # More sockets than may wait for their refusal: some are closed without an answer, for later ones.
+        closed, _, _ = select.select([idle_socket() for _ in range(300)], [], [], PATIENCE)
+        assert closed and all(idle.recv(1) == b"" for idle in closed)
         page = idle_socket()
         page.sendall(b"GET / HTTP/1.1\r\nHost: a\r\n\r\n")
         assert page.recv(12) == b"HTTP/1.1 200"

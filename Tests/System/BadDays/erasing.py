@@ -42,6 +42,17 @@ def finish(node: SiteNode, count: int) -> None:
         node.cancel(f"m{number}")
 
 
+def three_replicas(world: World, results: int) -> list[SiteNode]:
+    """A cluster that has delivered so many results of the user. Its primary is first."""
+    nodes = [add_node(world) for _ in range(3)]
+    world.run_cluster()
+    replicas = wait_for_replicas(nodes)
+    wait_for_three_voters(nodes)
+    finish(replicas[0], results)
+    replicas[0].wait_for_backlog(0)
+    return replicas
+
+
 def reports(world: World, count: int) -> list[dict]:
     """Waits for so many different bodies of reports."""
     wait(f"{count} reports", lambda: len(world.site.events.get(None, ())) == count)
@@ -58,12 +69,7 @@ async def sit(world: World, node: SiteNode, user: str, name: str, room: str | No
 
 
 def test_no_disk_keeps_an_erased_user_also_one_that_was_down(world: World) -> None:
-    nodes = [add_node(world) for _ in range(3)]
-    world.run_cluster()
-    primary, backup, down = wait_for_replicas(nodes)
-    wait_for_three_voters(nodes)
-    finish(primary, 12)
-    primary.wait_for_backlog(0)
+    primary, backup, down = nodes = three_replicas(world, results=12)
     assert all(traces(node) for node in nodes)
     down.kill()
     wait_for_replicas([primary, backup])
@@ -77,12 +83,7 @@ def test_no_disk_keeps_an_erased_user_also_one_that_was_down(world: World) -> No
 
 
 def test_a_node_that_is_no_longer_a_replica_keeps_no_erased_user(world: World) -> None:
-    nodes = [add_node(world) for _ in range(3)]
-    world.run_cluster()
-    primary, backup, down = wait_for_replicas(nodes)
-    wait_for_three_voters(nodes)
-    finish(primary, 2)
-    primary.wait_for_backlog(0)
+    primary, backup, down = three_replicas(world, results=2)
     down.kill()
     heir = add_node(world, {"join": primary.address("gossip")}).run()
     wait_for_replicas([primary, backup, heir])

@@ -18,7 +18,7 @@ PAIRS = {"options": {"players": 2}, "bots": False}
 
 
 async def queue(world: World, node: SiteNode, user: str, pool: str, **hokm: object) -> Player:
-    player = await Player(f"ws://{node.address('players')}/v1/play", close_timeout=0).connect()
+    player = await player_at(node, close_timeout=0).connect()
     token = world.signer.token(user, iat=int(time.time()), hokm={"pool": pool, **hokm})
     await player.expect("queued", "quick", auth=token, level=2)
     return player

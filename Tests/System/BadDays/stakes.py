@@ -14,6 +14,7 @@ from replicas import add_node
 from support.paths import BINARY
 from support.player import Message, Player
 from support.waiting import PATIENCE, wait
+from users import player_at
 from world import SiteNode, World
 
 CARRIER = "203.0.113.7"
@@ -49,7 +50,7 @@ class Match:
 
 
 async def connect(node: SiteNode, **options: object) -> Player:
-    return await Player(f"ws://{node.address('players')}/v1/play", pause=0.05, **options).connect()
+    return await player_at(node, **options).connect()
 
 
 async def until(player: Player, holds: Callable[[Message], bool]) -> Message:

@@ -17,8 +17,8 @@ from support.waiting import PATIENCE, wait
 from world import SiteNode, World
 
 
-def player_at(node: SiteNode) -> Player:
-    return Player(f"ws://{node.address('players')}/v1/play", pause=0.05)
+def player_at(node: SiteNode, **options: object) -> Player:
+    return Player(f"ws://{node.address('players')}/v1/play", pause=0.05, **options)
 
 
 def outcome(node: SiteNode, kind: str = "create", **fields: object) -> str:

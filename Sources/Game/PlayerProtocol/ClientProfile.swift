@@ -5,11 +5,11 @@ internal import Game
 public struct ClientProfile: Equatable, Sendable {
     /// Every message and frame has room for a profile, so the large fields are stored elsewhere.
     private indirect enum Box: Equatable {
-        case fields(SignedUser?, spectatorName: String?)
+        case fields(SignedUser?, spectatorName: String?, LinkRequest?)
 
-        init?(_ user: SignedUser?, _ name: String?) {
-            guard user != nil || name != nil else { return nil }
-            self = .fields(user, spectatorName: name)
+        init?(_ user: SignedUser?, _ name: String?, _ table: LinkRequest?) {
+            guard user != nil || name != nil || table != nil else { return nil }
+            self = .fields(user, spectatorName: name, table)
         }
     }
 
@@ -30,14 +30,20 @@ public struct ClientProfile: Equatable, Sendable {
 
     /// The user whose token the gateway has checked. No field of a client's message sets it.
     public var user: SignedUser? {
-        get { if case .fields(let user, _) = box { user } else { nil } }
-        set { box = Box(newValue, spectatorName) }
+        get { if case .fields(let user, _, _) = box { user } else { nil } }
+        set { box = Box(newValue, spectatorName, table) }
     }
 
     /// The name in a `watch`, under which the table sees the spectator.
     public var spectatorName: String? {
-        get { if case .fields(_, let name) = box { name } else { nil } }
-        set { box = Box(user, newValue) }
+        get { if case .fields(_, let name, _) = box { name } else { nil } }
+        set { box = Box(user, newValue, table) }
+    }
+
+    /// The friends' table that the client asks for. It is no part of the binary form.
+    package var table: LinkRequest? {
+        get { if case .fields(_, _, let table) = box { table } else { nil } }
+        set { box = Box(user, spectatorName, newValue) }
     }
 
     /// Creates a profile; by default that of a client of level 1.

@@ -20,6 +20,7 @@ public struct JoinedMessage {
     public var company: CompanyView?
     /// The ID of the match, if a site ordered it.
     public var ordered: String?
+    package var link: TableLink?
 
     public init(
         re: Int64?, room: RoomCode, seat: Seat?, token: String?, version: UInt64,
@@ -53,6 +54,10 @@ public struct JoinedMessage {
         if let ordered {
             writer.key("ordered")
             writer.string(ordered)
+        }
+        if let link {
+            writer.key("table")
+            writer.string(link.description)
         }
         // The client's deadline is outdated if the room was paused or restored in the meantime.
         if company != nil, state == nil, let remaining {

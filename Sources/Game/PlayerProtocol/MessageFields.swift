@@ -30,7 +30,7 @@ enum ClientMessageKind: String, CaseIterable {
 /// The raw fields of a message of any type. `body` checks their values and builds the message.
 struct MessageFields {
     private let kind: ClientMessageKind
-    private let level: Int
+    private let profile: ClientProfile
     private let readsAuth: Bool
     /// Whether the scanner stands at a member of `options`.
     private var isInOptions = false
@@ -44,7 +44,7 @@ struct MessageFields {
     private var keep, isReady, agrees: Bool?
     private var picture: UInt8 = 0
     private var seats: [Int]?
-    private var options: TableOptions?
+    private(set) var options: TableOptions?
 
     private static let handRange = 0...Int(Int32.max)
     private static let visitorLengthRange = 16...64
@@ -52,13 +52,12 @@ struct MessageFields {
     private static let daysRange = 0...36_500
 
     /// Reads the fields that belong to this message type and skips all others.
-    ///
-    /// - Parameter level: the level in the message's profile.
-    init(_ scanner: borrowing JSONScanner, of kind: ClientMessageKind, level: Int, readsAuth: Bool)
-        throws(ClientMessageError)
-    {
+    init(
+        _ scanner: borrowing JSONScanner, of kind: ClientMessageKind, profile: ClientProfile,
+        readsAuth: Bool
+    ) throws(ClientMessageError) {
         self.kind = kind
-        self.level = level
+        self.profile = profile
         self.readsAuth = readsAuth
         var scanner = copy scanner
         try scanner.enterMessage()
@@ -91,6 +90,9 @@ struct MessageFields {
         case .resume:
             if scanner.key(is: "token") { token = try scanner.string() }
             if scanner.key(is: "version") { version = try scanner.int() }
+        case .join where profile.table != nil, .create, .options:
+            try readPlace(&scanner)
+            if scanner.key(is: "options") { try readOptions(&scanner) }
         case .join, .quick, .watch, .remove: try readPlace(&scanner)
         case .report:
             try readPlace(&scanner)
@@ -98,9 +100,6 @@ struct MessageFields {
             fallthrough
         case .admit:
             if scanner.key(is: "ticket") { ticket = try scanner.int(in: Latecomers.ticketRange) }
-        case .create, .options:
-            try readPlace(&scanner)
-            if scanner.key(is: "options") { try readOptions(&scanner) }
         case .sit:
             try readPlace(&scanner)
             if scanner.key(is: "picture") {
@@ -141,7 +140,9 @@ struct MessageFields {
         try scanner.enterObject()
         isInOptions = true
         while scanner.nextMember() {
-            if !scanner.null() { try TableOption.read(from: &scanner, level: level, into: &read) }
+            if !scanner.null() {
+                try TableOption.read(from: &scanner, level: profile.level, into: &read)
+            }
         }
         isInOptions = false
         options = read
@@ -210,7 +211,8 @@ struct MessageFields {
     }
 
     private func checkedRoom() throws(ClientMessageError) -> RoomCode {
-        try valid(RoomCode(required(room, "room")), .badRoom)
+        if let table = profile.table { return table.link.code }
+        return try valid(RoomCode(required(room, "room")), .badRoom)
     }
 
     private func checkedVersion() throws(ClientMessageError) -> UInt64 {

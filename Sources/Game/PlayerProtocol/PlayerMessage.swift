@@ -41,10 +41,11 @@ extension PlayerMessage {
         throws(ClientMessageError) -> Self
     {
         guard let kind = head.kind else { throw ClientMessageError(code: .unknownType) }
-        let profile = kind.entersRoom ? try ClientProfile(scanner, of: kind) : ClientProfile()
+        var profile = kind.entersRoom ? try ClientProfile(scanner, of: kind) : ClientProfile()
         let fields = try MessageFields(
-            scanner, of: kind, level: profile.level,
+            scanner, of: kind, profile: profile,
             readsAuth: readsAuth && kind.entersRoom && kind != .resume)
+        if kind == .join { profile.table?.options = fields.options }
         return Self(id: head.id, body: try fields.body(), profile: profile, auth: fields.auth)
     }
 }

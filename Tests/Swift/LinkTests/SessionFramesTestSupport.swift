@@ -58,6 +58,10 @@ struct FrameDraw {
         }
         profile.user = user()
         profile.mayOnlyReturn = coin()
+        if coin() {
+            let link = TableLink(room: room(), instance: word())
+            profile.table = LinkRequest(link, options: coin() ? options() : nil)
+        }
         return profile
     }
 

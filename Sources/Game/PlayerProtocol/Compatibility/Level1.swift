@@ -33,6 +33,8 @@ extension ClientProfile {
                     preferences.isShort = (try? second.bool()) == true
                 } else if kind == .watch, second.key(is: "name") {
                     spectatorName = (try? second.string()).flatMap(PlayerText.checkedName)
+                } else if kind == .join || kind == .watch, second.key(is: "table") {
+                    table = (try? second.string()).flatMap(TableLink.init).map { LinkRequest($0) }
                 }
             } catch { throw .unreadable(second.key(), error) }
         }

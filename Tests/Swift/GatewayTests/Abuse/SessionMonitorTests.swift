@@ -21,14 +21,27 @@ import Testing
             counters: counters, refusals: RefusalLog(LogRecorder().logger))
     }
 
+    private func profile(_ user: String) -> ClientProfile {
+        var profile = ClientProfile()
+        profile.user = SignedUser(id: user)
+        return profile
+    }
+
+    private func byLink(opens: Bool) -> ClientProfile {
+        var profile = ClientProfile(level: 2)
+        let link = TableLink(room: RoomCode("K7M2QX")!, instance: 1)
+        profile.table = LinkRequest(link, options: opens ? TableOptions() : nil)
+        return profile
+    }
+
     /// How many of 300 connections may send this request.
     private func admitted(
         _ body: PlayerMessage.Body, from address: UInt64? = 1, second: Int = 0,
-        answer: ErrorCode? = nil, leaves: Bool = false
+        answer: ErrorCode? = nil, leaves: Bool = false, profile: ClientProfile = ClientProfile()
     ) -> Int {
         (0..<300).count { _ in
             var monitor = connect(address)
-            guard monitor.screen(body, now: at(second)) == nil else { return false }
+            guard monitor.screen(body, of: profile, now: at(second)) == nil else { return false }
             monitor.answered(answer, now: at(second))
             if leaves { _ = monitor.screen(.input(.leave), now: at(second)) }
             monitor.closed(now: at(second))
@@ -48,7 +61,7 @@ import Testing
         func created(by user: String, from address: UInt64?) -> Int {
             (0..<300).count { _ in
                 var monitor = connect(address)
-                return monitor.screen(create, of: SignedUser(id: user), now: at(0)) == nil
+                return monitor.screen(create, of: profile(user), now: at(0)) == nil
             }
         }
         #expect(created(by: "ana", from: 1) == 256)
@@ -57,12 +70,25 @@ import Testing
         #expect(created(by: "ben", from: 1) == 256)
     }
 
+    @Test func `a look at a table by its link neither costs nor earns a try`() {
+        #expect(admitted(watch, answer: .noSuchRoom, profile: byLink(opens: false)) == 300)
+        #expect(admitted(watch, answer: .noSuchRoom) == 64)
+        #expect(admitted(watch, profile: byLink(opens: false)) == 300)
+        #expect(admitted(watch, answer: .noSuchRoom) == 0)
+    }
+
+    @Test func `opening a table by its link costs a try, even if the player leaves`() {
+        let join = PlayerMessage.Body.join(RoomCode("K7M2QX")!, name: "Ana", nil)
+        #expect(admitted(join, leaves: true, profile: byLink(opens: true)) == 64)
+        #expect(admitted(watch) == 0)
+    }
+
     @Test func `bad tokens count as wrong codes of the address`() {
         var monitor = connect()
-        _ = monitor.screen(watch, of: SignedUser(id: "ana"), now: at(0))
+        _ = monitor.screen(watch, of: profile("ana"), now: at(0))
         #expect((0..<300).count { _ in monitor.allowsBadToken(now: at(0)) } == 64)
         #expect(admitted(watch) == 0)
-        #expect(monitor.screen(watch, of: SignedUser(id: "ana"), now: at(0)) == nil)
+        #expect(monitor.screen(watch, of: profile("ana"), now: at(0)) == nil)
     }
 
     @Test func `rooms that are refused or left are not counted`() {

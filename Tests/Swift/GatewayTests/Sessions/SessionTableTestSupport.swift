@@ -50,7 +50,7 @@ struct TableBench {
     var table: SessionTable
     var now = Instant.origin
     var generator = SplitMix64(seed: 7)
-    var screen: (PlayerMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil }
+    var screen: (PlayerMessage.Body, ClientProfile) -> ErrorCode? = { _, _ in nil }
     var allowsBadToken = true
     let id: SessionID
     /// A room that Anna owns while both servers serve.

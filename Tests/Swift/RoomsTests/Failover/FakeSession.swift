@@ -15,6 +15,7 @@ struct FakeSession {
     let id: SessionID
     let room: RoomCode
     let first: Attach
+    var profile = ClientProfile()
     /// The room's answer to the attach; nil until it arrives.
     var attached: Attached?
     /// The server that the session is attached to, or attaches to.
@@ -56,9 +57,12 @@ extension ClusterStage {
     }
 
     @discardableResult
-    func player(_ number: Int, in room: RoomCode, _ attach: Attach) -> SessionID {
+    func player(
+        _ number: Int, in room: RoomCode, _ attach: Attach,
+        as profile: ClientProfile = ClientProfile()
+    ) -> SessionID {
         let id = SessionID(UInt64(number))
-        sessions[id] = FakeSession(id: id, room: room, first: attach)
+        sessions[id] = FakeSession(id: id, room: room, first: attach, profile: profile)
         send(id)
         return id
     }
@@ -90,14 +94,18 @@ extension ClusterStage {
         sessions[id] = session
         guard let attached = session.attached else {
             return post(
-                .toRoom(.attach(id, id: 1, session.room, session.first)), from: nil, to: owner)
+                .toRoom(.attach(id, id: 1, session.room, session.first, session.profile)),
+                from: nil, to: owner)
         }
         let rejoin = Rejoin(
             viewer: attached.seat.map { .seat($0) } ?? .spectator,
             roomInstance: attached.roomInstance,
             version: session.version + (bug == .versionRunsAhead ? 1 : 0))
         if bug == .versionRunsAhead { sessions[id]?.version += 1 }
-        post(.toRoom(.attach(id, id: nil, session.room, .rejoin(rejoin))), from: nil, to: owner)
+        let profile = ClientProfile(level: attached.level)
+        post(
+            .toRoom(.attach(id, id: nil, session.room, .rejoin(rejoin), profile)), from: nil,
+            to: owner)
         guard bug != .inputsNotSentAgain else { return }
         for (index, text) in session.unanswered {
             post(input(index, text, of: session), from: nil, to: owner)
@@ -161,7 +169,8 @@ extension ClusterStage {
             oracle.expect(position == 0, "answers come in another order than the inputs")
             sessions[id]?.unanswered.remove(at: position)
             sessions[id]?.answers[index] = message.flatMap { try? JSONValue.parse($0) }
-        case .moved(let id):
+        case .refused(let id, .unavailable) where sessions[id]?.profile.table != nil,
+            .moved(let id):
             guard sessions[id]?.route == server else { return }
             sessions[id]?.loseRoute()
             sessions[id]?.notBefore = now + 50

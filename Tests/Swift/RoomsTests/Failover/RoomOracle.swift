@@ -10,7 +10,7 @@ import Testing
 /// Checks all frames that servers send against the invariants (docs/architecture.md).
 final class RoomOracle {
     private struct Place: Hashable {
-        var room: RoomCode
+        var instance: UInt64
         var version: UInt64
     }
 
@@ -18,7 +18,7 @@ final class RoomOracle {
     private var delivered: [Place: [JSONValue]] = [:]
     private var chatTexts: [String: RoomCode] = [:]
     private var received: [String: Int] = [:]
-    private var rooms: [SessionID: RoomCode] = [:]
+    private var rooms: [SessionID: Attached] = [:]
     /// The holders with the latest committed state of each room.
     private(set) var safePairs: [RoomCode: (epoch: UInt64, holders: [ServerInstance])] = [:]
     private var dead: Set<ServerInstance> = []
@@ -38,15 +38,15 @@ final class RoomOracle {
     func released(_ frame: RoomFrame, by server: ServerInstance) {
         switch frame {
         case .attached(let session, let attached, _):
-            rooms[session] = attached.room
+            rooms[session] = attached
         case .output(let audience, let version?, let message):
             guard let room = audience.first.flatMap({ rooms[$0] }),
                 let frame = try? JSONValue.parse(message)
             else { return }
-            let place = Place(room: room, version: version)
+            let place = Place(instance: room.roomInstance, version: version)
             let events = frame.eventsWithoutClock.filter { !$0.isCards }
             if let before = delivered[place] {
-                expect(before == events, "\(room)'s version \(version) was told in two ways")
+                expect(before == events, "\(room.room)'s version \(version) was told in two ways")
                 return
             }
             delivered[place] = events

@@ -15,13 +15,14 @@ public struct Capabilities: OptionSet, Sendable {
     public static let importer = Self(rawValue: 1 << 5)
     /// The node posts an event to the site when the store's primary asks for that.
     public static let courier = Self(rawValue: 1 << 6)
-    /// The server reads whom a seeking user must not meet, and that a connection is beyond a limit.
-    public static let userLimits = Self(rawValue: 1 << 7)
+    /// The server reads whom a seeking user must not meet, that a connection is beyond a limit, and
+    /// a table's link.
+    public static let extendedSessions = Self(rawValue: 1 << 7)
 
     /// Nodes of release 0.4.0 test the four lower bits, and link only to a node that has bit 0.
     public static let ofRelease04 = Self(rawValue: 0b1111).union(.store)
     /// Those of this program.
-    public static let ours: Self = [.ofRelease04, .importer, .courier, .userLimits]
+    public static let ours: Self = [.ofRelease04, .importer, .courier, .extendedSessions]
 
     /// The capabilities of a record that lacks the field. No other code compares releases.
     init(impliedBy version: String) {

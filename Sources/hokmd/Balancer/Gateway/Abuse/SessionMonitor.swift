@@ -13,6 +13,8 @@ struct SessionMonitor {
         case newRoom
         case byCode
         case resume
+        /// A link can't be guessed, so it uses no quota. In the room, it counts as `byCode`.
+        case byLink
     }
 
     enum Phase {
@@ -46,20 +48,27 @@ struct SessionMonitor {
 
     /// Checks a message that the session is about to carry out.
     ///
-    /// - Parameter user: the user whose token came with a request for a place.
     /// - Returns: the error with which the session must refuse it, if any.
-    mutating func screen(_ body: PlayerMessage.Body, of user: SignedUser? = nil, now: Instant)
+    mutating func screen(
+        _ body: PlayerMessage.Body, of profile: ClientProfile = ClientProfile(), now: Instant
+    )
         -> ErrorCode?
     {
+        var user: SignedUser? { profile.user }
+        var entry: Request { profile.table == nil ? .byCode : .byLink }
         switch body {
         case .create(let name, _), .quick(let name):
             return screen(name: name, now: now) ?? begin(.newRoom, of: user, now: now)
+        case .join(_, let name, _) where profile.table?.options != nil:
+            // The new room's code shows whether another room has the usual one, so this is a try too.
+            return screen(name: name, now: now) ?? begin(.byCode, of: user, now: now)
+                ?? begin(.newRoom, of: user, now: now)
         case .join(_, let name, _):
             isInOthersRoom = true
-            return screen(name: name, now: now) ?? begin(.byCode, of: user, now: now)
+            return screen(name: name, now: now) ?? begin(entry, of: user, now: now)
         case .watch:
             isInOthersRoom = false
-            return begin(.byCode, of: user, now: now)
+            return begin(entry, of: user, now: now)
         case .resume: return begin(.resume, of: nil, now: now)
         case .input(.table(.sit(_, let name?, _))):
             isInOthersRoom = true
@@ -122,12 +131,13 @@ struct SessionMonitor {
     /// Handles the answer to the request for a place in a room.
     mutating func answered(_ refusal: ErrorCode?, now: Instant) {
         guard case .asking(let request, _) = phase else { return }
-        phase = refusal == nil ? .inRoom(request, since: now) : .outside
+        phase =
+            refusal == nil ? .inRoom(request == .byLink ? .byCode : request, since: now) : .outside
         switch (request, refusal) {
         case (.resume, nil): counters.count(.resumesOk)
         case (.resume, .unavailable): counters.count(.resumesUnavailable)
         case (.resume, _): counters.count(.resumesBadToken)
-        case (.byCode, .noSuchRoom), (.newRoom, nil): break
+        case (.byCode, .noSuchRoom), (.newRoom, nil), (.byLink, _): break
         case (.byCode, _): withQuotas { $0.wrongCodes.count(-1, of: $1, now: now) }
         case (.newRoom, .some): withQuotas { $0.rooms.count(-1, of: $1, now: now) }
         }

@@ -23,7 +23,7 @@ public final class GatewayLinks: ServerPort {
     /// Sends this node's load report to the scalers, unless another part of the node does.
     private var reporting: RepeatedTask?
     private let sendsReports: Bool
-    /// The servers whose latest link lacks `Capabilities.userLimits`.
+    /// The servers whose latest link lacks `Capabilities.extendedSessions`.
     private var olderServers: Set<NodeID> = []
 
     /// After a handover, a process numbers its event loops from the next multiple of this.
@@ -90,8 +90,18 @@ public final class GatewayLinks: ServerPort {
 
     public func send(_ frames: [GatewayFrame], to node: NodeID) {
         if node == own, let local { return local.send(frames, to: node) }
-        let frames = olderServers.contains(node) ? frames.map(\.forRelease04) : frames
+        let frames = olderServers.contains(node) ? translate(frames, for: node) : frames
         hub.send(.sessions, FrameBatch(view: hub.view, frames: frames), on: hub.link(to: node))
+    }
+
+    /// Answers the frames that have no translation in the older server's place.
+    private func translate(_ frames: [GatewayFrame], for node: NodeID) -> [GatewayFrame] {
+        for frame in frames where frame.forRelease04 == nil {
+            hub.eventLoop.assumeIsolated().execute {
+                self.sessions?.receive([.refused(frame.session, .notSupported)], from: node)
+            }
+        }
+        return frames.compactMap(\.forRelease04)
     }
 
     private func handle(_ update: ClusterUpdate) {
@@ -112,7 +122,9 @@ public final class GatewayLinks: ServerPort {
         switch event {
         case .up(let link):
             olderServers.remove(link.node)
-            if !link.peer.capabilities.contains(.userLimits) { olderServers.insert(link.node) }
+            if !link.peer.capabilities.contains(.extendedSessions) {
+                olderServers.insert(link.node)
+            }
             sessions.linkUp(link.node)
         case .incompatible, .broken: break
         case .down(let link, _): sessions.linkDown(link.node)

@@ -38,16 +38,16 @@ public final class PlayerSession: WebSocketSession {
     }
 
     /// Checks a message that the session is about to carry out. The room decides whether a user returns.
-    func screen(_ body: PlayerMessage.Body, of user: SignedUser?, now: Instant) -> ErrorCode? {
+    func screen(_ body: PlayerMessage.Body, of profile: ClientProfile, now: Instant) -> ErrorCode? {
         let mayBeReturn =
             switch body {
             case .resume, .input, .ping, .visit: true
-            case .join: user != nil
-            case .quick: user?.hasPreferences == true
+            case .join: profile.user != nil
+            case .quick: profile.user?.hasPreferences == true
             case .create, .watch: false
             }
         guard refusalTime != nil, !mayBeReturn else {
-            return monitor.screen(body, of: user, now: now)
+            return monitor.screen(body, of: profile, now: now)
         }
         refuse(at: now)
         return .overloaded

@@ -40,19 +40,19 @@ struct SessionIdentity {
     ///
     /// - Returns: the error with which the message is refused.
     func screen(
-        _ message: inout PlayerMessage, by screen: (PlayerMessage.Body, SignedUser?) -> ErrorCode?
+        _ message: inout PlayerMessage, by screen: (PlayerMessage.Body, ClientProfile) -> ErrorCode?
     ) -> ErrorCode? {
         if case .watch = message.body, let name = message.profile.spectatorName,
-            screen(.input(.table(.sit(nil, name: name, picture: 0))), nil) != nil
+            screen(.input(.table(.sit(nil, name: name, picture: 0))), ClientProfile()) != nil
         {
             // A name under which the spectator could not sit is not shown. Watching needs none.
             message.profile.spectatorName = signedName == nil ? nil : neutralName
         }
-        var refusal = screen(message.body, message.profile.user)
+        var refusal = screen(message.body, message.profile)
         if refusal == .nameRefused, signedName != nil {
             // The user could not send another name.
             message.body.name = neutralName
-            refusal = screen(message.body, message.profile.user)
+            refusal = screen(message.body, message.profile)
         }
         return refusal
     }

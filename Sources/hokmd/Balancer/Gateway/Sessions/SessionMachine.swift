@@ -69,13 +69,13 @@ public struct SessionMachine {
     ///   - wallClock: milliseconds since 1970, for `pong`.
     ///   - generator: draws the codes of new rooms.
     ///   - screen: called before a message is carried out; returns an error to refuse it.
-    ///     It gets the user of a request for a place.
+    ///     It gets the profile of a request for a place.
     ///   - allowsBadToken: counts a refused token; returns false to end the connection.
     package mutating func received(
         _ text: RawSpan, now: Instant, wallClock: Int64, router: inout Router,
         using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect],
         authenticator: Authenticator = .off,
-        screen: (PlayerMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil },
+        screen: (PlayerMessage.Body, ClientProfile) -> ErrorCode? = { _, _ in nil },
         allowsBadToken: () -> Bool = { true }
     ) {
         if case .closed = state { return }
@@ -192,7 +192,7 @@ public struct SessionMachine {
     private mutating func handle(
         _ message: inout PlayerMessage, now: Instant, wallClock: Int64, router: inout Router,
         using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect],
-        screen: (PlayerMessage.Body, SignedUser?) -> ErrorCode?
+        screen: (PlayerMessage.Body, ClientProfile) -> ErrorCode?
     ) {
         switch (message.body, state) {
         case (.ping, _), (.visit, _), (.input, _), (_, .fresh): break
@@ -223,7 +223,8 @@ public struct SessionMachine {
         let attach: Attach
         let isRefusing = router.gate.isClosed(at: now)
         switch message.body {
-        case .create where isRefusing, .quick where isRefusing, .watch where isRefusing:
+        case .create where isRefusing, .quick where isRefusing, .watch where isRefusing,
+            .join where isRefusing && message.profile.table?.options != nil:
             effects += [.measure(.placeAsked), .countOverload]
             return refusePlace(message.id, .overloaded, now: now, effects: &effects)
         case .create(let name, let options):
@@ -368,6 +369,14 @@ public struct SessionMachine {
             membership.sendPendingInputs(to: node, reading: &reading, effects: &effects)
             state = .joined(SessionState.Joined(membership: membership, node: node))
         case .refused(_, let code):
+            if code == .noSuchRoom, let link = identity.profile.table?.link,
+                attaching.room == link.code
+            {
+                // The friends stay in the spare room after the stranger's room has ended.
+                attaching.startOver(in: link.spareCode)
+                state = .attaching(attaching)
+                return rerouted(router, now: now, effects: &effects)
+            }
             guard code == .overloaded, case .create = attaching.attach else {
                 return refused(code, attaching, now: now, router: router, effects: &effects)
             }
@@ -628,6 +637,7 @@ public struct SessionMachine {
         if let node {
             var profile = rejoining.membership.level > 1 ? identity.profile : ClientProfile()
             profile.user = identity.profile.user
+            profile.table = nil
             rejoining.membership.sendRejoin(
                 as: profile, to: node, reading: &reading, effects: &effects)
         }

@@ -121,7 +121,7 @@ extension SessionTable {
     package mutating func received(
         _ text: RawSpan, from id: SessionID, now: Instant, wallClock: Int64,
         using generator: inout some RandomNumberGenerator,
-        screen: (PlayerMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil },
+        screen: (PlayerMessage.Body, ClientProfile) -> ErrorCode? = { _, _ in nil },
         allowsBadToken: () -> Bool = { true }
     ) {
         guard let index = sessions.index(forKey: id) else { return }

@@ -7,14 +7,14 @@ internal import Requests
 extension GatewayFrame: BatchedFrame {
     private enum Kind: UInt8 {
         case attach, input, detach, seek, abandon, echo, withdraw, seekAsUser, seekWithPreferences
-        /// These need `Capabilities.userLimits`.
-        case seekAvoiding, attachBeyondLimit
+        /// These need `Capabilities.extendedSessions`.
+        case seekAvoiding, attachExtended
 
         var flags: UInt8 {
             switch self {
             case .input: FrameHead.first
             case .detach, .abandon, .withdraw: 0
-            case .attach, .attachBeyondLimit, .seek, .seekAsUser, .seekWithPreferences,
+            case .attach, .attachExtended, .seek, .seekAsUser, .seekWithPreferences,
                 .seekAvoiding, .echo:
                 FrameHead.first | FrameHead.second
             }
@@ -27,13 +27,16 @@ extension GatewayFrame: BatchedFrame {
         switch self {
         case .attach(let session, let id, let room, let attach, let profile):
             let hasProfile = profile.isSent
-            let kind = profile.mayOnlyReturn ? Kind.attachBeyondLimit : .attach
+            let extras = [profile.mayOnlyReturn, profile.table != nil]
+            let kind = extras.contains(true) ? Kind.attachExtended : .attach
             writer.byte(FrameHead(kind.rawValue, id != nil, hasProfile).byte)
             writer.session(session)
             writer.id(id)
             writer.room(room)
             attach.write(room: room, to: &writer)
             if hasProfile { profile.encode(into: &writer) }
+            if kind == .attachExtended { writer.flags(extras) }
+            profile.table?.encode(into: &writer)
         case .input(let session, let id, let room, let index, let input):
             writer.byte(FrameHead(Kind.input.rawValue, id != nil).byte)
             writer.session(session)
@@ -79,13 +82,18 @@ extension GatewayFrame: BatchedFrame {
         let head = try FrameHead(byte: byte, flags: kind.flags)
         let session = try reader.session()
         switch kind {
-        case .attach, .attachBeyondLimit:
+        case .attach, .attachExtended:
             let id = try reader.id(if: head.hasFirst)
             let room = try reader.room()
             let attach = try Attach(room: room, from: &reader)
             var profile = head.hasSecond ? try ClientProfile(from: &reader) : ClientProfile()
             guard head.hasSecond == profile.isSent else { throw .badValue }
-            profile.mayOnlyReturn = kind == .attachBeyondLimit
+            if kind == .attachExtended {
+                let extras = try reader.flags(count: 2)
+                guard extras.contains(true) else { throw .badValue }
+                profile.mayOnlyReturn = extras[0]
+                if extras[1] { profile.table = try LinkRequest(from: &reader) }
+            }
             self = .attach(session, id: id, room, attach, profile)
         case .input:
             self = .input(

@@ -130,7 +130,18 @@ struct Reception {
             guard let running = rooms[code] else { break }
             Pools.open(for: arrival.profile.user, players: players, in: &running.room.state)
         case .join, .watch:
-            guard let options else { throw missing(.noSuchRoom) }
+            let table = arrival.profile.table
+            guard let options else {
+                let refusal = missing(.noSuchRoom)
+                guard refusal == .noSuchRoom, var wanted = table?.options else { throw refusal }
+                try requireCapacity(opensRoom: true)
+                wanted.isHosted = true
+                wanted.isPublic = false
+                open(code, wanted, &rooms, cluster, in: &turn)
+                rooms[code]?.room.state.openedBy = table?.link
+                break
+            }
+            if let table, table.link != rooms[code]?.room.state.link { throw .noSuchRoom }
             try Level1.requireSupport(of: options, by: arrival)
             if case .join = attach, !isExpected { try requireCapacity() }
         case .resume:

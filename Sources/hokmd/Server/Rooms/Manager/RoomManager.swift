@@ -289,6 +289,7 @@ public struct RoomManager {
         let previous = map.number
         let before = map.servers
         cluster.install(view, now: turn.now)
+        turn.tokens.lineage = view.lineage
         store.installed(cluster, now: turn.now)
         let interrupted = takeovers.interrupt()
         let missedNone =

@@ -13,7 +13,7 @@ public struct Brand: Equatable, Sendable {
     private var highlight: BrandColor?
     /// The replaced texts by language and key.
     private var texts: [String: [String: String]] = [:]
-    /// The link of an invitation, with `{room}` in place of the room code.
+    /// The link of an invitation, with `{room}` in place of the room code, or `{table}` in place of a table's link.
     private var invitation: String?
 
     private static let languages = ["fa", "en"]
@@ -39,9 +39,11 @@ public struct Brand: Equatable, Sendable {
         try readColors(json["colors"])
         guard let value = json["invitation"] else { return }
         let link = try Self.text(value, at: "invitation")
-        guard link.hasPrefix("https://") || link.hasPrefix("http://"), link.contains("{room}")
+        guard link.hasPrefix("https://") || link.hasPrefix("http://"),
+            link.contains("{room}") || link.contains("{table}")
         else {
-            throw BrandError("invitation must be an http or https URL that contains {room}")
+            throw BrandError(
+                "invitation must be an http or https URL that contains {room} or {table}")
         }
         invitation = link
     }

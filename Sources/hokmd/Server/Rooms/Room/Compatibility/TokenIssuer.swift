@@ -14,6 +14,8 @@ struct TokenIssuer {
     }
 
     var sealer: SeatTokens
+    /// That of the present view.
+    var lineage: UInt64 = 0
     /// Seconds since 1970, as of the latest frame.
     var wallClock: UInt64 = 0
     /// The seconds by which `wallClock` is ahead of the `SteadyClock`.

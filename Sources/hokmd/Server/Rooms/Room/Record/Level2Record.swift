@@ -81,7 +81,7 @@ enum Level2Record {
             places: places, lapsed: lapsed, latestNumber: latestNumber, creatorKey: creatorKey)
         var spectators: [Spectators.Spectator] = []
         for _ in 0..<(try reader.count(max: RoomSettings.spectatorsMax)) {
-            spectators.append(try Spectators.Spectator(from: &reader, in: room))
+            spectators.append(try Spectators.Spectator(from: &reader))
         }
         var removed: [UInt64] = []
         for _ in 0..<(try reader.count(max: SeatBans.entriesMax)) {
@@ -155,11 +155,9 @@ extension Spectators.Spectator {
         writer.byte(request.picture)
     }
 
-    fileprivate init(from reader: inout WireReader, in room: borrowing RoomState) throws(WireError)
-    {
+    fileprivate init(from reader: inout WireReader) throws(WireError) {
         inputs = try InputLog(from: &reader)
         key = try reader.fixed()
-        person = People.number(of: key, in: room)
         let has = try reader.flags(count: 2)
         if has[0] { formerPlayer = try reader.guestNumber() }
         guard has[1] else { return }

@@ -94,7 +94,7 @@ enum Arrivals {
                 ($0, arrival.profile.picture ?? 0)
             }
             let spectator = Spectators.Spectator(
-                inputs: inputs, key: arrival.key, person: People.number(of: arrival.key, in: room),
+                inputs: inputs, key: arrival.key,
                 user: room.site?.user(arrival.key), appearance: appearance)
             room.spectators.add(spectator, room.audience)
         }
@@ -132,7 +132,10 @@ enum Arrivals {
         var answer = JoinedMessage(
             re: arrival.id, room: room.code, seat: seat, token: room.token(for: seat),
             version: version, state: nil, remaining: room.table.remaining(at: room.now.tableTime))
-        if arrival.level > 1 { answer.company = CompanyView(room.table, startsIn: nil) }
+        if arrival.level > 1 {
+            answer.company = CompanyView(room.table, startsIn: nil)
+            answer.link = room.link
+        }
         answer.ordered = room.site?.placed?.id
         attach(arrival, to: seat, version: version, answer: answer.json(), in: &room)
         send(missed, to: arrival.connection(to: seat), in: &room)
@@ -236,6 +239,7 @@ enum Arrivals {
             remaining: room.table.remaining(at: room.now.tableTime))
         if level > 1 {
             message.company = CompanyView(room.table, startsIn: room.startsIn?.wholeMilliseconds)
+            message.link = room.link
         }
         message.ordered = room.site?.placed?.id
         return message

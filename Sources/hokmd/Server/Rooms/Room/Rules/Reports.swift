@@ -39,7 +39,7 @@ enum Reports {
         throws(ErrorCode)
     {
         if let player = room.knownPlayers.last(where: {
-            People.number(of: $0.key, in: room) == number
+            People.number(of: $0.key, user: $0.person.user, in: room) == number
         }) {
             return try add(player.key, player.person, by: sender, in: &room)
         }

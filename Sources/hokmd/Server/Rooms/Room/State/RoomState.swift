@@ -35,6 +35,8 @@ struct RoomState {
     var site: SiteState?
     /// Nil until the room has something to note.
     var notes: TableNotes?
+    /// The link that opened this room; nil in a table's first room.
+    var openedBy: TableLink?
     /// Set by code that finds the impossible. The room then ends with this change.
     var brokenRule: StaticString?
     /// The time of the present change, and the keys for its tokens.
@@ -61,6 +63,11 @@ struct RoomState {
     var isOpen: Bool { site?.origin == nil }
     /// Whether the lobby or a site may have chosen the players, who then can't be told to behave.
     var hasStrangers: Bool { options.isPublic || !isOpen }
+    /// Only a private table with a host has a link.
+    var link: TableLink? {
+        guard options.isHosted, !hasStrangers else { return nil }
+        return openedBy ?? TableLink(room: code, instance: instance)
+    }
 
     /// The newer one of the seat's two valid tokens.
     func token(for seat: Seat?) -> String? {
@@ -287,7 +294,6 @@ struct RoomState {
             if former.hasControls, let inputs = players.places[seat.index].inputs {
                 let spectator = Spectators.Spectator(
                     inputs: inputs, key: former.key,
-                    person: People.number(of: former.key, in: self),
                     user: site?.user(former.key), formerPlayer: position.number(on: seat),
                     appearance: position.seats[seat.index].map { ($0.name, $0.guest?.picture ?? 0) }
                 )

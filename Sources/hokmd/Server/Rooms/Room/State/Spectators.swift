@@ -11,8 +11,8 @@ struct Spectators {
     struct Spectator {
         var inputs: InputLog
         let key: UInt64
-        /// The number that `People` derives from the key. The list of spectators needs it after each move.
-        let person: UInt64
+        /// Set by `People` after each arrival. The list of spectators needs it after each move.
+        var person: UInt64 = 0
         /// The ID of a signed user, which `SiteState` forgets when the spectator has gone.
         var user: String?
         /// The player that this session was until a latecomer took the seat.
@@ -101,6 +101,10 @@ struct Spectators {
 
     mutating func identify(by site: SiteState?) {
         for index in all.indices { all[index].user = site?.user(all[index].key) }
+    }
+
+    mutating func setNumbers(_ numbers: [UInt64]) {
+        for (index, number) in numbers.enumerated() { all[index].person = number }
     }
 
     /// Forgets a person who has gone, and renames the person among the latecomers.

@@ -43,7 +43,7 @@ def brand(state: Path) -> Path:
     folder = Path(shutil.copytree(Path(__file__).parent / "static/brand", state / "brand", dirs_exist_ok=True))
     if link := os.environ.get("TELEGRAM_APP_LINK"):
         file = folder / "brand.json"
-        file.write_text(json.dumps(json.loads(file.read_text()) | {"invitation": link + "?startapp={room}"}))
+        file.write_text(json.dumps(json.loads(file.read_text()) | {"invitation": link + "?startapp={table}"}))
     return folder
 
 

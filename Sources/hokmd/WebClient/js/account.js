@@ -2,7 +2,7 @@
 // is done. The token arrives from the parent window or in the address's fragment.
 
 import { t } from "./i18n.js";
-import { readCode, roomInAddress } from "./links.js";
+import { readPlace, roomInAddress } from "./links.js";
 import { isFramed, site } from "./site.js";
 import { keepToken, savedToken } from "./storage.js";
 
@@ -135,13 +135,13 @@ export class Account {
     this.#renewal = null;
     clearTimeout(renewal?.timer);
     const user = this.token === null ? null : userOf(this.token);
-    const { user: before, state } = /** @type {{user: ?User, state: {room: ?string}}} */ (app.model);
-    const code = readCode(room);
+    const { user: before, state } = /** @type {{user: ?User, state: {room: ?string, table: ?string}}} */ (app.model);
+    const code = readPlace(room);
     const isSame = !isFirst && user?.id === before?.id;
     if (isSame && renewal) {
       this.#isRenewed = true;
       renewal.retry();
-    } else if (!isSame || (code && code !== state.room)) {
+    } else if (!isSame || (code && code !== state.room && code !== state.table)) {
       // The address names a user's own table, and is no invitation for the next user.
       const invitation = code ?? (before ? null : roomInAddress(location));
       if (!isFirst) app.home();

@@ -8,15 +8,17 @@ import { Company } from "./company.js";
 import { pictureOf } from "./faces/portraits.js";
 import { TabHistory } from "./history.js";
 import { errorText, t } from "./i18n.js";
-import { linkTo } from "./links.js";
+import { addressOf, isSeatAt, isTableLink, linkTo, optionsInText, placeFields } from "./links.js";
 import { Moves } from "./moves.js";
 import { Pacer } from "./pacer.js";
+import { Recorder } from "./recorder.js";
 import { Refusals } from "./refusals.js";
 import { SeatLink } from "./seatlink.js";
 import { base } from "./site.js";
 import { sound } from "./sound.js";
 import { ENDINGS, canPlay, changesBy, earlyCard, isInMatch, isTurnNear, panelIn, remembered } from "./state.js";
 import * as storage from "./storage.js";
+import { ownTables } from "./tablelist.js";
 import { reportVisit } from "./visit.js";
 
 const TOAST_LASTS = 3500;
@@ -43,6 +45,7 @@ export class App {
   company = new Company(this);
   account = new Account(this);
   seatLink = new SeatLink(this);
+  recorder = new Recorder(this);
 
   constructor({ render, announce, now = Date.now }) {
     this.#render = render;
@@ -52,7 +55,7 @@ export class App {
       screen: "lobby", state: initial, settings: storage.savedSettings(), status: { kind: "idle" },
       invitation: null, kept: null, busy: false, panel: null, toast: null, result: null, refusal: null, early: null,
       pending: null, unread: 0, shown: 0, quick: false, online: navigator.onLine || isLocal(),
-      name: storage.savedName(), subject: null, wantsSeat: false, user: null, quality: "good",
+      name: storage.savedName(), subject: null, wantsSeat: false, user: null, quality: "good", tables: [],
     };
     this.#pacer = new Pacer({
       show: (item) => this.#show(item), speed: () => this.model.settings.speed,
@@ -68,10 +71,10 @@ export class App {
   start({ user, code, joins }) {
     storage.selectUser(user);
     this.#client = { level: 2, extras: true, key: storage.personKey() };
-    this.model = { ...this.model, user, name: user?.name ?? storage.savedName(), refusal: null };
+    this.model = { ...this.model, user, name: user?.name ?? storage.savedName(), refusal: null, tables: ownTables() };
     const seat = storage.seatOfTab();
     const gone = storage.goneTable();
-    if (seat && (!code || code === seat.room)) return this.resume(seat);
+    if (seat && (!code || isSeatAt(seat, code))) return this.resume(seat);
     if (joins) return this.#joinInvited(code);
     if (gone?.room !== code) return this.set({ invitation: code, kept: storage.seatOfBrowser() });
     // An operator may have brought the table back since.
@@ -100,7 +103,7 @@ export class App {
   }
 
   /// Returns the name and the picture with which the player takes a seat.
-  person(name = this.model.name) { return { name, picture: pictureOf({ name, picture: this.model.settings.picture }) }; }
+  person(name = this.model.name) { return { name: name || t("player"), picture: pictureOf({ name, picture: this.model.settings.picture }) }; }
 
   /// Opens a panel, or closes it with null. `subject` is what the panel is about, such as a seat.
   open(panel, subject) {
@@ -121,18 +124,31 @@ export class App {
   // MARK: Getting a seat
 
   quick(name, search) { this.#enter({ type: "quick", ...this.person(name), ...search }, () => this.company.found(search)); }
-  watch(room, { wantsSeat = false } = {}) { this.#enter(this.company.watching(room), () => this.set({ wantsSeat })); }
-  join(room, name) { this.#enter({ type: "join", room, ...this.person(name) }); }
+  watch(place, { wantsSeat = false } = {}) { this.#enter(this.company.watching(place), () => this.set({ wantsSeat }), { place }); }
 
-  #joinInvited(room) {
-    this.join(room);
-    this.set({ invitation: room, kept: null });
+  /// Sits down at a table. A friends' table without a room opens with the options that the browser or else `link` has.
+  join(place, name, link = location.search) {
+    const first = { type: "join", ...placeFields(place), ...this.person(name) };
+    if (!isTableLink(place)) return this.#enter(first, null, { place });
+    const { bots, ...options } = this.model.tables.find((table) => table.link === place)?.options ?? optionsInText(link);
+    this.#enter(first, () => {
+      if (bots && this.#way.first.options) this.send({ type: "strength", bots });
+      this.recorder.listTable();
+    }, { place, options: { ...options, hosted: true, stand_in: true } });
   }
 
-  create(name, options, { bots = false } = {}) {
+  #joinInvited(place) {
+    this.join(place);
+    this.set({ invitation: place, kept: null });
+  }
+
+  /// Shows that the invitation's table has no room.
+  showGone() { this.#refusals.showGone(this.model.invitation); }
+
+  create(name, options, { bots = false, hosted = true } = {}) {
     this.#options = options;
-    const first = { type: "create", ...this.person(name), options: { ...options, hosted: true, stand_in: true } };
-    this.#enter(first, () => bots && this.company.start());
+    const first = { type: "create", ...this.person(name), options: { ...options, hosted, stand_in: true } };
+    this.#enter(first, () => (bots ? this.company.start() : this.recorder.listTable()));
   }
 
   /// Returns to a stored seat, or without a token to watching its table.
@@ -141,10 +157,9 @@ export class App {
     this.set({ state: stateOf(seat), busy: true, refusal: null, kept: null });
   }
 
-  #enter(first, joined) {
-    if (first.name && !this.model.user) this.setName(first.name);
+  #enter(first, joined, way) {
     this.onJoined = joined ?? null;
-    this.#connect({ first });
+    this.#connect({ ...way, first });
     this.set({ state: initial, busy: true, refusal: null, result: null, panel: null, quick: first.type === "quick" });
   }
 
@@ -230,7 +245,7 @@ export class App {
     const alone = this.another();
     const then = this.onJoined;
     this.onJoined = () => {
-      if (!alone) old?.send({ type: "say", text: t("rematch.said", { link: linkTo(this.model.state.room) }) });
+      if (!alone) old?.send({ type: "say", text: t("rematch.said", { link: linkTo(this.model.state) }) });
       old?.send({ type: "leave" }).then(() => old.close());
       then?.();
     };
@@ -271,6 +286,7 @@ export class App {
       this.announce(t(cause));
     }
     this.set({ status });
+    if (status.code !== undefined && cause === "awaiting.room") this.#refusals.checkSeat();
     if (kind === "taken") {
       storage.forgetTab();
       this.set({ screen: "taken", panel: null });
@@ -331,7 +347,7 @@ export class App {
       Object.assign(changes, { screen: "table", busy: false, invitation: null });
       // After a resume, a pending move stays pending. Its result follows.
       if (!frame.resumed) Object.assign(changes, { pending: null, early: null, result: state.phase === "over" ? "match" : null });
-      this.#history.setAddress(`${base}?room=${encodeURIComponent(state.room)}`);
+      changes.state = { ...state, muted: [...new Set([...state.muted, ...storage.savedMuted()])] };
     }
     if (frame.type === "queued" && !state.room) changes.screen = "queue";
     this.set(changes);
@@ -356,6 +372,8 @@ export class App {
   /// Stores the seat or the watched table, so that it survives a reload.
   keep() {
     const { state } = this.model;
-    if (state.room) storage.keepSeat({ token: this.token, room: state.room, seat: state.seat, kept: remembered(state) });
+    if (!state.room) return;
+    storage.keepSeat({ token: this.token, room: state.room, seat: state.seat, kept: remembered(state) });
+    if (this.model.screen === "table") this.#history.setAddress(addressOf(state));
   }
 }

@@ -1,10 +1,10 @@
-// Calls the player whose turn it is: by the tab's title, a vibration, a sound, and a notification if
+// Calls the player whose turn it is, or who has waited for people: by the tab's title, a vibration, a sound, and a notification if
 // the page is hidden. Each works only where the browser offers it.
 
 import { t } from "./i18n.js";
 import { isFramed } from "./site.js";
 import { sound } from "./sound.js";
-import { hasStandIn, isInMatch, isMyTurn } from "./state.js";
+import { awaitsPeople, hasStandIn, isInMatch, isMyTurn, personCount } from "./state.js";
 
 const VIBRATION = 80;
 // Screen readers announce the remaining time once, this many seconds before the deadline.
@@ -22,7 +22,7 @@ export async function setReminder(app, isWanted) {
   return isAllowed;
 }
 
-const words = (state) => t(hasStandIn(state) ? "stand.in" : state.turn.action === "trump" ? "call.trump" : "your.turn");
+const words = (state) => t(awaitsPeople(state) ? "people.came" : hasStandIn(state) ? "stand.in" : state.turn.action === "trump" ? "call.trump" : "your.turn");
 
 export class TurnCall {
   #model = null;
@@ -42,7 +42,8 @@ export class TurnCall {
   update(model) {
     this.#model = model;
     const { state } = model;
-    const isMine = isInMatch(model) && (isMyTurn(state) || hasStandIn(state));
+    const isAwaited = model.screen === "table" && state.seat === 0 && awaitsPeople(state) && personCount(state) > 1;
+    const isMine = isAwaited || (isInMatch(model) && (isMyTurn(state) || hasStandIn(state)));
     const title = isMine ? `● ${words(state)} – ${t("title")}` : t("title");
     if (document.title !== title) document.title = title;
     // An absent player is called once, and not for each turn of the bot.
@@ -60,7 +61,7 @@ export class TurnCall {
     // Browsers refuse to vibrate before the first tap.
     if (settings.vibration && navigator.userActivation?.hasBeenActive !== false) navigator.vibrate?.(VIBRATION);
     if (settings.sound) sound({ type: "call" });
-    if (document.hidden && isReminding(settings)) this.#notify(state);
+    if (document.hidden && isReminding({ remind: settings.remind || awaitsPeople(state) })) this.#notify(state);
   }
 
   // A turn's countdown can stop, and continue with another deadline.

@@ -1,8 +1,10 @@
 // What a player can do at a table besides playing cards: sit, arrange, start, return, mute, report.
 
+import { canRemind } from "./call.js";
 import { t } from "./i18n.js";
-import { share } from "./links.js";
+import { placeFields, share } from "./links.js";
 import { hasStandIn, isHosted, openSeats } from "./state.js";
+import { keepMuted, savedMuted } from "./storage.js";
 
 // How long a newcomer waits at a paused table before the next search, in milliseconds. By then the lobby no
 // longer offers that table.
@@ -22,9 +24,9 @@ export class Company {
 
   /// Shares the link to this table, or shows it if the browser cannot share.
   async share({ onlyCopy = false } = {}) {
-    const { room, seat, seats } = this.#state;
+    const { seat, seats } = this.#state;
     const name = seats[seat]?.name ?? this.#app.model.name;
-    const how = await share(room, t("title"), name && t("invite.text", { name, title: t("title") }), onlyCopy);
+    const how = await share(this.#state, t("title"), name && t("invite.text", { name, title: t("title") }), onlyCopy);
     if (how === "copied") this.#app.toast(t("copied"), "good");
     this.#app.open(how === "none" ? "link" : null);
   }
@@ -69,9 +71,9 @@ export class Company {
 
   /**
    * Returns the request to watch a table, with the player's name if there is one.
-   * @param {string} room
+   * @param {?string} place
    */
-  watching(room) { return { type: "watch", room, ...(this.#app.model.name && this.#app.person()) }; }
+  watching(place) { return { type: "watch", ...placeFields(place ?? ""), ...(this.#app.model.name && this.#app.person()) }; }
 
   /**
    * Gives a watcher a name. The table takes it only with a new connection.
@@ -99,6 +101,14 @@ export class Company {
     const search = { ...this.#state.seatRequest?.search, late };
     this.#app.home();
     this.#app.quick(this.#app.model.name, search);
+  }
+
+  /** Leaves a public table whose bots are about to come, for one at which they come only with another person. */
+  async waitForPeople() {
+    const app = this.#app;
+    const { target } = this.#state;
+    if (canRemind()) Notification.requestPermission();
+    await app.leave(() => app.create(app.model.name, { target, public: true }, { hosted: false }));
   }
 
   /** A paused table has no next deal, so a player whom the lobby has sent there searches again. */
@@ -151,10 +161,11 @@ export class Company {
     if (asks) this.sit(openSeats(state).find((seat) => seat === state.seatRequest?.seat));
   }
 
-  /// Hides or shows a person's messages, and a watcher's name, on this page only.
+  /// Hides or shows a person's messages, and a watcher's name, in this browser only.
   toggleMute(person) {
     const { muted } = this.#state;
     const people = muted.includes(person) ? muted.filter((other) => other !== person) : [...muted, person];
+    keepMuted([...savedMuted().filter((other) => other !== person), ...people.filter((one) => one === person)]);
     this.#app.set({ state: { ...this.#state, muted: people } });
     this.#app.keep();
   }

@@ -1,6 +1,6 @@
-// What the front page can find out without a seat: the open public tables, and the people at an invitation's table.
+// What the front page can find out without a seat: the open public tables, and the people at a friends' table.
 
-import { Connection } from "../sdk/hokm.js";
+import { placeFields } from "./links.js";
 import { base } from "./site.js";
 import { tryWithin } from "./timelimit.js";
 
@@ -14,7 +14,7 @@ import { tryWithin } from "./timelimit.js";
  * @property {{name: ?string, picture: number}[]} players a site's users have no name here
  */
 /** @typedef {{online: number, tables: ListedTable[]}} Directory */
-/** @typedef {Pick<import("../sdk/hokm.js").State, "seats" | "host">} InvitingTable */
+/** @typedef {{table: ?Pick<import("../sdk/hokm.js").State, "seats" | "host">}} Peek `table` is null if there is no room. */
 
 // In milliseconds. A server that is in trouble, or too old for the list, gets fewer requests.
 const DIRECTORY_EVERY = 4000, DIRECTORY_RETRY_AFTER = 30_000, DIRECTORY_WITHIN = 8000;
@@ -44,20 +44,48 @@ export function pollDirectory(element, show) {
 }
 
 /**
- * Watches a table for a moment, without a name. A name in the link would be simpler, but any sender could forge it.
- * @param {string} room
- * @param {?string} auth
- * @param {(table: InvitingTable) => void} show is not called after a failure
+ * Resolves to the socket's next event of that type, or to null if it closes or is slow.
+ * @param {WebSocket} socket
+ * @param {string} type
+ * @returns {Promise<any>}
  */
-export function peekAtTable(room, auth, show) {
-  const connection = new Connection({
-    url: `${location.origin}${base}v1/play`, first: { type: "watch", room }, client: { level: 2 }, auth,
-    onFrame: (frame) => {
-      connection.close();
-      if (frame.type === "joined") show(/** @type {InvitingTable} */ (frame.state));
-    },
-    onStatus: ({ kind }) => {
-      if (kind === "reconnecting") connection.close();
-    },
-  });
+const nextEvent = (socket, type) => new Promise((resolve) => {
+  socket.addEventListener(type, resolve, { once: true });
+  socket.addEventListener("close", () => resolve(null), { once: true });
+  setTimeout(resolve, DIRECTORY_WITHIN, null);
+});
+
+/**
+ * Watches each table for a moment, without a name. Names in a link would be simpler, but any sender could forge them.
+ * @param {string[]} places
+ * @param {?string} auth
+ * @param {(place: string, peek?: Peek) => void} show gets no `peek` after a failure
+ */
+export async function peekAtTables(places, auth, show) {
+  /** @type {?WebSocket} A refusal leaves it usable, so all tables without a room share one. */
+  let socket = null;
+  let id = 0;
+  for (const place of places) {
+    socket ??= new WebSocket(`${location.origin.replace("http", "ws")}${base}v1/play`, "hokm.v1");
+    if (socket.readyState === WebSocket.CONNECTING) await nextEvent(socket, "open");
+    let frame = null;
+    if (socket.readyState === WebSocket.OPEN) {
+      socket.send(JSON.stringify({ type: "watch", id: ++id, level: 2, ...placeFields(place), auth: auth ?? undefined }));
+      frame = JSON.parse((await nextEvent(socket, "message"))?.data ?? "null");
+    }
+    if (frame?.type !== "error") {
+      socket.close(1000);
+      socket = null;
+    }
+    show(place, frame?.type === "joined" || frame?.code === "no_such_room" ? { table: frame.state ?? null } : undefined);
+  }
+  socket?.close(1000);
 }
+
+/**
+ * Whether the player of a stored seat is still at the table.
+ * @param {Peek} peek
+ * @param {{seat: ?number, kept?: Pick<import("../sdk/hokm.js").State, "seats">}} stored
+ */
+export const showsPlayer = ({ table }, { seat, kept }) =>
+  Boolean(table?.seats.some((one) => one && !one.bot && one.name === kept?.seats[seat ?? -1]?.name));

@@ -41,6 +41,8 @@ export class TabHistory {
   }
 
   setAddress(address) {
+    // Browsers limit how often a page may change its history.
+    if (address === this.#address && address === location.pathname + location.search + location.hash) return;
     this.#address = address;
     this.#settle();
   }

@@ -44,6 +44,7 @@ function render(model) {
   tableNews.update(model);
   app.company.update(model);
   app.account.update(model);
+  app.recorder.update(model);
   screenLock.update(isInMatch(model));
 }
 

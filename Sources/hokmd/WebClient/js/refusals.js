@@ -1,18 +1,43 @@
 // Decides where the player goes when the server refuses a seat, or when the table is lost.
 
+import { peekAtTables, showsPlayer } from "./directory.js";
 import { errorText, t } from "./i18n.js";
-import { base } from "./site.js";
+import { addressOf, isTableLink, placeFields } from "./links.js";
+import { isInMatch } from "./state.js";
 import { forgetSeat, keepGone } from "./storage.js";
 
-/** @typedef {{first?: {type: string, room?: string}, isReturning?: boolean, onFound?: () => void}} Way A request for a seat. */
+/**
+ * @typedef {object} Way A request for a seat.
+ * @property {{type: string, room?: string, table?: string, options?: object}} [first]
+ * @property {string} [place] the code or the link that the request is for
+ * @property {object} [options] those with which a friends' table opens if it has no room
+ * @property {boolean} [isReturning]
+ * @property {() => void} [onFound]
+ */
 /**
  * @typedef {object} AppParts The private parts of the app that this module needs.
  * @property {import("./pacer.js").Pacer} pacer
  * @property {import("./history.js").TabHistory} history
  * @property {(way: Way) => void} connect
  * @property {() => void} disconnect
- * @property {(room: ?string) => void} joinInvited
+ * @property {(place: string) => void} joinInvited
  */
+
+/**
+ * Returns the request to send after the refusal of one by a table's link, or null.
+ * @param {string} code
+ * @param {Way} way
+ * @returns {?Way}
+ */
+function nextTry(code, way) {
+  const { first, place, options } = way;
+  if (!first || !isTableLink(place)) return null;
+  // The connection then repeats the request until the failover is over.
+  if (code === "unavailable") return { ...way, isReturning: true };
+  if (first.options) return null;
+  if (code === "not_supported" && first.table) return { ...way, first: { ...first, table: undefined } };
+  return code === "no_such_room" && options ? { ...way, first: { ...first, table: place, options } } : null;
+}
 
 export class Refusals {
   #app;
@@ -37,27 +62,53 @@ export class Refusals {
     this.#app.set({ screen, panel: null, busy: false, invitation: null });
   }
 
-  /** @param {string} room */
-  #gone(room) {
+  /**
+   * Handles the news that a table has no room. The link of a friends' table still works.
+   * @param {string} place
+   */
+  showGone(place) {
+    const app = this.#app;
+    const hadMatch = app.model.screen === "lost" || isInMatch(app.model);
+    if (isTableLink(place) && !hadMatch) return this.#invite(place);
     this.showLoss("gone");
     this.#parts.disconnect();
-    keepGone({ ...this.#app.model.state, room });
-    this.#parts.history.setAddress(`${base}?room=${room}`);
-    this.#app.set({ status: { kind: "idle" }, pending: null });
+    if (!isTableLink(place)) {
+      keepGone({ ...app.model.state, room: place });
+      this.#parts.history.setAddress(addressOf({ room: place }));
+    }
+    app.set({ status: { kind: "idle" }, pending: null });
+  }
+
+  /** @param {string} place */
+  #invite(place) {
+    const { state } = this.#app.model;
+    this.#app.home();
+    // A reload must find the table too.
+    if (state.table === place) this.#parts.history.setAddress(addressOf(state));
+    this.#app.set({ invitation: place });
   }
 
   /**
    * Finds out whether a table exists, by watching it for a moment. If so, the lobby invites to it.
-   * @param {string} room
+   * @param {string} place
    * @param {() => void} then
    */
-  askFor(room, then) {
+  askFor(place, then) {
     const onFound = () => {
-      this.#app.home();
-      this.#app.set({ invitation: room });
+      this.#invite(place);
       then();
     };
-    this.#parts.connect({ first: { type: "watch", room }, isReturning: true, onFound });
+    this.#parts.connect({ first: { type: "watch", ...placeFields(place) }, place, isReturning: true, onFound });
+  }
+
+  /** A cluster that has lost its keys takes the seat's token for one with newer keys, and puts it off for ever. */
+  checkSeat() {
+    const app = this.#app, { token, model: { state } } = app;
+    if (!token || !state.table) return;
+    peekAtTables([state.table], app.account.token, (_, peek) => {
+      const isWaiting = app.token === token && app.model.status.kind === "reconnecting";
+      if (peek && isWaiting && !showsPlayer(peek, { seat: state.seat, kept: state })) this.handle({ re: 0, code: "bad_token" }, {});
+    });
   }
 
   /**
@@ -67,17 +118,21 @@ export class Refusals {
    * @param {Way} way
    * @returns {void}
    */
-  handle(frame, { first, onFound }) {
-    const app = this.#app;
+  handle(frame, way) {
+    const app = this.#app, { first, place, onFound } = way;
     if (frame.re === undefined || frame.re === null || app.model.status.kind === "open") return app.toast(errorText(frame), "bad");
     if (app.seatLink.explain(frame)) return;
     // An ordered match may have no watchers.
     if (frame.code === "not_allowed" && onFound) return onFound();
-    if (frame.code === "room_full" && first?.type === "join") return app.watch(first.room, { wantsSeat: true });
+    if (frame.code === "room_full" && first?.type === "join") return app.watch(place, { wantsSeat: true });
+    const next = nextTry(frame.code, way);
+    if (next) return this.#parts.connect(next);
     this.#parts.pacer.finish();
     // The room is null for a code that the player has typed.
-    const room = app.model.state.room ?? app.model.invitation;
-    if (frame.code === "no_such_room" && room) return this.#gone(room);
+    const room = app.model.state.table ?? app.model.state.room ?? app.model.invitation ?? (isTableLink(place) ? place : null);
+    // An older balancer can't open the table.
+    const error = frame.code === "no_such_room" && first?.options ? { code: "not_supported" } : frame;
+    if (error.code === "no_such_room" && room) return this.showGone(room);
     if (frame.code === "bad_token" && room) {
       // The seat or the whole table is gone.
       forgetSeat(app.token);
@@ -88,6 +143,6 @@ export class Refusals {
       return app.keep();
     }
     app.home();
-    app.set(frame.code === "not_allowed" ? { refusal: t("error.not_invited") } : { invitation: room, refusal: errorText(frame) });
+    app.set(frame.code === "not_allowed" ? { refusal: t("error.not_invited") } : { invitation: room, refusal: errorText(error) });
   }
 }

@@ -6,7 +6,7 @@
  * @property {boolean} [requiresToken]
  * @property {string} [logo]
  * @property {string} [cardBack]
- * @property {string} [invitation] a link with `{room}` in place of the room code
+ * @property {string} [invitation] a link with `{room}` in place of the room code, or `{table}` in place of a table's link
  * @property {Record<string, string>} [en] replaced texts
  * @property {Record<string, string>} [fa]
  */

@@ -27,7 +27,7 @@ function newMatch(players) {
 
 export const initial = Object.freeze({
   notes: { bots: "normal", tally: [], conceding: [], conceded: false },
-  room: null, seat: null, spectator: false, version: 0, level: 1, host: null, options: {}, matchNumber: 1,
+  room: null, table: null, seat: null, spectator: false, version: 0, level: 1, host: null, options: {}, matchNumber: 1,
   phase: null, seats: [null, null, null, null], target: 7, ...newMatch(4),
   chat: [], said: [null, null, null, null], muted: [], paused: null, notice: null, queued: null,
   latecomers: { waiting: [], seated: [] }, ordered: null, ending: null,
@@ -36,7 +36,7 @@ export const initial = Object.freeze({
 });
 
 /** Returns what the page needs if the table is gone: its last score, and the terms for a new one. */
-export const summary = ({ phase, seats, score, target, options, ordered }) => ({ phase, seats, score, target, options, ordered });
+export const summary = ({ table, phase, seats, score, target, options, ordered }) => ({ table, phase, seats, score, target, options, ordered });
 
 /// Returns the parts of the state that the server may not send again after a reload.
 export const remembered = ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, ...rest }) =>
@@ -98,6 +98,8 @@ function joined(state, frame, now) {
   const seat = frame.seat ?? null;
   const level = frame.level ?? 1;
   const here = {
+    // A server of an older release may have taken the room over.
+    table: frame.table ?? (state.room === frame.room ? state.table : null),
     room: frame.room, seat, spectator: seat === null, queued: null, paused: null, level, ordered: frame.ordered ?? null,
     // A watcher's `sit` is answered on the same connection, whose list stays valid.
     spectators: state.spectator && seat !== null ? state.spectators : initial.spectators,
@@ -305,6 +307,9 @@ export const isBetweenMatches = ({ phase }) => phase === "waiting" || phase === 
 export const isHosted = (state) => Boolean(state.options.hosted);
 export const isHost = (state) => state.host !== null && state.host === state.seat;
 export const admitsLatecomers = (state) => isHosted(state) && !state.options.public;
+/** Whether a public table waits for people, and calls no bots by itself. */
+export const awaitsPeople = ({ phase, options }) => phase === "waiting" && options.public === true && options.bots_after === null;
+export const personCount = ({ seats }) => seats.filter((player) => player && !player.bot).length;
 export const isOtherPerson = (state, seat) => seat !== state.seat && state.seats[seat]?.bot === false;
 /** These identify a person at the table. An older server sends no numbers, so the seat and the name must do. */
 export const personAt = ({ people, seats }, seat) => people[seat] ?? `${seat} ${seats[seat]?.name}`;
@@ -348,7 +353,7 @@ const PERSON_PANELS = ["person", "remove"];
 /// Returns the model's open panel, or null if in the next `state` its person has left the seat or its
 /// match has been replaced.
 export function panelIn(state, { panel, subject, state: before }) {
-  if (panel === "replay") return state.phase === "over" && state.matchNumber === before.matchNumber ? panel : null;
+  if (panel === "replay" && !subject.file) return state.phase === "over" && state.matchNumber === before.matchNumber ? panel : null;
   if (panel === "concede") return isBetweenMatches(state) || state.spectator ? null : panel;
   const isSame = isOtherPerson(state, subject) && state.seats[subject].name === before.seats[subject]?.name;
   return PERSON_PANELS.includes(panel) && !isSame ? null : panel;

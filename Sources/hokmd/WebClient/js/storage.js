@@ -14,17 +14,19 @@ const NAME = "hokm.name";
 const KEY = "hokm.key";
 const VISIT = "hokm.visit";
 const TOKEN = "hokm.token";
+const TABLES = "hokm.tables", REPLAYS = "hokm.replays", MUTED = "hokm.muted";
+const MUTED_MOST = 500;
 const SEAT_LASTS = 12 * 3600 * 1000;
 const SPARE_TIME_STEP = 600 * 1000;
 
 let owner = "";
 
-/** Each signed-in user has seats and a key of their own. `user` is null for a guest. */
+/** Each signed-in user has seats, tables and a key of their own. `user` is null for a guest. */
 export function selectUser(user) { owner = user ? `:${user.id}` : ""; }
 
 // Servers below different paths of one origin share the storage, but no seats.
 const place = base === "/" ? "" : base;
-const itemOf = (key) => ([SEAT, GONE, KEY].includes(key) ? key + place + owner : key === TOKEN ? key + place : key);
+const itemOf = (key) => ([SEAT, GONE, KEY, TABLES, REPLAYS, MUTED].includes(key) ? key + place + owner : key === TOKEN ? key + place : key);
 
 const spareNameOf = (store, key) => `${store === tab ? "tab" : "browser"} ${itemOf(key)}`;
 
@@ -34,15 +36,16 @@ function read(store, key) {
   try { return spare ?? JSON.parse(store().getItem(itemOf(key))); } catch { return null; }
 }
 
-/** If the storage refuses `value`, the history gets `spare`, which must change rarely. */
+/** If the storage refuses `value`, the history gets `spare`, which must change rarely, and the result is false. */
 function write(store, key, value, spare = value) {
   const items = itemsInHistory();
-  let refused = null;
+  let isRefused = false;
   try {
     if (value === null) store().removeItem(itemOf(key));
     else store().setItem(itemOf(key), JSON.stringify(value));
-  } catch { refused = spare; }
-  keepInHistory({ ...items, [spareNameOf(store, key)]: refused ?? undefined });
+  } catch { isRefused = true; }
+  keepInHistory({ ...items, [spareNameOf(store, key)]: (isRefused ? spare : null) ?? undefined });
+  return !isRefused;
 }
 
 const tab = () => sessionStorage;
@@ -110,6 +113,16 @@ export function personKey() {
   for (const store of [tab, browser]) write(store, KEY, key);
   return key;
 }
+
+// These are too large for the history.
+export const savedTables = () => read(browser, TABLES);
+export const keepTables = (tables) => write(browser, TABLES, tables, null);
+export const savedReplays = () => read(browser, REPLAYS);
+export const keepReplays = (replays) => write(browser, REPLAYS, replays, null);
+
+/// The numbers of the muted people, the latest last.
+export const savedMuted = () => [read(browser, MUTED)].flat().filter(Number.isInteger);
+export const keepMuted = (people) => write(browser, MUTED, [...new Set(people)].slice(-MUTED_MOST), null);
 
 export const savedVisit = () => read(browser, VISIT);
 /** A visit has no spare, because each tab would count as a new visitor. */

@@ -37,9 +37,9 @@ export interface TableOptions {
 /** The message that asks for a place at a table. With `auth`, `name` may be omitted. */
 export type SeatRequest =
   | { type: "create"; name?: string; picture?: number; options?: TableOptions }
-  | { type: "join"; room: string; name?: string; picture?: number; seat?: number }
+  | { type: "join"; room: string; name?: string; picture?: number; seat?: number; table?: string; options?: TableOptions }
   | { type: "quick"; name?: string; picture?: number; late?: boolean; short?: boolean }
-  | { type: "watch"; room: string; name?: string; picture?: number };
+  | { type: "watch"; room: string; name?: string; picture?: number; table?: string };
 
 export interface Player {
   name: string;
@@ -65,6 +65,8 @@ export interface Hand { hand: number; hakem: number; winner: number; points: num
 /** The table as one seat sees it. A change makes a new object. */
 export interface State {
   readonly room: string | null;
+  /** The secret of a friends' table, by which `join` finds it or opens it again. */
+  readonly table: string | null;
   /** The site's ID of the match, if the site ordered it. */
   readonly ordered: string | null;
   /** The own seat, or null for a watcher. */
@@ -104,7 +106,7 @@ export interface State {
   readonly claimable: { hand: number; ply: number } | null;
   /** `count` includes the watchers without a name. With `chat`, those with a name may send `say` and `emote`. */
   readonly spectators: { count: number; named: readonly { ticket: number; name: string; picture: number; person?: number }[]; chat: boolean };
-  /** By seat, a number that identifies the player at this table under any name. It is empty if the server sent none. */
+  /** By seat, a number that identifies the player at any table and under any name. It is empty if the server sent none. */
   readonly people: readonly (number | null)[];
   /** When bots take the free seats, on the clock of `Date.now()`, or null. */
   readonly botsAt: number | null;

@@ -4,7 +4,7 @@ import { EMOTES, emoteText } from "../announce.js";
 import { h, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { leftToRight, playerName, t } from "../i18n.js";
-import { roomInText } from "../links.js";
+import { codeOf, roomInText } from "../links.js";
 import { watcherName } from "../news.js";
 import { AudienceList, isOwnWatcher } from "./audience.js";
 import { Bubble } from "./bubble.js";
@@ -128,8 +128,8 @@ export class Chat {
     return h("li", { class: `line ${mine ? "mine" : isWatcher ? "watching" : ""}` },
       h("span", { class: "line-name", dir: !isWatcher && "auto", text: isWatcher ? watcherName(name) : mine ? t("you") : playerName({ name, bot }) }),
       h("span", { class: `line-text ${emote ? "emote-text" : ""}`, dir: "auto", text: emote ? emoteText(emote) : text }),
-      room && room !== state.room && !mine && (state.spectator || state.phase === "over")
-        ? h("button", { class: "button small", type: "button", text: t("chat.join", { code: leftToRight(room) }), onclick: () => this.app.company.move(room) })
+      room && codeOf(room) !== state.room && !mine && (state.spectator || state.phase === "over")
+        ? h("button", { class: "button small", type: "button", text: t("chat.join", { code: leftToRight(codeOf(room)) }), onclick: () => this.app.company.move(room) })
         : null);
   }
 

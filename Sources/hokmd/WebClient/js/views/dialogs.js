@@ -14,8 +14,10 @@ import { personView } from "./person.js";
 import { practiceView } from "./practice.js";
 import { nameView, pictureView } from "./profile.js";
 import { replayKey, replayView } from "./replay.js";
+import { movingView } from "./saved.js";
 import { settingsView } from "./settings.js";
 import { sheetView } from "./sheet.js";
+import { standingsView } from "./standings.js";
 import { lastTrick } from "./trick.js";
 
 // The keys of the titles that differ from their panel's name.
@@ -104,7 +106,9 @@ export class Dialogs {
       case "person": return personView(app, state, subject);
       case "replay": return replayView(app, state, subject);
       case "device": return deviceView(app);
-      case "link": return linkView(state.room);
+      case "standings": return standingsView(app, subject);
+      case "moving": return movingView(app);
+      case "link": return linkView(state);
       case "leave": return this.#confirm(name, t(state.ordered ? "leave.ordered" : "leave.sure"), "stay", () => app.leave());
       case "remove": return this.#confirm(name, t("remove.sure", { name: isolate(state.seats[subject].name) }), "cancel", () => {
         this.#shut();
@@ -122,6 +126,7 @@ export class Dialogs {
       !state.ordered && item("share", "share", () => app.company.share()),
       !state.spectator && opening("device"),
       state.phase !== "waiting" && [opening("sheet"), opening("last")],
+      app.model.tables.some(({ link }) => link === state.table) && item("standings", "crown", () => app.open("standings", state.table)),
       opening("rules", "help"), opening("settings"),
       state.level >= 2 && isInMatch(app.model) && opening("concede", "flag"),
       item("leave", "leave", () => (isInMatch(app.model) ? app.open("leave") : app.leave())));

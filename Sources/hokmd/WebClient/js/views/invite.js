@@ -18,18 +18,18 @@ export function qrCode(text) {
   return s("svg", { class: "qr", viewBox: `0 0 ${size} ${size}`, "shape-rendering": "crispEdges", "aria-hidden": "true" }, s("path", { d }));
 }
 
-export const inviteView = (app, room) => [
-  h("div", { class: "scan" }, h("h2", { text: t("invite.title") }), qrCode(linkTo(room)), h("p", { class: "desk-note", text: t("invite.scan") })),
+export const inviteView = (app, state) => [
+  h("div", { class: "scan" }, h("h2", { text: t("invite.title") }), qrCode(linkTo(state)), h("p", { class: "desk-note", text: t("invite.scan") })),
   h("div", { class: "invite" },
     h("div", { class: "room-code" },
-      h("p", {}, h("small", { text: t("invite.code") }), h("b", { dir: "ltr", text: room })),
+      h("p", {}, h("small", { text: t("invite.code") }), h("b", { dir: "ltr", text: state.room })),
       button("copy", () => app.company.share({ onlyCopy: true }), { look: "round", symbol: "copy", text: null, "aria-label": t("copy"), title: t("copy") })),
     button("share", () => app.company.share(), { look: "button teal", symbol: "share", text: t("invite") })),
 ];
 
 /// Returns the link as text, for browsers that can neither share nor copy it.
-export function linkView(room) {
+export function linkView(state) {
   const select = ({ target }) => target.select();
   return h("div", { class: "link" }, h("label", { for: "link", text: t("share.about") }),
-    h("input", { id: "link", dir: "ltr", readonly: true, value: linkTo(room), data: { first: "" }, onfocus: select, onclick: select }));
+    h("input", { id: "link", dir: "ltr", readonly: true, value: linkTo(state), data: { first: "" }, onfocus: select, onclick: select }));
 }

@@ -1,18 +1,19 @@
 // The lobby: the player's name, and the ways to a table.
 
-import { peekAtTable } from "../directory.js";
+import { peekAtTables, showsPlayer } from "../directory.js";
 import { h, keyed, setText } from "../dom.js";
 import { picture } from "../faces/deck.js";
 import { icon } from "../faces/icons.js";
 import { medallion } from "../faces/medallion.js";
 import { PICTURES, portrait } from "../faces/portraits.js";
 import { isolate, leftToRight, t } from "../i18n.js";
-import { roomInInput } from "../links.js";
+import { codeOf, isSeatAt, isTableLink, roomInInput } from "../links.js";
 import { isFramed, site } from "../site.js";
 import { tool } from "./controls.js";
+import { OwnTables, nameList, presentAt, tableName } from "./owntables.js";
 import { practiceWay, startPractice } from "./practice.js";
 import { nameField, nameLabel } from "./profile.js";
-import { openReplayControl } from "./saved.js";
+import { fileControls } from "./saved.js";
 import { OpenTables } from "./tables.js";
 
 // Whether a request for a seat is under way. While the server does not answer, the player may
@@ -26,9 +27,9 @@ const hero = () => (site.logo ? h("img", { class: "logo", src: site.logo, alt: "
 const wordmark = () => (site.en?.title ? h("h1", { class: "wordmark branded", dir: "auto", text: t("title") })
   : h("h1", { class: "wordmark" }, ["en", "fa"].map((lang) => h("span", { lang, text: t("title", {}, lang) }))));
 
-const way = (name, look, symbol, onclick, values) =>
+const way = (name, look, symbol, onclick) =>
   h("button", { class: `way ${look}`, type: "button", onclick, data: { way: name } }, symbol && icon(symbol),
-    h("span", {}, t(name, values), /large|explained/.test(look) && h("small", { text: t(`${name}.about`, values) })));
+    h("span", {}, t(name), /large|explained/.test(look) && h("small", { text: t(`${name}.about`) })));
 
 export class Lobby {
   constructor(app) {
@@ -41,7 +42,8 @@ export class Lobby {
     });
     this.body = h("div", { class: "lobby-body" });
     this.problem = h("p", { class: "problem", role: "alert" });
-    this.tables = new OpenTables(() => this.#leaveInvitation("tables"), (room) => this.#with((name) => app.join(room, name))());
+    this.tables = new OpenTables(() => this.#leaveInvitation("tables"), (room) => this.#sit(room));
+    this.own = new OwnTables(app, (link) => this.#sit(link));
     this.mayPlay = !site.requiresToken || Boolean(app.model.user);
     this.element = h("main", { class: "lobby" },
       h("header", { class: "brand" },
@@ -52,7 +54,7 @@ export class Lobby {
           }, icon("globe"), this.#other() === "fa" ? "فارسی" : "English")),
         medallion(), hero(), wordmark(),
         h("p", { class: "tagline", text: t("tagline") }), this.mayPlay && this.tables.count),
-      h("div", { class: "lobby-main" }, this.#main(app.model), openReplayControl(app)));
+      h("div", { class: "lobby-main" }, this.#main(app.model), fileControls(app)));
   }
 
   #main({ user }) {
@@ -63,7 +65,7 @@ export class Lobby {
     }
     return [h("h2", { class: "welcome", text: t("welcome") }),
       h("div", { class: "you" }, this.portrait, user ? h("p", { class: "signed" }, h("bdi", { text: user.name })) : nameLabel(this.name)),
-      this.problem, this.body];
+      this.problem, this.own.element, this.body];
   }
 
   #picture() { return this.app.person(this.name.value.trim()).picture; }
@@ -80,6 +82,11 @@ export class Lobby {
     this.element.classList.toggle("busy", isOnTheWay(model));
     if (model.refusal !== this.refusal) setText(this.problem, model.refusal ?? "");
     this.refusal = model.refusal;
+    // An imported file may have brought another name.
+    if (model.name !== this.savedName) this.name.value = this.savedName = model.name;
+    const tables = this.mode === "ways" && !model.invitation ? model.tables : [];
+    this.element.classList.toggle("with-tables", tables.length > 0);
+    this.own.update(tables);
     const key = [this.mode, model.invitation, model.kept?.room ?? null];
     keyed(this.body, key, () => this.mayPlay && this.#body(model));
   }
@@ -96,27 +103,28 @@ export class Lobby {
     this.#show(mode);
   }
 
-  // A watcher needs no name. With an empty field, the table only counts the watcher.
-  #watch(room) {
-    const name = this.name.value.trim();
-    if (!this.app.model.user && name !== this.app.model.name) this.app.setName(name);
-    this.app.watch(room);
-  }
-
-  // Returns the name. If there is none, focuses the field and returns null.
-  #named() {
-    const name = this.name.value.trim();
-    if (name) return name;
-    setText(this.problem, t("name.hint"));
-    this.name.focus();
-    return null;
-  }
-
-  #with(go) {
+  // Returns a handler that stores the typed name and goes on. Watching and practising need no name.
+  #with(go, { needsName = true } = {}) {
     return () => {
-      const name = this.#named();
-      if (name && !isOnTheWay(this.app.model)) go(name);
+      const { app } = this;
+      const name = this.name.value.trim();
+      if (needsName && !name) {
+        setText(this.problem, t("name.hint"));
+        return this.name.focus();
+      }
+      if (isOnTheWay(app.model)) return;
+      if (!app.model.user && name !== app.model.name) app.setName(name);
+      go(name);
     };
+  }
+
+  #watch(place) { this.#with(() => this.app.watch(place), { needsName: false })(); }
+
+  // A player who already has a seat at this table resumes it. Joining again would take a second seat.
+  #sit(place, link) {
+    const { kept } = this.app.model;
+    if (isSeatAt(kept, place)) this.app.resume(kept);
+    else this.#with((name) => this.app.join(place, name, link))();
   }
 
   #body(model) {
@@ -125,19 +133,31 @@ export class Lobby {
     return this.mode === "join" ? this.#join() : this.#ways(model);
   }
 
+  // The button promises the seat only after a look at the table, and goes away if there is no room.
   #back(kept) {
-    return way("return", "large gold", "door", () => this.app.resume(kept), { code: leftToRight(kept.room) });
+    const { app } = this;
+    const code = leftToRight(kept.room);
+    const back = way("return", "large gold", "door", () => app.resume(kept));
+    const about = back.querySelector("small");
+    setText(about, t("own.code", { code }));
+    peekAtTables([kept.kept?.table ?? kept.room], app.account.token, (_, peek) => {
+      if (peek && showsPlayer(peek, kept)) setText(about, t("return.about", { code }));
+      // At a friends' table, a player who has lost the seat sits down anew.
+      else if (peek && (!peek.table || kept.kept?.table) && app.model.kept === kept) app.set({ kept: null });
+    });
+    return back;
   }
 
   #ways({ kept }) {
     const { app } = this;
     const [quick, short] = [false, true].map((isShort) => this.#with((name) => app.quick(name, { late: true, short: isShort })));
+    const nameless = (go) => this.#with(go, { needsName: false });
     return h("div", { class: "ways" },
       kept ? this.#back(kept)
         : h("div", { class: "quick-ways" }, way("quick", "large gold", "bolt", quick), way("quick.short", "outlined explained", null, short)),
       way("friends", "large teal", "people", this.#with((name) => app.create(name, {}))),
       way("join", "outlined", "door", () => this.#show("join")),
-      practiceWay(way("bots", "outlined", "robot", this.#with((name) => startPractice(app, name))), this.#with((name) => app.open("practice", name))),
+      practiceWay(way("bots", "outlined", "robot", nameless((name) => startPractice(app, name))), nameless((name) => app.open("practice", name))),
       kept && h("div", { class: "row" }, way("quick", "plain", null, quick), way("quick.short", "plain", null, short)));
   }
 
@@ -147,19 +167,25 @@ export class Lobby {
   }
 
   #join() {
+    // The field shows only the code of a pasted link.
+    let pasted = "";
+    const text = () => (codeOf(roomInInput(pasted) ?? "") === code.value ? pasted : code.value);
     const code = h("input", {
       id: "code", class: "code", dir: "ltr", autocomplete: "off", autocapitalize: "characters",
       spellcheck: "false", placeholder: "K7M2QX", enterkeyhint: "go",
       oninput: ({ inputType }) => {
-        if (inputType === "insertFromPaste") code.value = roomInInput(code.value) ?? code.value;
+        const place = inputType === "insertFromPaste" && roomInInput(code.value);
+        if (!place) return;
+        pasted = code.value;
+        code.value = codeOf(place);
       },
     });
     const read = (go) => () => {
-      const room = roomInInput(code.value);
+      const room = roomInInput(text());
       setText(this.problem, room ? "" : t("code.bad"));
       if (room) go(room); else code.focus();
     };
-    const sit = read((room) => this.#with((name) => this.app.join(room, name))());
+    const sit = read((room) => this.#sit(room, text()));
     return h("form", { class: "sheet-card", "aria-label": t("join"), onsubmit: (event) => { event.preventDefault(); sit(); } },
       h("h2", { text: t("join") }),
       h("label", { class: "code-label", for: "code", text: t("code") }), code,
@@ -168,26 +194,28 @@ export class Lobby {
         h("button", { class: "button", type: "button", text: t("watch"), data: { action: "watch" }, onclick: read((room) => this.#watch(room)) })));
   }
 
-  #inviter(room) {
-    const code = leftToRight(room);
-    const title = h("h2", { text: t("invited", { code }) });
+  #inviter(place) {
+    const { app } = this;
+    const code = leftToRight(codeOf(place));
+    const own = app.model.tables.find(({ link }) => link === place);
+    const title = h("h2", { text: own ? tableName(own) : t("invited", { code }) });
     const people = h("p", { class: "faint" });
-    if (!isOnTheWay(this.app.model)) peekAtTable(room, this.app.account.token, ({ seats, host }) => {
-      const names = seats.filter((player) => player && !player.bot).map(({ name }) => isolate(name));
-      if (seats[host]) setText(title, t("invited.by", { name: isolate(seats[host].name) }));
-      if (names.length > 0) setText(people, t("invited.people", { code, people: names.join(t("comma")) }));
+    if (!isOnTheWay(app.model)) peekAtTables([place], app.account.token, (_, peek) => {
+      if (!peek || !title.isConnected || app.model.busy) return;
+      if (!peek.table && !isTableLink(place)) return app.showGone();
+      const names = presentAt(peek), host = peek.table?.seats[peek.table.host];
+      if (host && !own) setText(title, t("invited.by", { name: isolate(host.name) }));
+      setText(people, names.length > 0 ? t("invited.people", { code, people: nameList(names) }) : t("invited.first"));
     });
     return h("div", { class: "inviter", "aria-live": "polite" }, title, people);
   }
 
-  // A player who already has a seat at this table resumes it. Joining again would take a second
-  // seat.
-  #invited({ invitation: room, kept }) {
-    if (kept?.room === room) return h("section", { class: "sheet-card invited" }, this.#back(kept), this.#actions());
+  #invited({ invitation: place, kept }) {
+    if (isSeatAt(kept, place)) return h("section", { class: "sheet-card invited" }, this.#back(kept), this.#actions());
     return h("section", { class: "sheet-card invited" },
-      this.#inviter(room),
+      this.#inviter(place),
       this.#actions(
-        h("button", { class: "button primary", type: "button", text: t("sit"), data: { action: "sit" }, onclick: this.#with((name) => this.app.join(room, name)) }),
-        h("button", { class: "button", type: "button", text: t("watch"), data: { action: "watch" }, onclick: () => this.#watch(room) })));
+        h("button", { class: "button primary", type: "button", text: t("sit"), data: { action: "sit" }, onclick: () => this.#sit(place) }),
+        h("button", { class: "button", type: "button", text: t("watch"), data: { action: "watch" }, onclick: () => this.#watch(place) })));
   }
 }

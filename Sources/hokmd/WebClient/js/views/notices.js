@@ -52,15 +52,17 @@ function lastScore(state) {
 /** @param {"lost" | "gone"} screen A lost table may still return, and the page keeps trying. */
 export function lostView(app, screen) {
   const { state, name } = app.model;
-  const title = h("h1", { tabindex: -1, text: t(`${screen}.title`) });
+  const lasts = screen === "gone" && state.table;
+  const words = lasts ? "reopen" : screen;
+  const title = h("h1", { tabindex: -1, text: t(`${words}.title`) });
   // A guest without a name needs the lobby's field first.
-  const another = () => (name ? app.another() : app.home());
+  const another = () => (!name ? app.home() : lasts ? app.join(state.table) : app.another());
   const element = h("main", { class: "quiet" },
     lastScore(state) ?? h("div", { class: "quiet-card", "aria-hidden": "true" }, picture(null)),
     title,
-    h("p", { class: "quiet-text", text: t(`${screen}.about`) }),
+    h("p", { class: "quiet-text", text: t(`${words}.about`) }),
     h("div", { class: "row" },
-      !state.ordered && h("button", { class: "button primary", type: "button", text: t("lost.again"), onclick: another }),
+      !state.ordered && h("button", { class: "button primary", type: "button", text: t(lasts ? "sit" : "lost.again"), onclick: another }),
       exitButton(app)));
   return { element, title, update: () => {} };
 }

@@ -4,7 +4,7 @@
 import { h, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { leftToRight, t } from "../i18n.js";
-import { roomInText } from "../links.js";
+import { codeOf, roomInText } from "../links.js";
 import { hasPartners, isHost, isOtherPerson, seatsOf, sideOf, teamsOf } from "../state.js";
 import { tallyText } from "../tally.js";
 import { button } from "./controls.js";
@@ -15,7 +15,7 @@ import { WatcherBar } from "./watcher.js";
 // Returns the table that another player has opened for the next match, or null.
 function nextTable({ chat, room, level }) {
   const told = chat.filter((line) => level < 2 && !line.own && line.text).map(({ text }) => roomInText(text));
-  return told.findLast((code) => code && code !== room) ?? null;
+  return told.findLast((code) => code && codeOf(code) !== room) ?? null;
 }
 
 function noteOf({ seats, ready, seat: own }, seat) {
@@ -55,12 +55,12 @@ export class Rematch {
     this.#countDown(model.status.kind === "open" ? state : { ...state, startsAt: null });
     keyed(this.players, [state.seats, state.ready, state.seat], () =>
       teamsOf(state).flatMap((team) => seatsOf(state, team)).map((seat) => readiness(app, state, seat)));
-    setText(this.tally, tallyText(state));
+    setText(this.tally, tallyText(model));
     const next = nextTable(state);
     const isReady = state.ready.includes(state.seat);
     this.again.toggleAttribute("hidden", state.spectator && !next);
     setAttribute(this.again, "aria-pressed", state.level >= 2 && String(isReady));
-    setText(this.again, next ? t("chat.join", { code: leftToRight(next) }) : t(isReady ? "rematch.ready" : "rematch"));
+    setText(this.again, next ? t("chat.join", { code: leftToRight(codeOf(next)) }) : t(isReady ? "rematch.ready" : "rematch"));
     keyed(this.actions, [isHost(state), state.level, state.hands.length], () => [
       isHost(state) && button("partners", () => app.company.reopen(), { symbol: "swap", text: t(hasPartners(state) ? "partners" : "seats") }),
       state.level >= 2 && state.hands.length > 0 && button("replay", () => openReplay(app, app.model.state.hands[0]?.hand ?? 1), { symbol: "eye" }),

@@ -3,7 +3,8 @@
 import { nameOf } from "../announce.js";
 import { h, keyed, setText } from "../dom.js";
 import { counted, t } from "../i18n.js";
-import { hasPartners, isHost, isHosted } from "../state.js";
+import { linkTo } from "../links.js";
+import { awaitsPeople, hasPartners, isHost, isHosted, personCount } from "../state.js";
 import { tallyText } from "../tally.js";
 import { Board } from "./board.js";
 import { button, tool } from "./controls.js";
@@ -15,6 +16,7 @@ import { WatcherBar } from "./watcher.js";
 function noteOf({ state, quick }, free) {
   if (state.ordered) return "";
   if (free === 0) return t("start.full");
+  if (awaitsPeople(state)) return t("people.about");
   if (quick) return t("queue.about");
   return state.options.stand_in ? counted("start.about", free) : t("start.bots");
 }
@@ -22,7 +24,7 @@ function noteOf({ state, quick }, free) {
 export class WaitingRoom {
   constructor(app, chat) {
     this.app = app;
-    const { room, ordered } = app.model.state;
+    const { ordered } = app.model.state;
     const board = new Board(app);
     const watcher = new WatcherBar(app);
     this.parts = [board, watcher, chat];
@@ -30,12 +32,13 @@ export class WaitingRoom {
     this.count = h("p");
     this.tally = h("p", { class: "match-tally" });
     this.terms = h("div", { class: "terms-line" });
+    this.invitation = h("div", { class: "desk-part" });
     this.start = h("div", { class: "desk-part" });
     this.note = h("p", { class: "desk-note start-note" });
     this.element = h("div", { class: "stage waiting" },
       h("header", { class: "stage-head" }, tool(app, "menu"), h("div", {}, this.title, this.count), chat.tool, chat.preview.element),
       h("main", { class: "desk-part" }, board.element,
-        h("div", { class: "desk" }, ordered ? h("p", { class: "desk-status", text: t("ordered.about") }) : inviteView(app, room),
+        h("div", { class: "desk" }, ordered ? h("p", { class: "desk-status", text: t("ordered.about") }) : this.invitation,
           h("div", { class: "terms" }, this.tally, this.terms, remindSwitch(app)), watcher.element, this.start, this.note)),
       chat.element);
   }
@@ -45,22 +48,25 @@ export class WaitingRoom {
     const { state } = model;
     for (const part of this.parts) part.update(model);
     const name = state.host === null ? null : nameOf(state, state.host);
-    const persons = state.seats.filter((player) => player && !player.bot).length;
+    const persons = personCount(state);
     const free = state.seats.length - persons;
     const missing = state.seats.filter((player) => !player?.online).length;
     setText(this.title, t(state.ordered ? "ordered.title" : isHost(state) ? "waiting.own" : name ? "waiting.of" : "waiting.title", { name }));
     setText(this.count, state.ordered ? (missing ? counted("ordered.missing", missing) : "")
       : counted("players", persons) + (free ? t("comma") + counted("seats.free", free) : ""));
     setText(this.note, noteOf(model, free));
-    setText(this.tally, tallyText(state));
+    setText(this.tally, tallyText(model));
+    keyed(this.invitation, linkTo(state), () => inviteView(app, state));
     const summary = optionsSummary(state);
     const panel = isHost(state) ? "options" : "rules";
     keyed(this.terms, [summary, panel], () =>
       [h("p", { text: summary }), button(panel, () => app.open(panel), { look: "way plain", text: t(`terms.${panel}`) })]);
     const mayStart = !state.ordered && (isHosted(state) ? isHost(state) : !state.spectator);
     const mayDraw = isHosted(state) && hasPartners(state) && persons > 1;
-    keyed(this.start, [mayStart || name, mayDraw], () => (mayStart
+    const mayWait = state.options.public && !awaitsPeople(state) && persons === 1;
+    keyed(this.start, [mayStart || name, mayDraw, mayWait], () => (mayStart
       ? h("div", { class: "start-ways" }, button("start", () => app.company.start(), { look: "button gold" }),
+        mayWait && button("people.wait", () => app.company.waitForPeople()),
         mayDraw && button("aces", () => askTable(app, { type: "draw_partners" }), { title: t("aces.about") }))
       : name && h("p", { class: "desk-status", text: t("start.by", { name }) })));
   }

@@ -42,7 +42,7 @@ export class TurnCall {
   update(model) {
     this.#model = model;
     const { state } = model;
-    const isAwaited = model.screen === "table" && state.seat === 0 && awaitsPeople(state) && personCount(state) > 1;
+    const isAwaited = model.screen === "table" && state.seat !== null && !model.quick && awaitsPeople(state) && personCount(state) > 1;
     const isMine = isAwaited || (isInMatch(model) && (isMyTurn(state) || hasStandIn(state)));
     const title = isMine ? `● ${words(state)} – ${t("title")}` : t("title");
     if (document.title !== title) document.title = title;

@@ -35,6 +35,10 @@ def browsers(url: str, count: int) -> Iterator[list[Relay]]:
         yield [stack.enter_context(relay_to(url)) for _ in range(count)]
 
 
+def friends_at(origins: list[Relay], driver: Chrome, draw: Random) -> list[Friend]:
+    return [Friend(origin, driver, draw, *PEOPLE[number], PHONE) for number, origin in enumerate(origins)]
+
+
 def visit(page: Page, path: str) -> Page:
     """Opens an address as a new tab of the same browser would."""
     page.to_front().driver.get(page.url + BLANK)
@@ -84,7 +88,7 @@ def expect_together(pages: list[Friend]) -> None:
 def next_evening(server: Server, driver: Chrome, draw: Random) -> None:
     """Four friends play, the cluster loses all its state, and their link seats them again with their standings."""
     with cluster_of(server.binary, servers=2) as cluster, browsers(cluster.url, 4) as origins:
-        friends = [Friend(origin, driver, draw, *person, PHONE) for origin, person in zip(origins, PEOPLE)]
+        friends = friends_at(origins, driver, draw)
         host = friends[0].to_front()
         room = open_table(host, target=1, turn_seconds=60)
         link = "/" + host.until("location.search.includes('turn_seconds') && location.search")
@@ -132,7 +136,7 @@ def next_evening(server: Server, driver: Chrome, draw: Random) -> None:
 def during_failover(server: Server, driver: Chrome, draw: Random) -> None:
     """Two friends open their table while its server dies, with the options of the link."""
     with cluster_of(server.binary) as cluster, browsers(cluster.url, 3) as origins:
-        host, *friends = (Friend(one, driver, draw, *person, PHONE) for one, person in zip(origins, PEOPLE))
+        host, *friends = friends_at(origins, driver, draw)
         room = open_table(host.to_front(), target=3, players=3, bots="strong")
         link = "/" + host.until("location.search.includes('bots') && location.search")
         owner = cluster.balancer.get(f"/v1/rooms/{room}")["owner"]
@@ -154,7 +158,7 @@ def during_failover(server: Server, driver: Chrome, draw: Random) -> None:
 def taken_code(server: Server, driver: Chrome, draw: Random) -> None:
     """While a stranger's room has a table's code, the friends meet beside it, and stay together after its end."""
     with browsers(server.url, 3) as origins:
-        stranger, *friends = (Friend(one, driver, draw, *person) for one, person in zip(origins, PEOPLE))
+        stranger, *friends = friends_at(origins, driver, draw)
         room = open_table(stranger.to_front())
         link = f"/?room={room}&table={room}0123456789AB"
         wait_for_text(visit(friends[0], link), ".inviter", wording(friends[0], "invited.first"))
@@ -196,7 +200,8 @@ def open_file(page: Page, file: Path) -> str:
 def moved_tables(server: Server, driver: Chrome, draw: Random) -> None:
     """One file moves name, tables, history and mutes. A bad file changes nothing."""
     with tempfile.TemporaryDirectory() as folder, browsers(server.url, 2) as origins:
-        old, new = (Page(driver, origin.url, PHONE, language, name="") for origin, language in zip(origins, ("en", "fa")))
+        old = Page(driver, origins[0].url, PHONE, "en", name="")
+        new = Page(driver, origins[1].url, PHONE, "fa", name="")
         golden = json.loads(GOLDEN.read_text())
         file = Path(folder, "edited.json")
         for changes, words in (({"version": 2}, "file.newer"), ({"tables": [{"link": "x"}]}, "file.damaged")):
@@ -270,6 +275,7 @@ def waiting_for_people(server: Server, driver: Chrome, draw: Random) -> None:
             look(lone, "lone-player")
             lone.press("[data-action='people.wait']")
             room = lone.until("m.screen === 'table' && s.options.bots_after === null && s.botsAt === null && s.room")
+            expect(wording(lone, "people.about") in lone.text(".desk"), "the page does not say what happens next")
             look(lone, "waiting-for-people")
             lone.run("device.hide(true)")
             stranger = Page(driver, node.url, name="Omid")

@@ -1,4 +1,3 @@
-/* global test, equal */
 const { changeTable, mergedMatches, ownReplays, ownTables, standingsOf } = await import("/js/tablelist.js");
 
 const linkOf = (n) => `K7M2QX${String(n).padStart(12, "0")}`;

@@ -5,7 +5,6 @@ import { icon } from "../faces/icons.js";
 import { current, digits, playerName, t } from "../i18n.js";
 import { readMatch } from "../replayfile.js";
 import { MATCHES_MOST, TABLES_MOST, changeTable, forgetTable, ownReplays, standingsOf } from "../tablelist.js";
-import { button } from "./controls.js";
 import { nameList, tableName } from "./owntables.js";
 import { nameField } from "./profile.js";
 
@@ -53,7 +52,6 @@ function pastMatches(app, { matches }) {
 }
 
 /**
- * The first press asks, and the second one forgets.
  * @param {App} app
  * @param {string} link
  */
@@ -64,7 +62,7 @@ function forgetControl(app, link) {
     app.recorder.reload();
   };
   return h("details", { class: "forget" }, h("summary", { text: t("own.forget") }), h("p", { text: t("own.forget.sure") }),
-    button("own.forget.now", forget, { look: "button danger" }));
+    h("button", { class: "button danger", type: "button", text: t("own.forget.now"), onclick: forget }));
 }
 
 /**

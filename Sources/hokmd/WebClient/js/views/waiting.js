@@ -16,7 +16,6 @@ import { WatcherBar } from "./watcher.js";
 function noteOf({ state, quick }, free) {
   if (state.ordered) return "";
   if (free === 0) return t("start.full");
-  if (awaitsPeople(state)) return t("people.about");
   if (quick) return t("queue.about");
   return state.options.stand_in ? counted("start.about", free) : t("start.bots");
 }
@@ -33,13 +32,14 @@ export class WaitingRoom {
     this.tally = h("p", { class: "match-tally" });
     this.terms = h("div", { class: "terms-line" });
     this.invitation = h("div", { class: "desk-part" });
+    this.awaiting = h("p", { class: "desk-status", text: t("people.about") });
     this.start = h("div", { class: "desk-part" });
     this.note = h("p", { class: "desk-note start-note" });
     this.element = h("div", { class: "stage waiting" },
       h("header", { class: "stage-head" }, tool(app, "menu"), h("div", {}, this.title, this.count), chat.tool, chat.preview.element),
       h("main", { class: "desk-part" }, board.element,
         h("div", { class: "desk" }, ordered ? h("p", { class: "desk-status", text: t("ordered.about") }) : this.invitation,
-          h("div", { class: "terms" }, this.tally, this.terms, remindSwitch(app)), watcher.element, this.start, this.note)),
+          h("div", { class: "terms" }, this.tally, this.terms, remindSwitch(app)), watcher.element, this.awaiting, this.start, this.note)),
       chat.element);
   }
 
@@ -55,6 +55,7 @@ export class WaitingRoom {
     setText(this.count, state.ordered ? (missing ? counted("ordered.missing", missing) : "")
       : counted("players", persons) + (free ? t("comma") + counted("seats.free", free) : ""));
     setText(this.note, noteOf(model, free));
+    this.awaiting.toggleAttribute("hidden", !awaitsPeople(state) || persons > 1);
     setText(this.tally, tallyText(model));
     keyed(this.invitation, linkTo(state), () => inviteView(app, state));
     const summary = optionsSummary(state);

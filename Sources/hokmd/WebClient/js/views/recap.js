@@ -20,7 +20,7 @@ export const handBars = (state) => h("span", { class: "recap-hands" }, state.han
     h("span", { class: "recap-points" }, Array.from({ length: points }, () => h("i"))), trump && suitSign(trump))));
 
 const hands = (state) => [
-  h("h2", { text: `${t("hand.number", { n: Math.max(1, ordinalOf(state, state.hand)) })} – ${t("score.of", { n: state.target })}` }),
+  h("h2", { text: `${t("hand.number", { n: Math.max(1, ordinalOf(state, state.hand)) })}${t("separator")}${t("score.of", { n: state.target })}` }),
   handBars(state),
 ];
 

@@ -20,7 +20,7 @@ function promise(hand, room) {
 export function sheetView(state) {
   if (state.hands.length === 0) return h("p", { class: "faint", text: t("sheet.empty") });
   const teams = teamsOf(state);
-  const cell = (hand, team) => h("td", { class: hand.winner === team ? "won" : "" },
+  const cell = (hand, team) => h("td", { class: hand.winner === team ? "won" : "", dir: "ltr" },
     hand.winner === team ? digits(`+${hand.points}`) : "–",
     hand.winner === team && hand.kot !== "none" ? h("span", { class: "kot", text: t(hand.kot) }) : null);
   return h("table", { class: "sheet" },

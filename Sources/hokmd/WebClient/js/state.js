@@ -13,12 +13,13 @@ export const ENDINGS = ["forfeit", "no_show", "abandoned", "cancelled"];
 
 const FIRST_PACKET = 5, STOCK = 42;
 
-// The part of the state that each match starts anew. `trump` is a suit, or a call without a trump.
+// The part of the state that each match starts anew. `trump` is a suit, or a call without a trump. `seen` has the
+// tricks of this hand that the page has shown, and each card that the player has discarded as a trick of its own.
 function newMatch(players) {
   const none = Array(players === 3 ? 3 : 2).fill(0);
   return {
     score: none, hand: 0, hakem: null, trump: null, cards: [], counts: Array(players).fill(0),
-    turn: null, trick: [], tricks: none, commitment: null, draw: [], lastTrick: null, hands: [],
+    turn: null, trick: [], tricks: none, commitment: null, draw: [], lastTrick: null, seen: [], hands: [],
     stock: 0, offer: null, burned: null, redealt: false, returned: null, dealt: null,
     began: null, match: null, ready: [], startsAt: null, deserted: false, isDealtAnew: false,
     claimable: null, claimed: null, isDrawingPartners: false,
@@ -39,8 +40,8 @@ export const initial = Object.freeze({
 export const summary = ({ table, phase, seats, score, target, options, ordered }) => ({ table, phase, seats, score, target, options, ordered });
 
 /// Returns the parts of the state that the server may not send again after a reload.
-export const remembered = ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, ...rest }) =>
-  ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, seatRequest: rest.seatRequest, ...summary(rest) });
+export const remembered = ({ hands, chat, lastTrick, seen, hand, matchNumber, began, match, muted, ...rest }) =>
+  ({ hands, chat, lastTrick, seen, hand, matchNumber, began, match, muted, seatRequest: rest.seatRequest, ...summary(rest) });
 
 /// Applies a frame from the server, or the page's own `disconnected`. Frames without news of the table
 /// leave the state unchanged.
@@ -124,6 +125,7 @@ function joined(state, frame, now) {
     ready: table.ready ?? [], startsAt: clock(table.starts_ms, now).endsAt,
     hands: table.hands?.map((row) => handOf(row, known.hands)) ?? known.hands, began: known.began,
     lastTrick: known.hand === table.hand ? known.lastTrick : null, dealt: { seat, cards: table.cards ?? [] },
+    seen: known.hand === table.hand ? known.seen : [],
     // Watchers get no notice of a new deal. It shows in a hand that is over without a result.
     isDealtAnew: known.hand > 0 && known.hand < table.hand && Boolean(table.hands?.every(({ hand }) => hand < known.hand)),
   };
@@ -217,7 +219,7 @@ const EVENTS = {
 
   deal: (state, { hand, commitment }) => ({
     ...state, phase: "choosing_trump", hand, commitment: commitment ?? null,
-    trump: null, trick: [], tricks: state.tricks.map(() => 0), cards: [], draw: [], lastTrick: null,
+    trump: null, trick: [], tricks: state.tricks.map(() => 0), cards: [], draw: [], lastTrick: null, seen: [],
     redealt: false, dealt: null, burned: null, counts: state.seats.map((_, seat) => (seat === state.hakem ? FIRST_PACKET : 0)),
   }),
 
@@ -238,7 +240,7 @@ const EVENTS = {
   redeal: (state, { cards }) => ({ ...state, turn: null, redealt: true, returned: cards, cards: [], dealt: null }),
   discarded: (state, { seat }) => ({ ...state, turn: null, counts: withCount(state, seat, -1) }),
   drew: (state, { seat, stock }) => ({ ...state, turn: null, stock, offer: null, counts: withCount(state, seat, 1) }),
-  burned: (state, { card }) => ({ ...state, burned: card }),
+  burned: (state, { card }) => ({ ...state, burned: card, seen: [...state.seen, [{ seat: state.seat, card }]] }),
   offer: (state, { card }) => ({ ...state, offer: card }),
 
   played: (state, { seat, card }) => ({
@@ -249,7 +251,7 @@ const EVENTS = {
   }),
 
   trick: (state, { winner, tricks }) => ({
-    ...state, tricks, trick: [], isDealtAnew: false, lastTrick: { winner, cards: state.trick },
+    ...state, tricks, trick: [], isDealtAnew: false, lastTrick: { winner, cards: state.trick }, seen: [...state.seen, state.trick],
   }),
 
   hand: (state, { winner, points, kot, score, reveal }) => ({

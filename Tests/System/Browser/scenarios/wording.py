@@ -14,9 +14,9 @@ VIEWS = {"en": (390, 844, True), "fa": (320, 568, True)}
 # Each table changes the one before it: the options, the terms with their numbers, and the rules.
 TABLES = [
     ({"players": 3, "target": 5, "turn_seconds": 15, "no_trump": True}, {"target": 5, "turn": 15},
-     "1.three 2.three 3 4 5.three no_trump 6"),
+     "1.three 2.three 5.three no_trump 6"),
     ({"players": 2, "target": 1, "turn_seconds": 0, "redeal": True}, {"target.one": 1, "no.limit": 0},
-     "1.two 2.two redeal stock 3 4 5 no_trump 6.two"),
+     "1.two 2.two redeal stock 5 no_trump 6.two"),
 ]
 
 
@@ -43,7 +43,8 @@ def own_rules(server: Server, driver: Chrome, draw: Random) -> None:
         page = Page(driver, server.url, view, language)
         page.resize(*DESKTOP[:2])
         page.press("[data-tool=rules]")
-        expect_guide(page, {"usual": 0, "target": 7}, "1 2 3 4 5 6", f"guide-{language}-4")
+        page.press("[data-action='terms.rules']")
+        expect_guide(page, {"usual": 0, "target": 7}, "5 6", f"guide-{language}-4")
         page.resize(*view[:2])
         open_table(page)
         for options, terms, rules in TABLES:

@@ -70,7 +70,7 @@ const SENTENCES = {
   hand: (state, event) =>
     t("say.hand", { result: winnerText(state, "hand", event.winner), points: pointsText(event), score: scoreText(state, event.score) }),
   match: (state, { winner, score }) => winnerText(state, "match", winner) + t("comma") + scoreText(state, score),
-  said: (state, { seat, text }) => !isMuted(state, seat) && t("say.said", { name: nameOf(state, seat), text: isolate(text) }),
+  said: (state, { seat, text }) => !isMuted(state, seat) && t("say.said", { name: nameOf(state, seat), text }),
   emoted: (state, { seat, emote }) => !isMuted(state, seat) && t("say.said", { name: nameOf(state, seat), text: emoteText(emote) }),
   turn: (state, { seat, action }) => {
     if (seat !== state.seat || hasStandIn(state)) return "";

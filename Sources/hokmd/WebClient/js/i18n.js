@@ -33,9 +33,35 @@ export const asciiDigits = (text) => text
   .replace(/[۰-۹]/g, (digit) => String(digit.charCodeAt(0) - 0x6f0))
   .replace(/[٠-٩]/g, (digit) => String(digit.charCodeAt(0) - 0x660));
 
-/// Isolate text of unknown direction, such as a name, and text that always runs from left to right,
+// The greatest widths in em. 24 usual letters of a name and 200 of a message fit, but one letter can be 7 em wide.
+const NAME_WIDTH_MAX = 15;
+export const MESSAGE_WIDTH_MAX = 240;
+// Accents after the third on one letter. Persian needs two, and a tower of them would cover the lines above.
+const STACKED = /((?:[\p{Mn}\p{Me}]\p{Cf}*){3})[\p{Mn}\p{Me}\p{Cf}]+/gu;
+const PEN_SIZE = 16;
+let pen = null;
+
+/// Returns a player's text without towers of accents, and cut to a width. CSS can cut only a whole element,
+/// and a name is often a part of a sentence.
+export function fitted(text, widthMax = NAME_WIDTH_MAX) {
+  if (!pen) {
+    pen = document.createElement("canvas").getContext("2d");
+    pen.font = `${PEN_SIZE}px ${getComputedStyle(document.body).fontFamily}`;
+  }
+  const whole = String(text).replace(STACKED, "$1");
+  const fits = (some) => pen.measureText(some).width <= widthMax * PEN_SIZE;
+  if (fits(whole)) return whole;
+  let kept = "";
+  for (const letter of whole) {
+    if (!fits(kept + letter)) break;
+    kept += letter;
+  }
+  return `${kept}…`;
+}
+
+/// Isolate a player's text, whose direction is unknown, and text that always runs from left to right,
 /// such as a code.
-export const isolate = (text) => `\u2068${text}\u2069`;
+export const isolate = (text, widthMax) => `\u2068${fitted(text, widthMax)}\u2069`;
 export const leftToRight = (text) => `\u2066${text}\u2069`;
 
 /// Returns the text for `key`, with each `{name}` replaced by its value. Numbers use the digits of
@@ -55,7 +81,7 @@ export function t(key, values = {}, of = language) {
 /// spells them in its own script.
 export function playerName(player) {
   if (!player) return "";
-  return player.bot && has(`bot.${player.name}`) ? t(`bot.${player.name}`) : player.name;
+  return player.bot && has(`bot.${player.name}`) ? t(`bot.${player.name}`) : fitted(player.name);
 }
 
 export const has = (key) => key in LANGUAGES[language];

@@ -104,6 +104,17 @@ def turn_in_chat(server: Server, driver: Chrome, draw: Random) -> None:
         page.close()
 
 
+def newest_line(server: Server, driver: Chrome, draw: Random) -> None:
+    """The chat opens at its newest line, although the table then takes a part of its height."""
+    page = StagedPage(server, driver, PHONE)
+    page.show(talking(situations()["table"], CHAT["en"]))
+    page.press("[data-tool=chat]")
+    page.until("m.panel === 'chat'")
+    below = page.run("const l = document.querySelector('.lines'); return l.scrollHeight - l.scrollTop - l.clientHeight")
+    expect(below < 2, f"{below} px of the chat lie below its edge")
+    page.close()
+
+
 def font_size(page: Page, css: str) -> float:
     return page.run("return parseFloat(getComputedStyle(document.querySelector(arguments[0])).fontSize)", css)
 
@@ -209,4 +220,5 @@ def injected_faults(server: Server, driver: Chrome, draw: Random) -> None:
     page.close()
 
 
-SCENARIOS = [injected_faults, uncovered, turn_in_chat, large_table, large_dialogs, large_match, persian_zero]
+SCENARIOS = [injected_faults, uncovered, turn_in_chat, newest_line, large_table, large_dialogs, large_match,
+             persian_zero]

@@ -1,7 +1,7 @@
 const { en } = await import("/js/en.js");
 const { fa } = await import("/js/fa.js");
 const { nameOf } = await import("/js/announce.js");
-const { t } = await import("/js/i18n.js");
+const { MESSAGE_WIDTH_MAX, fitted, t } = await import("/js/i18n.js");
 
 const keysWith = (texts, pattern) => Object.keys(texts).filter((key) => pattern.test(texts[key]));
 
@@ -12,6 +12,26 @@ test("no text suggests a rigged deal, or assumes that a player is a man", () => 
 
 test("Persian texts have no bookish words and no Arabic letters", () => {
   equal(keysWith(fa, /نخست|درنگ|فهرست|آهنگ|آغاز|سپس|برگزی|پیکان|هنگام|چنین|پذیر|پس از|پیش از|می‌باشد|نمایید|[يك]/), []);
+});
+
+test("Persian texts address the player politely, and have one word for a match", () => {
+  equal(keysWith(fa, /(?<![\p{L}\u200c])(چی|دیگه|یواش|دمت|بیا|بده|کن|نگهش|مسابقه)(?!\p{L})/u), []);
+});
+
+test("no Persian text has a dash, which reads as a range beside a number", () => {
+  equal(keysWith(fa, /[-–—]/), []);
+});
+
+test("usual names and messages are shown whole, with their accents", () => {
+  const names = ["Mohammad Reza of Isfahan", "سید محمدحسین طباطبایی‌فر", "مُحَمَّدِ خانهٔ ما", "Nguyễn Thị".normalize("NFD"),
+    "1️⃣ 👨‍👩‍👧", "🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}"];
+  for (const name of names) equal(fitted(name), name);
+  equal(fitted("W".repeat(200), MESSAGE_WIDTH_MAX), "W".repeat(200));
+});
+
+test("a letter keeps three accents, also with invisible characters between them", () => {
+  equal(fitted(`a${"\u0301".repeat(20)}b`), "a\u0301\u0301\u0301b");
+  equal(fitted(`a${"\u0301\u200d".repeat(10)}b`), `a${"\u0301\u200d".repeat(3)}b`);
 });
 
 test("a text has the same placeholders in both languages", () => {

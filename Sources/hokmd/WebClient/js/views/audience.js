@@ -2,7 +2,7 @@
 
 import { h, keyed } from "../dom.js";
 import { icon } from "../faces/icons.js";
-import { counted, isolate, t } from "../i18n.js";
+import { counted, fitted, isolate, t } from "../i18n.js";
 import { isMutedWatcher } from "../state.js";
 
 /** @typedef {import("../news.js").CompanyModel} CompanyModel */
@@ -13,7 +13,7 @@ import { isMutedWatcher } from "../state.js";
  * @param {CompanyModel["state"]} state
  * @param {{ticket: number, name: string}} watcher
  */
-export const shownName = (state, watcher) => (isMutedWatcher(state, watcher) ? t("audience.muted") : watcher.name);
+export const shownName = (state, watcher) => (isMutedWatcher(state, watcher) ? t("audience.muted") : fitted(watcher.name));
 
 /**
  * Returns who waits for a seat and who only watches, or "". Older servers report only the line.
@@ -61,7 +61,7 @@ export class AudienceList {
    * @param {boolean} isMuted
    */
   #buttons({ ticket, person, name }, isMuted) {
-    const shown = isMuted ? t("audience.muted") : name;
+    const shown = isMuted ? t("audience.muted") : fitted(name);
     return h("span", { class: "audience-person" },
       h("button", {
         class: "button small", type: "button", title: t("mute"), "aria-label": `${t("mute")}: ${shown}`, "aria-pressed": String(isMuted),

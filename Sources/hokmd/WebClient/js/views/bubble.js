@@ -2,7 +2,7 @@
 
 import { emoteText } from "../announce.js";
 import { h, setText } from "../dom.js";
-import { isolate } from "../i18n.js";
+import { MESSAGE_WIDTH_MAX, fitted, isolate } from "../i18n.js";
 
 const BUBBLE_LASTS = 5000;
 
@@ -20,7 +20,7 @@ export class Bubble {
     clearTimeout(this.timer);
     if (!classList.toggle("open", Boolean(line) && Date.now() - line.at < BUBBLE_LASTS)) return;
     const text = line.emote ? emoteText(line.emote) : line.text;
-    setText(this.text, this.withName ? `${isolate(line.name)}: ${isolate(text)}` : text);
+    setText(this.text, this.withName ? `${isolate(line.name)}: ${isolate(text, MESSAGE_WIDTH_MAX)}` : fitted(text, MESSAGE_WIDTH_MAX));
     classList.toggle("emote", Boolean(line.emote));
     this.timer = setTimeout(() => classList.remove("open"), BUBBLE_LASTS);
   }

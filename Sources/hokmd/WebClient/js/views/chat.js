@@ -3,7 +3,7 @@
 import { EMOTES, emoteText } from "../announce.js";
 import { h, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
-import { leftToRight, playerName, t } from "../i18n.js";
+import { MESSAGE_WIDTH_MAX, fitted, leftToRight, playerName, t } from "../i18n.js";
 import { codeOf, roomInText } from "../links.js";
 import { watcherName } from "../news.js";
 import { AudienceList, isOwnWatcher } from "./audience.js";
@@ -66,9 +66,12 @@ export class Chat {
     const { state, panel, unread } = model;
     this.unread.toggleAttribute("hidden", unread === 0);
     const opened = panel === "chat";
-    if (opened && !this.opened) queueMicrotask(() => this.#first().focus({ preventScroll: true }));
+    // The chat has its final height only after the whole screen is updated.
+    if (opened && !this.opened) queueMicrotask(() => {
+      this.#first().focus({ preventScroll: true });
+      this.showNewest();
+    });
     setAttribute(this.element, "data-open", opened ? "" : null);
-    if (opened && !this.opened) this.showNewest();
     this.opened = opened;
     this.audience.update(model);
     const access = chatAccess(model);
@@ -127,7 +130,7 @@ export class Chat {
     const mine = isWatcher ? isOwnWatcher(this.app.model, name) : own;
     return h("li", { class: `line ${mine ? "mine" : isWatcher ? "watching" : ""}` },
       h("span", { class: "line-name", dir: !isWatcher && "auto", text: isWatcher ? watcherName(name) : mine ? t("you") : playerName({ name, bot }) }),
-      h("span", { class: `line-text ${emote ? "emote-text" : ""}`, dir: "auto", text: emote ? emoteText(emote) : text }),
+      h("span", { class: `line-text ${emote ? "emote-text" : ""}`, dir: "auto", text: emote ? emoteText(emote) : fitted(text, MESSAGE_WIDTH_MAX) }),
       room && codeOf(room) !== state.room && !mine && (state.spectator || state.phase === "over")
         ? h("button", { class: "button small", type: "button", text: t("chat.join", { code: leftToRight(codeOf(room)) }), onclick: () => this.app.company.move(room) })
         : null);

@@ -57,7 +57,7 @@ export class TableNews {
     if (state.botsAt && !before.botsAt) this.#app.announce(t("bots.in", { n: Math.ceil((state.botsAt - Date.now()) / 1000) }));
     const line = state.chat.at(-1);
     if (line?.seat !== null || state.chat === before.chat) return;
-    this.#app.announce(t("say.said", { name: watcherName(line.name), text: line.emote ? emoteText(line.emote) : isolate(line.text) }));
+    this.#app.announce(t("say.said", { name: watcherName(line.name), text: line.emote ? emoteText(line.emote) : line.text }));
     if (model.panel !== "chat") queueMicrotask(() => this.#app.set({ unread: model.unread + 1 }));
   }
 

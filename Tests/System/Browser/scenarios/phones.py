@@ -46,7 +46,7 @@ def dialogs(server: Server, driver: Chrome, draw: Random) -> None:
     for language, names in PEOPLE.items():
         page = StagedPage(server, driver, IPHONE, language)
         page.show(situations(names)["table"])
-        for action, is_long in (("leave", False), ("rules", True)):
+        for action, is_long in (("leave", False), ("settings", True)):
             page.press("[data-tool=menu]")
             page.press(f"[data-action={action}]")
             page.until(f"m.panel === '{action}'")

@@ -97,7 +97,7 @@ export class Dialogs {
       case "settings": return settingsView(app, settings);
       case "sheet": return sheetView(asPlayed(state));
       case "last": return lastTrick(asPlayed(state));
-      case "rules": return guideView(state);
+      case "rules": return guideView(state, app);
       case "options": return optionsView(app, state);
       case "practice": return practiceView(app, subject);
       case "concede": return concedeView(app, state);
@@ -122,7 +122,7 @@ export class Dialogs {
     const { app } = this;
     const opening = (panel, symbol = panel) => item(TITLES[panel] ?? panel, symbol, () => app.open(panel));
     return h("div", { class: "items" },
-      h("p", { class: "faint", text: `${leftToRight(state.room)} – ${optionsSummary(state)}` }),
+      h("p", { class: "faint", text: `${leftToRight(state.room)}${t("separator")}${optionsSummary(state)}` }),
       !state.ordered && item("share", "share", () => app.company.share()),
       !state.spectator && opening("device"),
       state.phase !== "waiting" && [opening("sheet"), opening("last")],

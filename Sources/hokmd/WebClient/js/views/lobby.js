@@ -6,7 +6,7 @@ import { picture } from "../faces/deck.js";
 import { icon } from "../faces/icons.js";
 import { medallion } from "../faces/medallion.js";
 import { PICTURES, portrait } from "../faces/portraits.js";
-import { isolate, leftToRight, t } from "../i18n.js";
+import { fitted, isolate, leftToRight, t } from "../i18n.js";
 import { codeOf, isSeatAt, isTableLink, roomInInput } from "../links.js";
 import { isFramed, site } from "../site.js";
 import { tool } from "./controls.js";
@@ -64,7 +64,7 @@ export class Lobby {
         h("h2", { text: t("sign.in") }), h("p", { text: t("error.auth_required") }));
     }
     return [h("h2", { class: "welcome", text: t("welcome") }),
-      h("div", { class: "you" }, this.portrait, user ? h("p", { class: "signed" }, h("bdi", { text: user.name })) : nameLabel(this.name)),
+      h("div", { class: "you" }, this.portrait, user ? h("p", { class: "signed" }, h("bdi", { text: fitted(user.name) })) : nameLabel(this.name)),
       this.problem, this.own.element, this.body];
   }
 

@@ -12,7 +12,7 @@ import { codeOf } from "../links.js";
 const PEEK_EVERY = 15_000;
 
 /** @param {string[]} names */
-export const nameList = (names) => names.map(isolate).join(t("comma"));
+export const nameList = (names) => names.map((name) => isolate(name)).join(t("comma"));
 
 /** @param {OwnTable} table */
 export const tableName = ({ name, people, link }) => (name ? isolate(name)

@@ -2,7 +2,7 @@
 
 import { h, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
-import { current, digits, playerName, t } from "../i18n.js";
+import { current, digits, fitted, playerName, t } from "../i18n.js";
 import { readMatch } from "../replayfile.js";
 import { MATCHES_MOST, TABLES_MOST, changeTable, forgetTable, ownReplays, standingsOf } from "../tablelist.js";
 import { nameList, tableName } from "./owntables.js";
@@ -15,7 +15,7 @@ import { nameField } from "./profile.js";
 const standingsTable = (table) => h("table", { class: "sheet standings" },
   h("thead", {}, h("tr", {}, ["player", "own.won", "own.lost"].map((key) => h("th", { scope: "col", text: t(key) })))),
   h("tbody", {}, standingsOf(table).map(({ name, won, lost }) => h("tr", {},
-    h("th", { scope: "row", class: "sheet-name" }, h("bdi", { text: name })),
+    h("th", { scope: "row", class: "sheet-name" }, h("bdi", { text: fitted(name) })),
     h("td", { class: "won", text: digits(won) }), h("td", { text: digits(lost) })))));
 
 /**

@@ -45,6 +45,22 @@ extension TableClient {
     }
 
     @Test(arguments: [true, false])
+    func `a friend continues a match that all have deserted, but a stranger does not`(
+        isHosted: Bool
+    ) {
+        let stage = match { ($0.isHosted, $0.isPublic) = (isHosted, !isHosted) }
+        for player in stage.clients { stage.disconnect(player) }
+        stage.wait(20_000)
+        let visitor = stage.watch()
+        #expect(stage.sit(visitor) == "queued" && stage.position.isPaused)
+        stage.wait(180_000)
+        #expect(visitor.hasSeenCards == isHosted)
+        guard isHosted else { return }
+        #expect(visitor.seat == Seat(2) && stage.position.hostSeat == Seat(2))
+        #expect(stage.resume(stage[0]).latecomers?["seated"]?[0]?["admitted"] == true)
+    }
+
+    @Test(arguments: [true, false])
     func `visitors who come and go see no card`(isHosted: Bool) {
         let stage = match { ($0.isHosted, $0.isPublic) = (isHosted, !isHosted) }
         for seat in [north, west, nil, north] {

@@ -18,6 +18,24 @@ import Testing
         #expect(evenings.stage.oracle.faults == [], "seed \(testSeed), run \(run)")
     }
 
+    @Test func `after a restart, a link finds the stored room and not an earlier or a new one`()
+        throws
+    {
+        let stage = DiskStage()
+        let node = stage.add()
+        stage.agree()
+        stage.players = (0..<2).map { _ in
+            .init(session: SessionID(0), profile: opening(stage.code))
+        }
+        stage.attach(0, .join(name: "Ana", nil))
+        stage.input(0, .leave)
+        #expect(stage.table == nil)
+        stage.attach(0, .join(name: "Ben", nil))
+        stage.restart(node)
+        stage.attach(1, .join(name: "Cem", nil))
+        #expect(try #require(stage.table).position.seats.compactMap { $0?.name } == ["Ben", "Cem"])
+    }
+
     @Test func `a link neither enters nor replaces the room of another table`() throws {
         let code = RoomCode("K7M2QX")!
         let stage = ClusterStage.hosting(code, servers: 2)

@@ -112,6 +112,9 @@ final class FriendActor {
         return ticket.map(table.admittedTickets.contains) == true
             || (friend.hasKey && ownSeats.contains(seat))
             || chart.seats.indices.allSatisfy { $0 == seat || chart[$0]?.isBot != false }
+            || chart.seats.indices.allSatisfy {
+                chart[$0]?.isBot != false || chart[$0]?.isOpen == true
+            }
     }
 
     func updateStall(now: Instant) {

@@ -6,7 +6,8 @@ internal import RoomMessages
 ///
 /// A seat shows its cards, and a player can open a second connection under any key. So a spectator
 /// gets no seat in the middle of a hand, unless the host of a private table admits the spectator,
-/// the spectator knows these cards already, or no player is left who could be cheated.
+/// the spectator knows these cards already, or no player is left who could be cheated. At a private
+/// table that all players have deserted, the first spectator needs no host: no deal would ever come.
 enum WaitingLine {
     /// Handles a spectator's `sit`: gives a seat at once if that is safe, or else a place in line.
     static func handle(
@@ -31,7 +32,7 @@ enum WaitingLine {
         guard room.spectators.enqueue(session, request, room.audience) else { throw .roomFull }
         room.audience.markChanged()
         // The reply shows whether this has seated the spectator.
-        if room.players.count == 0 { seatAll(in: &room) }
+        if room.players.count == 0 || isDeserted(room) { seatAll(in: &room) }
     }
 
     /// Whether a player from the lobby gets a place in line instead of a seat.
@@ -87,11 +88,17 @@ enum WaitingLine {
             return
         }
         for spectator in room.spectators.line(room.audience) {
-            guard !room.position.isRunning || isDealFresh || room.players.count == 0,
+            let isSafe = !room.position.isRunning || isDealFresh || room.players.count == 0
+            guard isSafe || isDeserted(room),
                 let seat = seat(for: spectator, in: room), room.refusal(of: spectator.key) == nil
             else { continue }
-            give(seat, fromLineTo: spectator, isAdmitted: false, in: &room)
+            give(seat, fromLineTo: spectator, isAdmitted: !isSafe, in: &room)
         }
+    }
+
+    private static func isDeserted(_ room: borrowing RoomState) -> Bool {
+        !room.hasStrangers && room.position.isPaused
+            && room.position.openSeats.count == room.position.seatCount
     }
 
     /// Tells the clients who waits, and who has come during this match.

@@ -185,10 +185,14 @@ bench-tokens: bench-dependencies release
 	Tools/bench/cluster/tokens $(PROGRAM) $(FLAGS)
 
 # The strong bot against that of 0.2.0 and a double-dummy solver. One part: make bench-bots FLAGS='release 500 7'
-.PHONY: bench-bots train-bots
+.PHONY: bench-bots bench-hints train-bots
 bench-bots:
 	@packaging/install-build-dependencies bots
 	Tools/bench/strong/run judge $(FLAGS)
+
+# The page's hints against the bot normal.
+bench-hints:
+	Tools/bench/strong/hints $(FLAGS)
 
 # Trains the strong bot's model anew, and rewrites PlayWeights.swift.
 train-bots: dependencies

@@ -64,7 +64,8 @@ class Page:
         self.open_tab(driver, view, still)
         wanted = json.dumps({"speed": "instant", "sound": False, "language": language, **(settings or {})})
         driver.get(url + BLANK)
-        self.run("""sessionStorage.clear(); localStorage.removeItem('hokm.seat'); localStorage.removeItem('hokm.key');
+        self.run("""sessionStorage.clear();
+            for (const item of ['seat', 'key', 'tables', 'replays', 'muted']) localStorage.removeItem(`hokm.${item}`);
             localStorage.setItem('hokm.settings', arguments[0]);
             localStorage.setItem('hokm.name', JSON.stringify(arguments[1]))""", wanted, name)
         self.complaints()

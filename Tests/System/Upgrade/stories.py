@@ -110,6 +110,20 @@ async def pool(first: Port, second: Port, name: str) -> None:
     assert users[0].entered["room"] == users[1].entered["room"]
 
 
+async def lasting_link(port: Port, has_links: bool) -> None:
+    """A server that can't check a link gets no request with one, and the code still works."""
+    host = await port.enter("create", options=HOSTED)
+    room = host.entered["room"]
+    assert ("table" in host.entered) == has_links, host.entered
+    link = host.entered.get("table", room + "0" * 12)
+    async with Guest(f"ws://{port.node.address('players')}/v1/play") as guest:
+        reply = await guest.ask("join", name="Ben", level=2, room=room, table=link)
+        if not has_links:
+            assert reply["code"] == "not_supported", reply
+            reply = await guest.ask("join", name="Ben", level=2, room=room)
+        assert (reply["type"], reply["room"]) == ("joined", room), reply
+
+
 async def hosted_table(first: Port, second: Port) -> Story:
     """The host sets the bots' strength and draws partners. A latecomer waits, and is admitted on the next server."""
     host = await first.enter("create", options=HOSTED)

@@ -10,7 +10,8 @@ WIRE = """const Real = WebSocket;
     globalThis.WebSocket = class extends Real {
       constructor(url, protocol) {
         super(sessionStorage.getItem("cut") ? `${url}/nowhere` : url, protocol);
-        globalThis.wire = this;
+        // A look at a table has no such handler.
+        queueMicrotask(() => { if (this.onmessage) globalThis.wire = this; });
       }
     }"""
 

@@ -259,7 +259,8 @@ drain-spread: 10s
 # --bots easy|normal|strong, HOKMD_BOTS
 bots: normal
 
-# How long a bot waits before a move: a random time in this range. Use `0` in tests.
+# How long a bot waits before a move: a random time in this range. Use `0` in tests: below 220ms,
+# rooms also don't wait for pages to show each step.
 # --bot-think TIME..TIME, HOKMD_BOT_THINK
 bot-think: 500ms..1400ms
 

@@ -55,7 +55,7 @@ import Testing
             Case(requirement: .turn, type: "turn", count: 3) { $0["ply"] = 51 },
             Case(requirement: .turn, type: "turn", count: 3) { $0["hand"] = 9 },
             Case(requirement: .turn, type: "turn", count: 3) { $0["action"] = "trump" },
-            Case(requirement: .deadline, type: "turn", count: 3) { $0["deadline_ms"] = 300_001 },
+            Case(requirement: .deadline, type: "turn", count: 3) { $0["deadline_ms"] = 308_001 },
             Case(requirement: .trump, type: "trump") {
                 $0["seat"] = .int((Int64($0.seat("seat")!) + 1) % 4)
             },

@@ -110,10 +110,9 @@ private struct SnapshotParts {
         identity = try TableIdentity(from: &reader, houseRules: rules)
         history = try TableHistory(from: &reader, of: identity, hasCompany: false)
         let left = try reader.varint()
-        // A wrong time must not make the room unreadable, so it is limited to the time of a whole
-        // turn.
+        // A wrong time must not make the room unreadable, so it is limited to the longest turn.
         remaining = identity.turnMilliseconds.flatMap { limit in
-            left == 0 ? nil : Milliseconds(min(left - 1, UInt64(limit)))
+            left == 0 ? nil : Milliseconds(min(left - 1, UInt64(limit + Table.turnDelayMax)))
         }
         guard reader.remaining > 0, try reader.byte() == Table.level2Mark else { return }
         history = try TableHistory(from: &reader, of: identity, hasCompany: true)

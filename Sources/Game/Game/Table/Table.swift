@@ -131,16 +131,20 @@ public struct Table: Sendable {
         deadline = now + Milliseconds(limit)
     }
 
-    /// Gives the turn that has just begun less time, and makes the events that announce it show that.
-    package mutating func shortenTurn(to limit: Int, in events: inout [Event], at now: Milliseconds)
-    {
-        guard let full = deadline else { return }
-        deadline = min(full, now + Milliseconds(limit))
-        events = events.map {
-            switch $0 {
-            case .turn(let turn): .turn(turn.limited(to: limit))
-            case .company(.paused(false, _)): .company(.paused(false, limitMilliseconds: limit))
-            default: $0
+    /// The most milliseconds by which a turn's clock may start late, because clients still show the events
+    /// before it. A page that is further behind shortens its pauses.
+    package static let turnDelayMax = 8_000
+
+    /// Gives the turn that has just begun another time, and makes the events that announce it show that.
+    package mutating func setTurn(to limit: Int, in events: inout [Event], at now: Milliseconds) {
+        guard deadline != nil else { return }
+        deadline = now + Milliseconds(limit)
+        for index in events.indices {
+            switch events[index] {
+            case .turn(let turn): events[index] = .turn(turn.limited(to: limit))
+            case .company(.paused(false, _)):
+                events[index] = .company(.paused(false, limitMilliseconds: limit))
+            default: break
             }
         }
     }

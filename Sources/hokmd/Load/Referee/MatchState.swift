@@ -214,8 +214,9 @@ struct MatchState {
             }
         default: reportUnexpected(event, &findings)
         }
+        // A turn has at most 300 s, and may wait 8 s for the steps before it.
         if let left = event["deadline_ms"], !left.isNull,
-            !(0...300_000).contains(left.int ?? -1)
+            !(0...308_000).contains(left.int ?? -1)
         {
             findings.add(.deadline, "\(event)")
         }

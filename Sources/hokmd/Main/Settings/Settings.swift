@@ -280,7 +280,8 @@ struct Settings: Sendable {
             "The strength of the bots that fill free seats."),
         Setting(
             "bot-think", \.rooms.botThinkTime.asSetting, inherited: .always,
-            "How long a bot waits before a move: a random time in this range. Use `0` in tests."),
+            "How long a bot waits before a move: a random time in this range. Use `0` in tests: below 220ms, rooms also don't wait for pages to show each step."
+        ),
         Setting(
             "echo", \.echo, inherited: .never,
             "Adds `GET /v1/echo`, a WebSocket that sends back what it gets, up to 16 MiB a message: for conformance suites and load generators, not for the open network. With `?room=CODE` a message, of less than 1 MiB, passes through the server that owns the room's code."

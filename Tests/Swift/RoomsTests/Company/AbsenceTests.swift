@@ -13,6 +13,7 @@ import Testing
         for _ in 1..<players { stage.join(level: level) }
         stage.ask(stage[0], .start)
         stage.play { stage.room.table.turn?.seat == east && stage.room.table.turn?.kind == .play }
+        stage.waitForPages()
         return stage
     }
 

@@ -95,6 +95,9 @@ final class TableStage {
         now = end
     }
 
+    /// Waits until a page has shown all events, so that the turn's own time begins.
+    func waitForPages() { wait(room.state.rhythm.backlog(at: now)) }
+
     /// Makes a move for the player on turn, if that player is connected.
     func playOne() {
         guard let seat = room.table.turn?.seat,

@@ -9,7 +9,8 @@ import Testing
 
 @Suite struct TurnTimeTests {
     private func match(players: Int = 4, seconds: Int = 30, isPublic: Bool = true) -> TableStage {
-        let stage = TableStage(players: players, thinking: 500) {
+        // With such fast bots, no turn waits for the page. `RhythmTests` adds that wait.
+        let stage = TableStage(players: players, thinking: 200) {
             ($0.target, $0.turnSeconds, $0.isPublic) = (7, seconds, isPublic)
         }
         stage.ask(stage[0], .start)

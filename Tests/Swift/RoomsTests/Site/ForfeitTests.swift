@@ -22,6 +22,7 @@ import Testing
 
     private func playUntilTurn(of seat: Int) {
         while let turn = stage.table?.turn, turn.seat.index != seat { stage.move() }
+        stage.waitForPages()
     }
 
     private func playToEnd() {
@@ -62,6 +63,7 @@ import Testing
                 stage.move()
                 continue
             }
+            stage.waitForPages()
             let start = stage.now
             switch Int.random(in: 0..<100, using: &random) {
             case 0: stage.input(cheat, .leave)

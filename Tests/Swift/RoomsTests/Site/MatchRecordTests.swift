@@ -63,7 +63,10 @@ import Testing
     @Test func `it names who made each move, and when players left and returned`() throws {
         stage.startOrdered(.ofFour { $0.options.turnSeconds = 5 })
         let hakem = try #require(stage.table?.turn?.seat.index)
-        stage.wait(6_000 + 2_500)  // With the reserve for lag.
+        stage.waitForPages()
+        stage.wait(5_000 + 2_500)  // With the reserve for lag.
+        stage.waitForPages()
+        stage.wait(1_000)
         stage.move()
         stage.disconnect(hakem)
         stage.wallClock += 30

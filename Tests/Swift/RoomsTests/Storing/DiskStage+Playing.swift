@@ -1,7 +1,10 @@
+import Core
 import Game
 import Link
 import PlayerProtocol
 import Requests
+
+@testable import Rooms
 
 extension DiskStage {
     func resume(_ player: Int, version: UInt64? = nil) {
@@ -20,6 +23,11 @@ extension DiskStage {
                 : .play(hand.legalPlays(of: turn.seat).lowest!, turn.mark)
             input(turn.seat.index, move)
         }
+    }
+
+    /// Waits until a page has shown all events, so that the turn's own time begins.
+    func waitForPages() {
+        wait(owner.server?.manager.rooms[code]?.room.state.rhythm.backlog(at: now) ?? .zero)
     }
 
     func finishHand() {

@@ -28,14 +28,17 @@ struct Bots {
     }
 
     var isSearching: Bool { planned?.isSearching == true }
+    /// Bots that move faster than a page shows a card are for tests and loads, which wait for no page.
+    var canBeFollowed: Bool { thinking.upperBound >= .milliseconds(Rhythm.card) }
     /// When the next move is shown, once it can be.
     var moveAt: Instant? { isSearching ? nil : planned?.due }
 
-    mutating func postpone(by pause: Duration, at now: Instant, _ options: TableOptions) {
+    mutating func postpone(by pause: Duration, at now: Instant, in room: borrowing RoomState) {
         let delay = Duration.milliseconds(
-            options.botsAfterSeconds ?? RoomSettings.quickBotsAfterSeconds)
+            room.options.botsAfterSeconds ?? RoomSettings.quickBotsAfterSeconds)
         fillAt = fillAt.map { min($0 + pause, now + delay * 1_000) }
-        if let due = planned?.due { planned?.due = min(due + pause, now + thinking.upperBound) }
+        let latest = max(now, room.rhythm.shownAt) + thinking.upperBound
+        if let due = planned?.due { planned?.due = min(due + pause, latest) }
     }
 
     // MARK: Free seats
@@ -88,7 +91,9 @@ struct Bots {
                         .wholeMilliseconds...thinking.upperBound.wholeMilliseconds,
                     using: &generator))
         let strength = strength(on: turn.seat, in: room)
-        planned = PlannedMove(turn: turn, due: room.now + delay, isSearching: strength.isSlow)
+        // A bot may think while the pages catch up, but they must show its turn for a moment.
+        let due = max(room.now + delay, room.rhythm.shownAt + min(delay, thinking.lowerBound))
+        planned = PlannedMove(turn: turn, due: due, isSearching: strength.isSlow)
         guard strength.isSlow else { return }
         effects.append(
             .findBotMove(

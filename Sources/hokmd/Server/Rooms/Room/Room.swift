@@ -31,6 +31,7 @@ struct Room {
         self.expiry = expiry
         self.occupancy = occupancy
         hasEnded = state.duty == .remove
+        self.state.rhythm.isKept = state.options.isLevel2 && bots.canBeFollowed
     }
 
     init(_ identity: TableIdentity, settings: RoomSettings, now: Instant) {
@@ -149,7 +150,7 @@ struct Room {
     mutating func postpone(by pause: Duration, at now: Instant) {
         state.postpone(by: pause, at: now)
         Clocks.postpone(by: pause, at: now, in: &state)
-        bots.postpone(by: pause, at: now, state.options)
+        bots.postpone(by: pause, at: now, in: state)
     }
 
     // MARK: The end of a change

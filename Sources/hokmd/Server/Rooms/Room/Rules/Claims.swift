@@ -25,6 +25,7 @@ enum Claims {
         room.audience.markChanged()
         let receivers = room.audience.connections.filter(\.hasExtras)
         room.audience.send(ServerMessage.claimed(CardSet(cards), by: own), to: receivers)
+        room.rhythm.showClaim(at: room.now)
         var leads = cards[...]
         while room.brokenRule == nil, room.site?.closing == nil, let hand = room.position.hand,
             hand.number == claimed.number,

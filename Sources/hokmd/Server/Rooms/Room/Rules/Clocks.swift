@@ -37,7 +37,7 @@ enum Clocks {
         let standsStill = isRunning && !goesOn && (site.placed != nil || terms.forfeits)
         site.clock.set(isRunning: standsStill, reserve: tableReserve, now: room.now)
         if room.table.turnEnd == nil, isRunning, !room.position.isPaused {
-            let time = Duration.milliseconds(TurnTimes.shortenedTurn(in: room) ?? TurnTimes.turnMax)
+            let time = Duration.milliseconds(TurnTimes.time(in: room))
             site.attendance.turnEnd = site.attendance.turnEnd ?? room.now + time
         }
         let before = exchange(&room.site, with: site)
@@ -87,7 +87,7 @@ enum Clocks {
         for seat in Seat.all {
             site.attendance[seat].clock.postpone(by: pause, reserve: terms.reserve, now: now)
         }
-        let turnMax = now + Duration.milliseconds(TurnTimes.turnMax)
+        let turnMax = max(now, room.rhythm.shownAt) + Duration.milliseconds(TurnTimes.turnMax)
         site.attendance.turnEnd = site.attendance.turnEnd.map { min($0 + pause, turnMax) }
         room.site = site
     }

@@ -51,6 +51,7 @@ enum Matches {
         room.audience.markChanged()
         let receivers = room.audience.connections.filter(\.hasExtras)
         room.audience.send(ServerMessage.partners(draw: draw.cards), to: receivers)
+        room.rhythm.showPartners(draw.cards, at: room.now)
         room.move(SeatOrder(swapping: draw.partner, draw.hakem.partner, among: Seat.all))
     }
 

@@ -61,13 +61,13 @@ enum TurnTimes {
         room.timeUsages[seat] = usage
     }
 
-    /// The time for the present turn, if it is shorter than the table's.
-    static func shortenedTurn(in room: borrowing RoomState) -> Int? {
-        guard !room.timeUsages.isEmpty, let seat = room.table.turn?.seat,
-            let lapses = room.timeUsage(on: seat)?.lapses, lapses > 0
-        else { return nil }
+    /// The milliseconds for a turn that begins now. Its own time runs from when the pages show it.
+    static func time(in room: borrowing RoomState) -> Int {
+        let seat = room.timeUsages.isEmpty ? nil : room.table.turn?.seat
+        let lapses = seat.flatMap { room.timeUsage(on: $0)?.lapses } ?? 0
         let full = room.table.identity.turnMilliseconds ?? turnMax
-        return max(min(full, shortTurn), full >> lapses)
+        let backlog = Int(room.rhythm.backlog(at: room.now).wholeMilliseconds)
+        return backlog + max(min(full, shortTurn), full >> lapses)
     }
 
     private static func fullReserve(in room: borrowing RoomState) -> Duration {

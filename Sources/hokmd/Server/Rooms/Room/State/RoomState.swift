@@ -20,6 +20,7 @@ struct RoomState {
     var audience = Audience()
     var timeUsages = TimeUsages()
     var chatLimit = ChatLimit()
+    var rhythm: Rhythm
     /// Set from an arrival or a change of the seats until `People` has used it, at the end of the same change.
     var arePeopleOutdated = false
     /// When the rematch starts at the latest; nil while no player is ready.
@@ -50,6 +51,7 @@ struct RoomState {
         self.rematchAt = rematchAt
         self.now = now
         turnStart = now
+        rhythm = Rhythm(table, now: now)
     }
 
     var position: Position { _read { yield table.position } }
@@ -88,14 +90,15 @@ struct RoomState {
     }
 
     mutating func postpone(by pause: Duration, at now: Instant) {
-        table.postponeDeadline(by: pause.wholeMilliseconds, at: now.tableTime)
+        rhythm.postpone(by: pause, at: now, changedAt: self.now)
+        table.postponeDeadline(by: pause.wholeMilliseconds, at: max(now, rhythm.shownAt).tableTime)
         players.postpone(by: pause, at: now)
         rematchAt = rematchAt.map { min($0 + pause, now + RoomSettings.rematchAfter) }
         audience.postponeAwaiting(by: pause, now: now)
     }
 
     mutating func backdateDeadline(by time: Duration) {
-        table.postponeDeadline(by: -time.wholeMilliseconds, at: now.tableTime)
+        table.postponeDeadline(by: -time.wholeMilliseconds, at: max(now, rhythm.shownAt).tableTime)
     }
 
     // MARK: After a restart
@@ -165,17 +168,16 @@ struct RoomState {
             site?.sheet?.record(events, hakem: hakem)
             site?.sheet?.journal?.record(action, by: seat, maker, events: events, time: time)
         }
-        if action.isMove || position.isPaused != wasPaused {
+        rhythm.show(events, at: now)
+        if action.isMove || position.isPaused != wasPaused || position.handNumber != hand {
             site?.attendance.turnEnd = nil
             if action.isMove {
                 site?.attendance.isOverdue = false
                 TurnTimes.moved(seat, maker, deadline: deadline, in: &self)
-            } else if position.isPaused {
+            } else if position.isPaused, !wasPaused {
                 TurnTimes.paused(in: &self)
             }
-            if let limit = TurnTimes.shortenedTurn(in: self) {
-                table.shortenTurn(to: limit, in: &events, at: now.tableTime)
-            }
+            table.setTurn(to: TurnTimes.time(in: self), in: &events, at: now.tableTime)
         }
         audience.markChanged()
         updateClocks()

@@ -27,6 +27,8 @@ OTHER_BROWSER = """{ const { getItem } = Storage.prototype;
     Storage.prototype.getItem = function (key) {
       return this === localStorage && key === "hokm.seat" ? null : getItem.call(this, key);
     } }"""
+# These ignore a tap that closely follows another tap or a change of the table.
+MOVES = ".held, .center button, [data-action=claim]"
 # The name of the picture of a failure. Several runs share the folder.
 FAILURE = f"failure-{os.getpid()}"
 
@@ -161,6 +163,7 @@ class Page:
         script = """
             const element = document.querySelector(arguments[0]);
             if (!element) return "is not there";
+            if (element.closest(arguments[1]) && globalThis.hokm?.isSteady?.() === false) return "takes no tap";
             element.scrollIntoView({ block: "nearest" });
             const box = element.getBoundingClientRect();
             // A point at the very edge could go to the neighbour, so its surroundings must hit too.
@@ -175,7 +178,7 @@ class Page:
             return "is covered";"""
         # The page may still be handling the previous tap.
         end = time.monotonic() + self.patience
-        while isinstance(found := self.run(script, css), str) and time.monotonic() < end:
+        while isinstance(found := self.run(script, css, MOVES), str) and time.monotonic() < end:
             time.sleep(0.05)
         if isinstance(found, str):
             self.shot(FAILURE)
@@ -196,6 +199,10 @@ class Page:
         else:
             for kind in ("mousePressed", "mouseReleased"):
                 self.cdp("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1)
+
+    def steady(self) -> None:
+        """Waits until the page takes a tap or a key as the choice of a move. Older pages always do."""
+        self.until("hokm.isSteady?.() ?? true")
 
     def keys(self, *keys):
         actions = ActionChains(self.driver)

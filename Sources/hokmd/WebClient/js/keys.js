@@ -1,5 +1,6 @@
 // Keyboard shortcuts of the table screen. They are off while a text field or a dialog is active.
 
+import { isTyping } from "./dom.js";
 import { asciiDigits } from "./i18n.js";
 
 const PANELS = { l: "last", c: "chat", s: "sheet" };
@@ -9,13 +10,11 @@ const PERSIAN = { "م": "l", "ز": "c", "س": "s", "پ": "m", "ئ": "m" };
 // The buttons in the middle of the table: suits and other calls, or keeping and passing a card.
 const CHOICES = ".trump-card button, .draws:not([hidden]) button";
 
-const isTyping = (target) => target.closest?.("input, textarea, select, [contenteditable]");
-
-export function listen(app) {
+export function listen(app, taps) {
   document.addEventListener("keydown", (event) => {
     if (app.model.screen !== "table" || event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.key === "Escape" && app.model.panel) return app.open(null);
-    if (isTyping(event.target) || document.querySelector("dialog[open]")) return;
+    if (isTyping() || document.querySelector("dialog[open]")) return;
     const key = PERSIAN[event.key] ?? event.key.toLowerCase();
     if (key === "m") return app.change("sound", !app.model.settings.sound);
     if (PANELS[key]) {
@@ -27,7 +26,9 @@ export function listen(app) {
     const index = "1234567890-=".indexOf(digit);
     const suit = digit.length === 1 && document.querySelectorAll(CHOICES)[index];
     if (suit) return suit.click();
-    if (digit.length === 1 && index >= 0) focusCard(index);
+    const isDigit = digit.length === 1 && index >= 0;
+    if (isDigit || /^(arrow|home|end)/.test(key)) taps.aim();
+    if (isDigit) focusCard(index);
     if (key.startsWith("arrow") && alongSuits(event)) return;
     if (key.startsWith("arrow") && !event.target.closest("[role=group], [role=radiogroup]")) focusCard(null);
   });

@@ -13,6 +13,7 @@ import { withPendingMove } from "./moves.js";
 import { TableNews } from "./news.js";
 import { unlockSound } from "./sound.js";
 import { isInMatch } from "./state.js";
+import { Taps } from "./taps.js";
 import { Root } from "./views/root.js";
 
 if (document.body.className === "is-outdated") throw new Error("this browser is too old for the page");
@@ -26,6 +27,7 @@ const app = new App({ announce: announcer(region), render });
 const call = new TurnCall(app.announce);
 const tableNews = new TableNews(app);
 const screenLock = new ScreenLock();
+const taps = new Taps();
 
 function render(model) {
   const { settings } = model;
@@ -40,6 +42,7 @@ function render(model) {
   document.documentElement.dataset.deck = settings.deck;
   const shown = withPendingMove(model);
   root.update(shown);
+  taps.update(model);
   call.update(shown);
   tableNews.update(model);
   app.company.update(model);
@@ -52,7 +55,7 @@ installDeck(document.body);
 installPersianZero();
 document.body.append(region);
 render(app.model);
-listen(app);
+listen(app, taps);
 for (const type of ["click", "keyup"]) addEventListener(type, () => app.model.settings.sound && unlockSound());
 for (const type of ["pointerup", "keydown"]) addEventListener(type, () => app.company.back(), { capture: true });
 app.account.start();
@@ -60,4 +63,4 @@ app.account.start();
 navigator.serviceWorker?.register("worker.js").catch(() => {});
 
 // For tests: gives access to the page's model.
-globalThis.hokm = { get model() { return app.model; }, drop: () => app.drop() };
+globalThis.hokm = { get model() { return app.model; }, drop: () => app.drop(), isSteady: () => taps.isSteady() };

@@ -79,9 +79,9 @@ def at_once(server: Server, driver: Chrome, draw: Random) -> None:
         # A bot plays for the player, so the hand shifts under a finger that is on its way.
         page.point(".held[data-card='4D']")
         played = {"type": "events", "version": 2000, "events": [{"type": "played", "seat": 0, "card": "KD"}]}
-        hit = page.run("""wire.onmessage({ data: JSON.stringify(arguments[0]) });
-            return document.elementFromPoint(...arguments[1]).className""", played, spot)
-        expect("held" not in hit and page.see("s.cards.length") == len(CARDS) - 1, f"a tap would hit {hit}")
+        page.run("""wire.onmessage({ data: JSON.stringify(arguments[0]) });
+            document.querySelector(".held[data-card='4D']").click()""", played)
+        expect(page.see("[m.early, s.cards.length]") == [None, len(CARDS) - 1], "the tap has chosen a card")
         page.press(".held[data-card='4D']")
         page.until("m.early === '4D'")
         expect(page.see("sent.filter(({ card }) => card).length") == 1, "another card was sent")

@@ -121,6 +121,7 @@ def by_keys(server, driver, draw):
         if what == "done":
             break
         if what == "trump":
+            page.steady()
             page.keys(str(draw.randrange(1, 5)))
             page.until("s.trump !== null")
             continue

@@ -14,9 +14,6 @@ const FIRST_PACKET = 5;
 /// How far the outermost cards of a fan extend to each side, as a fraction of a card's width.
 const LEAN = 0.16;
 const SLIDE = { duration: 220, easing: "cubic-bezier(.2, .8, .3, 1)" };
-// When a card leaves the hand, its neighbour moves under the finger. So the hand takes no tap until the
-// move is answered, and for this many milliseconds more, which is longer than a double tap.
-const SETTLES_IN = 400;
 
 /// Computes the positions of `count` cards of the given width in `room` pixels. Returns rows of {
 /// x, y, turn } and the total height.
@@ -54,7 +51,6 @@ export class Hand {
     this.cards = new Map();
     this.order = [];
     this.raised = null;
-    this.isWaiting = false;
     this.element = h("div", { class: "hand", role: "group", "aria-label": t("your.cards"), dir: "ltr" });
     this.element.addEventListener("keydown", (event) => this.#key(event));
     this.element.addEventListener("focusin", (event) => this.#rove(event.target.closest("button")));
@@ -65,16 +61,13 @@ export class Hand {
   }
 
   update(model) {
-    const { state, pending, early, settings } = model;
+    const { state, early, settings } = model;
     const turn = canPlay(model);
     const legal = new Set(turn ? legalCards(state.cards, state.trick) : state.cards);
     const advised = hintFor(model)?.card;
     const order = this.#sorted(state);
     const changed = order.join() !== this.order.join();
     if (changed || !legal.has(this.raised)) this.raised = null;
-    const hasLost = this.order.some((card) => !order.includes(card));
-    const isWaiting = Boolean(pending) && (hasLost || this.isWaiting);
-    if (hasLost || isWaiting !== this.isWaiting) this.#settle(isWaiting);
     if (changed) this.#set(order);
     for (const card of order) {
       const button = this.cards.get(card);
@@ -93,14 +86,6 @@ export class Hand {
     if (turn && !this.isTurn) this.#focusPlayable();
     this.isTurn = turn;
     this.early = early;
-  }
-
-  #settle(isWaiting) {
-    this.isWaiting = isWaiting;
-    this.isFocusChosen = false;
-    clearTimeout(this.settling);
-    this.element.classList.add("settling");
-    if (!isWaiting) this.settling = setTimeout(() => this.element.classList.remove("settling"), SETTLES_IN);
   }
 
   // The focus stays where it is if the player is using another part of the page.
@@ -146,13 +131,13 @@ export class Hand {
   #button(card) {
     const button = h("button", {
       class: "held", type: "button", tabindex: -1, "aria-label": cardName(card), data: { card },
-      onclick: ({ detail }) => this.#choose(card, detail),
+      onclick: () => this.#choose(card),
     }, picture(card));
     this.sizes.observe(button);
     return button;
   }
 
-  #choose(card, clicks) {
+  #choose(card) {
     const button = this.cards.get(card);
     if (this.state.phase !== "playing") return;
     if (this.early === card) return this.app.moves.playEarly(card);
@@ -166,18 +151,12 @@ export class Hand {
       for (const [held, other] of this.cards) other.classList.toggle("raised", held === card);
       return;
     }
-    // The second half of a double click hits the card that took the played one's place.
-    const isIntended = clicks < 2 || this.raised === card;
     this.raised = null;
     if (this.isTurn) this.app.moves.play(card);
-    else if (isIntended) this.app.moves.playEarly(card);
+    else this.app.moves.playEarly(card);
   }
 
   #key(event) {
-    // A key that is held down or pressed twice must not go on to play the card that got the focus.
-    const isRepeated = event.repeat || (!this.isFocusChosen && this.element.classList.contains("settling"));
-    if (event.key === "Enter" || event.key === " ") return isRepeated && event.preventDefault();
-    this.isFocusChosen = true;
     const at = this.order.indexOf(event.target.closest("button")?.dataset.card);
     if (at < 0) return;
     const last = this.order.length - 1;

@@ -1,21 +1,18 @@
-// Shows events one after another at a speed that people can follow. Bots play faster than that, so
-// each event is followed by a pause. The pauses are skipped if too many events wait or the page is
-// hidden.
+// Shows events one after another, with a pause after each, at a speed that people can follow. The room waits
+// for the same pauses before a bot moves or a turn's time runs, so `Rhythm.swift` must have the same times.
 
 const PAUSES = {
-  played: 220, trick: 1340, hand: 1800, deal: 350, trump: 900, match: 0, hakem: 700,
-  no_trump: 900, redeal: 1800, discarded: 150, drew: 220, claimed: 2200, partners: 2200,
+  played: 220, trick: 1340, hand: 1800, deal: 350, trump: 1650, hakem: 700,
+  no_trump: 1650, redeal: 1800, discarded: 150, drew: 220, claimed: 2200, partners: 2200,
 };
 const KOT_EXTRA = 800;
 const PER_DRAWN_CARD = 120, DRAW_LASTS = 4200;
 /// The factor for all pauses and movements, by the setting "speed".
 export const SPEEDS = { calm: 1, quick: 0.5, instant: 0 };
-/// If more events than this are waiting, they are shown without pauses.
-const BEHIND = 14;
-/// An event that has waited longer than this many milliseconds gets no pause. Results keep theirs,
-/// because the next event removes them from the table.
-const LATE = 2000;
-const RESULTS = new Set(["trick", "hand"]);
+/// The room waits at most this many milliseconds. The earliest pauses give way if the page would need longer.
+const BACKLOG_MAX = 8000;
+/// Events that arrive this soon after a resume were missed, and the room has waited for them already.
+const MISSED_WITHIN = 300;
 /** Frames that explain the events after them, so they get a pause at any speed. */
 const PREFACES = new Set(["claimed", "partners"]);
 
@@ -33,6 +30,9 @@ export class Pacer {
   #queue = [];
   #timer = null;
   #busy = false;
+  #resumedAt = -Infinity;
+  // When the page must have shown all that waits.
+  #due = 0;
 
   /// Calls `show(item)` with `{ event, at }`, `{ version }` or `{ frame, at }`, in the order of
   /// arrival.
@@ -46,11 +46,13 @@ export class Pacer {
     if (frame.type === "events") {
       for (const event of frame.events) this.#queue.push({ event, at });
       this.#queue.push({ version: frame.version });
+      this.#due = at - this.#resumedAt < MISSED_WITHIN ? at : at + BACKLOG_MAX;
     } else if (PREFACES.has(frame.type)) {
       this.#queue.push({ event: frame, at });
     } else {
       // A complete state replaces everything that was waiting.
       if (frame.type === "joined" && !frame.resumed) this.clear();
+      if (frame.resumed) this.#resumedAt = at;
       this.#queue.push({ frame, at });
     }
     if (this.#timer === null) this.#run();
@@ -81,16 +83,15 @@ export class Pacer {
     while (this.#queue.length > 0 && this.#timer === null) {
       const item = this.#queue.shift();
       this.show(item);
-      const pause = item.event ? this.#pause(item) : 0;
+      const pause = item.event && !this.hidden() ? this.#pause(item.event) : 0;
       if (pause > 0) this.#timer = setTimeout(() => this.#run(), pause);
     }
     this.#busy = false;
   }
 
-  #pause({ event, at }) {
-    if (PREFACES.has(event.type) && !this.hidden()) return pauseAfter(event, "calm");
-    if (Date.now() - at > LATE && !RESULTS.has(event.type)) return 0;
-    if (this.hidden() || this.#queue.length > BEHIND) return 0;
-    return pauseAfter(event, this.speed());
+  #pause(event) {
+    if (PREFACES.has(event.type)) return pauseAfter(event, "calm");
+    const waiting = this.#queue.reduce((sum, item) => sum + (item.event ? pauseAfter(item.event, this.speed()) : 0), 0);
+    return Math.min(pauseAfter(event, this.speed()), this.#due - Date.now() - waiting);
   }
 }

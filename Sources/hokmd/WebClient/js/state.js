@@ -232,6 +232,8 @@ const EVENTS = {
     turn: {
       seat: event.seat, action: event.action, hand: event.hand, ply: event.ply,
       ...clock(event.deadline_ms, now),
+      // The rest of the deadline is for the pauses before the turn is shown.
+      ...(event.deadline_ms > state.options.turn_seconds * 1000 && { lasts: state.options.turn_seconds * 1000 }),
     },
   }),
 

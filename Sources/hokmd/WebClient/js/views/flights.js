@@ -27,6 +27,8 @@ export class Flights {
     const isNew = this.shown !== undefined && shown !== this.shown;
     this.shown = shown;
     this.pace = SPEEDS[settings.speed];
+    // A tap may have ended the pause for the deal.
+    if (state.trick.length > 0) this.element.replaceChildren();
     if (!isNew || !this.pace || prefersStill() || document.hidden) return;
     if (lastEvent.type === "deal") this.#packet(state, 0, 0);
     if (!["trump", "no_trump"].includes(lastEvent.type)) return;

@@ -32,7 +32,7 @@ export class Ring {
   #draw() {
     const { endsAt, lasts, left: stoppedWith } = this.#turn ?? {};
     const left = lasts ? Math.max(0, (stoppedWith ?? endsAt - Date.now()) - this.#lead) : 0;
-    const fraction = lasts ? left / lasts : 1;
+    const fraction = lasts ? Math.min(1, left / lasts) : 1;
     setAttribute(this.arc, "stroke-dashoffset", (100 - 100 * fraction).toFixed(1));
     this.arc.classList.toggle("hurry", fraction <= HURRY);
     if (left === 0 || stoppedWith !== undefined) return;

@@ -49,8 +49,13 @@ const textLines = (element) => [...element.childNodes].filter((node) => node.dat
 const clippers = [scope, ...shown].filter((element) => getComputedStyle(element).overflow !== "visible").reverse().map(piece);
 /** Returns the ancestors that clip an element, innermost first. @type {(element: Element) => Piece[]} */
 const clippersOf = (element) => clippers.filter((clipper) => clipper.element.contains(element));
+const foot = scope.matches("dialog") && shown.find((element) => getComputedStyle(element).position === "sticky");
+/** What comes before a dialog's main buttons scrolls beneath them. @type {(element: Element) => Box} */
+const areaFor = (element) => (foot && foot.compareDocumentPosition(element) === Node.DOCUMENT_POSITION_PRECEDING
+  ? { left: -Infinity, top: -Infinity, right: Infinity, bottom: foot.getBoundingClientRect().top } : null);
 /** @type {(whole: Piece) => Piece} */
-const visiblePart = ({ element, box }) => ({ element, box: clippersOf(element).map((clipper) => clipper.box).reduce(common, box) });
+const visiblePart = ({ element, box }) =>
+  ({ element, box: [...clippersOf(element).map((clipper) => clipper.box), areaFor(element) ?? box].reduce(common, box) });
 
 /**
  * Whether a part is lost: no ellipsis marks the cut, and scrolling down does not show it.

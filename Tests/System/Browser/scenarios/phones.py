@@ -2,14 +2,16 @@
 
 from random import Random
 
+from friend import Friend
 from page import PHONE, Page, expect
+from play import open_table
 from readable import each_view, expect_readable, set_view, unreadable
-from selenium.webdriver import Chrome
+from selenium.webdriver import Chrome, Keys
 from server import Server
-from situations import situations
+from situations import LONG_NAMES, situations
 from staged import StagedPage
 
-from scenarios.reading import PEOPLE, font_size
+from scenarios.reading import PANELS, PEOPLE, font_size
 
 # The part of an iPhone's screen that Safari leaves to the page.
 IPHONE = (390, 664, True)
@@ -25,6 +27,23 @@ HIDDEN_CARDS = """const covers = [...document.querySelectorAll(".chat, .bar, .to
 READING = """const { top } = document.querySelector(".lines").getBoundingClientRect();
     const line = [...document.querySelectorAll(".line")].find((one) => one.getBoundingClientRect().top >= top);
     return [line.lastChild.textContent, Math.round(line.getBoundingClientRect().top)]"""
+SMALL = [(360, 640, 100), (640, 360, 100), (360, 640, 200), (640, 360, 200)]
+# Each dialog with the situation and the buttons that open it. The replay has scenarios of its own.
+FRONT_DIALOGS = [("practice", None, ["[data-action=practice]"]), ("picture", None, ["[data-tool=picture]"])]
+TABLE_DIALOGS = [*(panel for panel in PANELS if panel[0] != "chat"),
+                 ("remove", "waiting", [".chair-top", "[data-action=remove]"]),
+                 *((name, "table", ["[data-tool=menu]", f"[data-action={name}]"]) for name in ("concede", "device"))]
+# Returns the main buttons that are not wholly in sight, and the controls that stay covered when they get the focus.
+OUT_OF_SIGHT = """const all = (css) => [...document.querySelectorAll(`dialog :is(${css})`)];
+    const isHit = (control, downs) => downs.every((down) => {
+      const { left, top, width, height } = control.getBoundingClientRect();
+      return control.contains(document.elementFromPoint(left + width / 2, top + height * down));
+    });
+    return [...all(".button.primary, .row .button, .dialog-close").filter((button) => !isHit(button, [0.05, 0.95])),
+      ...all("button, .choice label").filter((control) => {
+        control.scrollIntoView({ block: "nearest" });
+        return !isHit(control, [0.5]) && !isHit(control, [0.1]);
+      })].map((control) => `"${control.innerText}" is out of sight`)"""
 AT_END = "((list) => list.scrollHeight - list.scrollTop - list.clientHeight < 2)(document.querySelector('.lines'))"
 
 
@@ -58,6 +77,59 @@ def dialogs(server: Server, driver: Chrome, draw: Random) -> None:
             expect_readable(page, action, PHONES[::2])
             page.press(".dialog-close")
         page.close()
+
+
+def main_buttons(server: Server, driver: Chrome, draw: Random) -> None:
+    """Each dialog shows its main buttons and its way out without scrolling, and can scroll to all other controls."""
+    findings = []
+    staged = situations(LONG_NAMES)
+    for language in PEOPLE:
+        front = Page(driver, server.url, PHONE, language)
+        for page, panels in ((front, FRONT_DIALOGS), (StagedPage(server, driver, PHONE, language), TABLE_DIALOGS)):
+            page.to_front()
+            for view in each_view(page, [view for view in SMALL if page.is_chromium or view[2] == 100]):
+                for name, situation, buttons in panels:
+                    if situation:
+                        page.show(staged[situation])
+                    page.run("for (const css of arguments[0]) document.querySelector(css).click()", buttons)
+                    page.until(f"m.panel === '{name}' && document.getAnimations().length === 0")
+                    if name in ("options", "device", "concede"):
+                        page.shot(f"dialog-{name}-{view}")
+                    findings += [f"{view} {name}: {finding}" for finding in page.run(OUT_OF_SIGHT)]
+                    page.run("document.querySelector('.dialog-close').click()")
+            page.close()
+    expect(not findings, "\n".join(findings))
+
+
+def kept_changes(server: Server, driver: Chrome, draw: Random) -> None:
+    """No way to close a dialog drops what the player has changed in it."""
+    page = Page(driver, server.url, PHONE, "en")
+    ways = (lambda: page.press(".dialog-close"), lambda: page.press_at(180, 5), lambda: page.keys(Keys.ESCAPE),
+            lambda: page.run("history.back()"))
+    for opening, kept in (("practice", "m.settings.practice?.target"), ("options", "s.target")):
+        for close, value in zip(ways, (1, 3, 5, 10), strict=True):
+            page.press(f"[data-action={opening}]")
+            page.press(f"[data-option=target] [value='{value}'] + label")
+            close()
+            page.until(f"m.panel === null && !history.state && {kept} === {value}", 10)
+        if opening == "practice":
+            room = open_table(page)
+
+    guests = [Friend(server, driver, draw, name, room=room).sit() for name in ("Omid", "Kian")]
+    page.to_front()
+    page.press("[data-action=options]")
+    for css in ("[value=strong] + label", "[data-option=players] [value='2'] + label", ".dialog-close"):
+        page.press(css)
+    page.until("s.notes.bots === 'strong' && m.toast?.text.includes('More people')")
+
+    watcher = Friend(server, driver, draw, "", room=room)
+    for css in ("[data-action=watch]", ".chair.free"):
+        watcher.press(css)
+    watcher.keys("Sara", Keys.ESCAPE)
+    watcher.press(".chair.free")
+    watcher.until("document.querySelector('dialog #name')?.value === 'Sara'", 10)
+    for one in (watcher, *guests, page):
+        one.close()
 
 
 def old_browser(server: Server, driver: Chrome, draw: Random) -> None:
@@ -102,7 +174,7 @@ def open_chat(server: Server, driver: Chrome, draw: Random) -> None:
             for name in ("three", "watched", "full-hand"):
                 said = [{"type": "said", "seat": 1, "text": text} for text in names]
                 page.show([*staged[name], {"type": "events", "version": 3, "events": said}])
-                page.until("!document.querySelector('.settling')")
+                page.steady()
                 if name != "three":
                     page.shot(f"open-chat-{name}-{view}")
                 hidden = page.run(HIDDEN_CARDS)
@@ -136,4 +208,4 @@ def reading_chat(server: Server, driver: Chrome, draw: Random) -> None:
     page.close()
 
 
-SCENARIOS = [front_page, dialogs, old_browser, large_text, open_chat, reading_chat]
+SCENARIOS = [front_page, dialogs, main_buttons, kept_changes, old_browser, large_text, open_chat, reading_chat]

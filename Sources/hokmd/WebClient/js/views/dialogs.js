@@ -54,6 +54,8 @@ export class Dialogs {
   update(model) {
     const { state, subject } = model;
     const name = model.panel === "chat" ? null : model.panel;
+    // However a dialog ends, its form may keep what the player has changed.
+    if (name !== this.name) this.body.firstChild?.dispatchEvent(new Event("close"));
     if (name === null) {
       if (this.element.open) {
         this.element.close();

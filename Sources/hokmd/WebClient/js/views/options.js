@@ -41,6 +41,7 @@ export function optionsSummary(state) {
 export function optionsView(app, state) {
   const draft = { ...state.options, players: state.seats.length };
   let { bots } = state.notes;
+  let saved = JSON.stringify([draft, bots]);
   const aboutPlayers = h("p", { class: "faint small-print", "aria-live": "polite", text: t(`house.${draft.players}.about`) });
   const problem = h("p", { class: "problem", role: "alert" });
   const oneOf = (name, values, label) => h("div", { data: { option: name } },
@@ -55,16 +56,26 @@ export function optionsView(app, state) {
       currentTarget.setAttribute("aria-checked", draft[name]);
     },
   }, h("span", {}, h("b", { text: t(`house.${name}`) }), h("span", { class: "faint small-print", text: t(`house.${name}.about`) })));
+  // Both requests leave at once, so that neither can come after the start of the match.
+  const save = async () => {
+    saved = JSON.stringify([draft, bots]);
+    if (bots !== app.model.state.notes.bots) askTable(app, { type: "strength", bots });
+    const reply = await app.company.setOptions({ ...draft });
+    if (reply.type === "ok") return true;
+    saved = null;
+    const text = reply.code === "room_full" ? t("options.too.many") : errorText(reply);
+    if (problem.isConnected) setText(problem, text);
+    else app.toast(text, "bad");
+    return false;
+  };
   const onsubmit = async (event) => {
     event.preventDefault();
-    const reply = await app.company.setOptions(draft);
-    if (reply.type === "ok" && bots !== state.notes.bots) await askTable(app, { type: "strength", bots });
-    if (reply.type === "ok") app.open(null);
-    else setText(problem, reply.code === "room_full" ? t("options.too.many") : errorText(reply));
+    if (await save()) app.open(null);
   };
-  return h("form", { class: "settings", onsubmit },
+  const onclose = () => saved === JSON.stringify([draft, bots]) || save();
+  return h("form", { class: "settings", onsubmit, onclose },
     oneOf("target", TARGETS, digits), oneOf("turn_seconds", TURN_SECONDS, (n) => t(n ? "seconds" : "none", { n })),
     strengthChoice(bots, (value) => { bots = value; }),
     h("h3", { text: t("house") }), oneOf("players", [4, 3, 2], digits), SWITCHES.map(toggle),
-    problem, button("save", null, { look: "button primary", type: "submit" }));
+    h("div", { class: "row" }, problem, button("save", null, { look: "button primary", type: "submit" })));
 }

@@ -33,14 +33,15 @@ export const practiceWay = (start, choose) => h("div", { class: "practice-way" }
  */
 export function practiceView(app, name) {
   const draft = { target: 7, bots: "normal", ...app.model.settings.practice };
+  const keep = (/** @type {object} */ change) => app.change("practice", { ...draft, ...change });
   const onsubmit = (/** @type {Event} */ event) => {
     event.preventDefault();
-    app.change("practice", draft);
+    keep({});
     startPractice(app, name);
   };
   return h("form", { class: "settings", onsubmit },
     h("div", { data: { option: "target" } },
-      choice(t("option.target"), TARGETS.map((n) => [n, digits(n)]), draft.target, (/** @type {number} */ n) => { draft.target = n; })),
-    strengthChoice(draft.bots, (bots) => { draft.bots = bots; }),
+      choice(t("option.target"), TARGETS.map((n) => [n, digits(n)]), draft.target, (/** @type {number} */ target) => keep({ target }))),
+    strengthChoice(draft.bots, (bots) => keep({ bots })),
     h("button", { class: "button primary", type: "submit", text: t("start"), data: { action: "start" }, "data-first": true }));
 }

@@ -23,9 +23,13 @@ export const pictureView = (app, chosen) => h("div", { class: "pictures" }, PICT
   },
 }, portrait(name))));
 
+// What the watcher has typed. It is no name until the watcher sits down with it.
+let typed = "";
+
 /// Asks a watcher for a name, and then takes `seat`.
 export function nameView(app, seat) {
-  const field = nameField({ required: true, pattern: ".*\\S.*", "data-first": true });
+  const oninput = () => { typed = field.value; };
+  const field = nameField({ value: typed, oninput, required: true, pattern: ".*\\S.*", "data-first": true });
   const onsubmit = (event) => {
     event.preventDefault();
     app.setName(field.value.trim());

@@ -36,7 +36,7 @@ RECORD_MOVES = """if (message.options) message.options.turn_seconds = %d;
     if (move) (globalThis.moves ??= []).push(move)"""
 NAMES = """return [...document.querySelectorAll(arguments[0])].map(({ dataset }) => Object.entries(dataset)[0])"""
 MIDDLES = """return [...document.querySelectorAll(arguments[0])].map((element) => element.getBoundingClientRect())
-    .map(({ left, top, height }) => [left + 20, top + height * 0.3])"""
+    .filter(({ height }) => height > 0).map(({ left, top, height }) => [left + 20, top + height * 0.3])"""
 
 
 def tap(page: Page, spots: list[Spot], draw: Random, is_choice: bool = False) -> None:
@@ -65,6 +65,9 @@ class Tapper:
         more = [first if repeats else self.draw.choice(spots) for _ in range(self.draw.randint(2, 4))]
         tap(self.page, [first, *more], self.draw)
         self.strays += len(more)
+        # A stray tap may have opened something.
+        if self.page.see("m.panel"):
+            self.page.keys(Keys.ESCAPE)
 
     def close_by_backdrop(self) -> None:
         self.page.press("[data-tool=menu]")

@@ -2,7 +2,7 @@
 
 import { peekAtTables, showsPlayer } from "./directory.js";
 import { errorText, t } from "./i18n.js";
-import { addressOf, isTableLink, placeFields } from "./links.js";
+import { addressOf, codeOf, isTableLink, placeFields } from "./links.js";
 import { isInMatch } from "./state.js";
 import { forgetSeat, keepGone } from "./storage.js";
 
@@ -64,10 +64,10 @@ export class Refusals {
 
   /**
    * Handles the news that a table has no room. The link of a friends' table still works.
-   * @param {string} place
+   * @param {string} asked its code or its link
    */
-  showGone(place) {
-    const app = this.#app;
+  showGone(asked) {
+    const app = this.#app, place = this.#linkOf(asked) ?? asked;
     const hadMatch = app.model.screen === "lost" || isInMatch(app.model);
     if (isTableLink(place) && !hadMatch) return this.#invite(place);
     this.showLoss("gone");
@@ -77,6 +77,15 @@ export class Refusals {
       this.#parts.history.setAddress(addressOf({ room: place }));
     }
     app.set({ status: { kind: "idle" }, pending: null });
+  }
+
+  /**
+   * Returns the link of that place if it is one, or if it is the code of one of the player's tables.
+   * @param {string} [place]
+   */
+  #linkOf(place) {
+    const tables = /** @type {{link: string}[]} */ (this.#app.model.tables);
+    return isTableLink(place) ? place : tables.find(({ link }) => codeOf(link) === place)?.link;
   }
 
   /** @param {string} place */
@@ -129,7 +138,7 @@ export class Refusals {
     if (next) return this.#parts.connect(next);
     this.#parts.pacer.finish();
     // The room is null for a code that the player has typed.
-    const room = app.model.state.table ?? app.model.state.room ?? app.model.invitation ?? (isTableLink(place) ? place : null);
+    const room = app.model.state.table ?? app.model.state.room ?? app.model.invitation ?? this.#linkOf(place) ?? null;
     // An older balancer can't open the table.
     const error = frame.code === "no_such_room" && first?.options ? { code: "not_supported" } : frame;
     if (error.code === "no_such_room" && room) return this.showGone(room);

@@ -185,9 +185,10 @@ def expect_gone(page: Page, score: list[int]) -> None:
 
 
 def table_gone(server: Server, driver: Chrome, draw: Random) -> None:
-    """A node without a disk restarts. Each way to its old table ends at the same screen, which leads to a new one."""
+    """A node without a disk restarts. Each way to its public table ends at one screen, which leads to a new one."""
     with single_node(server.binary, has_disk=False) as node:
         player = Friend(node, driver, draw, "Mina", view=PHONE)
+        player.rewrite("if (message.options) message.options.public = true")
         room = open_table(player, turn_seconds=0)
         player.press("[data-action=start]")
         play_until(player, "s.hand === 2")
@@ -212,17 +213,18 @@ def table_gone(server: Server, driver: Chrome, draw: Random) -> None:
         driver.refresh()
         expect(player.see("m.screen === 'lobby' && !m.kept && !m.invitation"), "the lobby still leads to the table")
 
-        # A browser that was closed during the restart offers its stored seat.
+        # A browser that was closed during the restart does not offer its stored seat, but a restored tab asks for it.
         player.run("localStorage.removeItem('hokm.gone'); localStorage.setItem('hokm.seat', arguments[0])", seat)
         driver.refresh()
-        player.press("[data-way=return]")
+        player.until("m.screen === 'lobby' && !m.kept")
+        player.run("sessionStorage.setItem('hokm.seat', arguments[0])", seat)
+        driver.refresh()
         expect_gone(player, score)
         player.press(".quiet .primary")
         player.until(f"s.room !== '{room}' && s.turn !== null && s.options.turn_seconds === 0")
 
         player.run("localStorage.removeItem('hokm.gone')")
         driver.get(f"{node.url}/?room={room}")
-        player.press("[data-action=sit]")
         expect_gone(player, [])
         driver.refresh()
         expect_gone(player, [])

@@ -108,8 +108,9 @@ def next_evening(server: Server, driver: Chrome, draw: Random) -> None:
         wait_for_text(host, ".own-tables", wording(host, "own.empty"))
         expect(all(name in host.text(".own-tables") for name, _ in PEOPLE[1:]), host.text(".own-tables"))
         look(host, "own-tables-empty")
-        for page in friends[:3]:
-            wait_for_text(visit(page, link), ".inviter", wording(page, "invited.first"))
+        # For a friend who has been at the table, its code is enough.
+        for page, path in zip(friends[:3], (link, link, f"/?room={room}"), strict=True):
+            wait_for_text(visit(page, path), ".inviter", wording(page, "invited.first"))
         look(friends[1], "invited-first")
         # The last friend's tab has stayed open.
         sit_at_once(friends)
@@ -174,7 +175,7 @@ def taken_code(server: Server, driver: Chrome, draw: Random) -> None:
 
 def no_promise(server: Server, driver: Chrome, draw: Random) -> None:
     """A link with only a code shows at once that its room is gone. A lost match leaves the table."""
-    with single_node(server.binary, has_disk=False) as node:
+    with single_node(server.binary, has_disk=False) as node, relay_to(node.url) as other:
         for language in ("en", "fa"):
             host = Friend(node, driver, draw, "Mina", language, PHONE)
             room = host.start_with_bots()
@@ -182,7 +183,7 @@ def no_promise(server: Server, driver: Chrome, draw: Random) -> None:
             node.start(node.binary)
             wait_for_text(host, "h1", wording(host, "reopen.title"))
             look(host, "match-lost")
-            guest = Page(driver, node.url, PHONE, language, name="", path=f"/?room={room}")
+            guest = Page(driver, other.url, PHONE, language, name="", path=f"/?room={room}")
             guest.until("m.screen === 'gone'")
             guest.close()
             host.to_front().press(".quiet .primary")

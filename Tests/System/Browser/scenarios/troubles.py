@@ -168,7 +168,7 @@ def by_hand(server, driver, draw):
         page.until("m.panel === 'link'")
         marked = page.run("const { value, selectionStart, selectionEnd } = document.activeElement;"
                           "return value?.slice(selectionStart, selectionEnd)")
-        expect(marked == f"{server.url}/?room={page.see('s.room')}", f"the link is marked: {marked}")
+        expect(marked == f"{server.url}/?room={page.see('s.room')}&table={page.see('s.table')}", f"the link is marked: {marked}")
         page.audit("the link", with_axe=True)
         page.press(".dialog-close")
         page.until("m.panel === null")
@@ -178,10 +178,10 @@ def by_hand(server, driver, draw):
 def own_link(server, driver, draw):
     """Whose tab was closed comes back to his seat, by the link of his table too, whatever he tries first."""
     page = at_table(driver, server, "en")
-    room = page.see("s.room")
+    room, link = page.see("[s.room, s.table]")
     page.run("sessionStorage.clear()")
     driver.refresh()
-    expect(page.see("m.screen === 'lobby' && m.invitation") == room, "the address invites him")
+    expect(page.see("m.screen === 'lobby' && m.invitation") == link, "the address invites him")
     page.shot("own-link-en")
     expect(page.text("[data-way=return]") != "", "and offers him his seat, not another's")
     page.press(".invited .row .button")

@@ -26,5 +26,6 @@ export function deviceView({ model, token }) {
   };
   return h("div", { class: "link device" },
     h("p", { class: "device-warning", text: t("device.warning") }), qrCode(link), h("p", { text: t("device.about") }), field,
-    h("button", { class: "button primary", type: "button", text: t("copy"), data: { action: "device.copy" }, onclick: copy }), outcome);
+    h("div", { class: "row" },
+      h("button", { class: "button primary", type: "button", text: t("copy"), data: { action: "device.copy" }, onclick: copy }), outcome));
 }

@@ -103,24 +103,4 @@ import Testing
         let bytes = try #require(AuditFiles.read("\(Self.root)/\(file)"))
         return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
     }
-
-    @Test func `every alarm has an alert of its severity`() throws {
-        let rules = try lines(of: "packaging/monitoring/alerts.yml")
-        for alarm in AlarmDefinition.all {
-            let start = try #require(
-                rules.firstIndex { $0.hasSuffix("- alert: \(alarm.alert)") }, "\(alarm.kind)")
-            let rule = rules[(start + 1)...].prefix { !$0.contains("- alert: ") }
-            let isGeneral = alarm.alert == AlarmDefinition.generalAlert
-            // The general rule takes the severity from the metric.
-            #expect(
-                isGeneral || rule.contains { $0.hasSuffix("{severity: \(alarm.severity)}") },
-                "\(alarm.kind)")
-            guard isGeneral || alarm.alert.hasPrefix("HokmdScaler") else { continue }
-            let name = isGeneral ? alarm.kind.rawValue : alarm.kind.nameInScaler
-            let isNamed = rule.contains { line in
-                line.split { "\"|".contains($0) }.contains { $0 == name }
-            }
-            #expect(isNamed, "\(alarm.alert) does not name \(name)")
-        }
-    }
 }

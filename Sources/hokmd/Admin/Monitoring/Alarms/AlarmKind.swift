@@ -1,6 +1,6 @@
 /// The alarms of this version. The raw values are the names that programs and alert rules use.
 ///
-/// Each has a row in `AlarmDefinition`, from which the manual's tables and the alert rule are written.
+/// Each has a row in `AlarmDefinition`, and one in `docs/alarms.md`.
 package enum AlarmKind: String, CaseIterable, Sendable {
     // Alarms of the cluster. Each node detects them itself.
     case isolated

@@ -41,7 +41,7 @@ private final class Changes {
         let folder = try ScriptFolder()
         let file = "\(folder.path)/policy.yaml"
         try folder.write("one", to: file)
-        let known = PolicyWatcher.Signature(file)
+        let known = FileStamp(file)
         try change(folder, file)
         let (changes, continuation) = AsyncStream.makeStream(of: String.self)
         let loop = Self.loop

@@ -7,6 +7,7 @@ internal import Logging
 internal import Monitoring
 internal import NIOCore
 internal import NIOPosix
+internal import Platform
 internal import Policy
 internal import Provisioners
 internal import Scaler
@@ -52,7 +53,7 @@ final class ScalerRuntime: Service {
     struct InitialPolicy {
         let policy: ScalingPolicy
         /// The file's signature from before it was read, so that every later change is detected.
-        let signature: PolicyWatcher.Signature?
+        let signature: FileStamp?
         /// Whether the node has been in its cluster before this start.
         let wasMember: Bool
 
@@ -61,7 +62,7 @@ final class ScalerRuntime: Service {
                 settings.stateDirectory.map {
                     access(StateFile.promises.path(in: $0.text), F_OK) == 0
                 } ?? false
-            signature = settings.policy.flatMap { PolicyWatcher.Signature($0.text) }
+            signature = settings.policy.flatMap { FileStamp($0.text) }
             policy = try settings.scalingPolicy()
         }
     }

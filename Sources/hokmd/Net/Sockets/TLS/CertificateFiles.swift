@@ -1,6 +1,7 @@
 internal import COpenSSL
 internal import Glibc
 internal import Keys
+internal import Platform
 internal import Synchronization
 
 /// The files of a certificate with its chain, and of its private key.
@@ -26,26 +27,7 @@ public struct CertificateFiles: Hashable, Sendable {
         return try TLSContext.players(certificates: [self], tickets: tickets).validity
     }
 
-    /// The metadata of a file, which shows without reading the file whether it was replaced.
-    fileprivate struct Stamp: Equatable {
-        var device: UInt
-        var inode: UInt
-        var size: Int
-        var seconds: Int
-        var nanoseconds: Int
-
-        init?(_ path: String) {
-            var status = stat()
-            guard stat(path, &status) == 0 else { return nil }
-            device = UInt(status.st_dev)
-            inode = UInt(status.st_ino)
-            size = Int(status.st_size)
-            seconds = status.st_mtim.tv_sec
-            nanoseconds = status.st_mtim.tv_nsec
-        }
-    }
-
-    fileprivate var stamps: [Stamp?] { [Stamp(certificate), Stamp(key)] }
+    fileprivate var stamps: [FileStamp?] { [FileStamp(certificate), FileStamp(key)] }
 }
 
 /// The player port's current certificates, which can be replaced at run time.
@@ -55,7 +37,7 @@ public struct CertificateFiles: Hashable, Sendable {
 public final class TLSCertificates: Sendable {
     private struct State {
         var context: TLSContext
-        var stamps: [CertificateFiles.Stamp?]
+        var stamps: [FileStamp?]
     }
 
     private let files: [CertificateFiles]
@@ -95,7 +77,7 @@ public final class TLSCertificates: Sendable {
 
     /// The stamps must be taken before the files are read, so that a change during the reading is
     /// noticed the next time.
-    private func replace(stamps: [CertificateFiles.Stamp?]) throws(TLSError) {
+    private func replace(stamps: [FileStamp?]) throws(TLSError) {
         state.withLock { $0.stamps = stamps }
         let context = try TLSContext.players(certificates: files, tickets: tickets)
         state.withLock { $0.context = context }

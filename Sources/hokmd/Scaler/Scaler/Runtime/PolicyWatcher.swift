@@ -3,39 +3,16 @@ internal import Link
 package import Logging
 package import NIOCore
 package import NIOPosix
-internal import Platform
+package import Platform
 package import Sockets
 
 /// Watches the policy file and reports each new version, valid or not.
 ///
 /// It watches the folder with inotify, which reports when the file was written or replaced. It also
-/// checks the file's signature regularly, because inotify misses some changes: on network file
+/// checks the file's stamp regularly, because inotify misses some changes: on network file
 /// systems, of symbolic links, of a folder that was created anew, and of a deleted file. Must be
 /// used on its event loop only.
 package final class PolicyWatcher {
-    /// Identifies a file and its content. If two signatures are equal, the file was neither
-    /// replaced nor written.
-    package struct Signature: Equatable, Sendable {
-        var device: dev_t
-        var inode: ino_t
-        var size: off_t
-        var seconds: Int
-        var nanoseconds: Int
-
-        /// The time of the last change, since 1970.
-        var milliseconds: Int64 { Int64(max(0, seconds)) &* 1_000 + Int64(nanoseconds / 1_000_000) }
-
-        package init?(_ path: String) {
-            var status = stat()
-            guard stat(path, &status) == 0 else { return nil }
-            device = status.st_dev
-            inode = status.st_ino
-            size = status.st_size
-            seconds = status.st_mtim.tv_sec
-            nanoseconds = status.st_mtim.tv_nsec
-        }
-    }
-
     private let path: String
     private let read: @Sendable (String) -> PolicyChange
     private let interval: TimeAmount
@@ -43,10 +20,10 @@ package final class PolicyWatcher {
     private let thread: NIOThreadPool
     private let log: Logger
     private let onChange: (PolicyChange) -> Void
-    private var known: Signature?
-    /// The signature at the last check. A file is read only when two checks in a row agree, because
+    private var known: FileStamp?
+    /// The stamp at the last check. A file is read only when two checks in a row agree, because
     /// it may still be being written.
-    private var seen: Signature?
+    private var seen: FileStamp?
     private var isReading = false
     /// Whether the file was written while it was being read.
     private var isOutdated = false
@@ -58,11 +35,11 @@ package final class PolicyWatcher {
     package static let intervalDefault = TimeAmount.milliseconds(400)
 
     /// - Parameters:
-    ///   - known: the signature that the file had before it was last read.
+    ///   - known: the stamp that the file had before it was last read.
     ///   - read: reads and checks the file; called on `thread`.
     ///   - onChange: called on `loop`.
     package init(
-        _ path: String, known: Signature?, interval: TimeAmount = PolicyWatcher.intervalDefault,
+        _ path: String, known: FileStamp?, interval: TimeAmount = PolicyWatcher.intervalDefault,
         loop: SocketLoop, thread: NIOThreadPool, log: Logger,
         read: @escaping @Sendable (String) -> PolicyChange,
         onChange: @escaping (PolicyChange) -> Void
@@ -92,27 +69,27 @@ package final class PolicyWatcher {
         events.take()?.close()
     }
 
-    /// Reads the file even if its signature did not change, as the operator requested.
-    package func reload() { readNow(Signature(path)) }
+    /// Reads the file even if its stamp did not change, as the operator requested.
+    package func reload() { readNow(FileStamp(path)) }
 
     /// Handles an inotify event: the file was closed after writing, or moved here, so it is
     /// complete.
     private func handleWrite() {
         isOutdated = isReading
         // If the file is already gone again, another one is about to replace it.
-        if let present = Signature(path), present != known { readNow(present) }
+        if let present = FileStamp(path), present != known { readNow(present) }
     }
 
     private func tick() {
-        let present = Signature(path)
+        let present = FileStamp(path)
         defer { seen = present }
         guard present != known, present == seen else { return }
         readNow(present)
     }
 
-    private func readNow(_ signature: Signature?) {
+    private func readNow(_ stamp: FileStamp?) {
         guard !isReading, !isStopped else { return }
-        guard let signature else {
+        guard let stamp else {
             let wasThere = known != nil
             known = nil
             if wasThere { onChange(.gone) }
@@ -126,7 +103,7 @@ package final class PolicyWatcher {
             let watcher = bound.value
             watcher.isReading = false
             guard case .success(let change) = result, !watcher.isStopped else { return }
-            watcher.known = signature
+            watcher.known = stamp
             watcher.onChange(change)
             if watcher.isOutdated { watcher.handleWrite() }
         }

@@ -1,5 +1,6 @@
 package import Keys
 package import Link
+package import Platform
 package import Policy
 
 /// The settings and connections that a scaler is started with.
@@ -8,7 +9,7 @@ package struct ScalerOptions: Sendable {
     /// The policy's file, which is watched for changes; nil for the built-in policy.
     package var policyFile: String?
     /// The signature that the file had before it was read.
-    package var policySignature: PolicyWatcher.Signature?
+    package var policySignature: FileStamp?
     package var settings: ScalerSettings
     /// The folder for the state that a restarted scaler continues from; nil for none.
     package var stateFolder: String?
@@ -25,7 +26,7 @@ package struct ScalerOptions: Sendable {
     package var wasMember = false
 
     package init(
-        policy: ScalingPolicy, policyFile: String?, policySignature: PolicyWatcher.Signature?,
+        policy: ScalingPolicy, policyFile: String?, policySignature: FileStamp?,
         settings: ScalerSettings, stateFolder: String?, identity: LinkIdentity, keyring: Keyring,
         hasRooms: Bool, ports: ScalerPorts
     ) {

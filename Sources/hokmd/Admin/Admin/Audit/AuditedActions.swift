@@ -10,7 +10,8 @@ final class AuditedActions: Sendable {
     /// Nil if the node has no audit log. Actions are then only in the daemon's log.
     private let audit: (any AuditSink)?
     private let log: Logger
-    private let throttle = Mutex(RefusalThrottle())
+    /// One refused request per second is logged, so that a client can't fill the disk with them.
+    private let refusals = Mutex(LogThrottle<String>(interval: .seconds(1)))
     private let logins = Mutex(AuditedActions.loginThrottle)
 
     /// Browsers and scrapers open new connections all the time, and an entry for each login would push the
@@ -56,7 +57,8 @@ final class AuditedActions: Sendable {
 
     /// Records a request that the admin port refused.
     func refused(_ status: Int, path: String, of requester: Requester) {
-        guard let suppressed = throttle.withLock({ $0.next(at: .now) }) else { return }
+        let now = SystemClock.monotonic
+        guard let suppressed = refusals.withLock({ $0.admit("denied", now: now) }) else { return }
         var fields = [(key: "status", value: "\(status)"), ("path", String(path.prefix(100)))]
         fields += requester.fields
         fields.append(("suppressed", "\(suppressed)"))
@@ -79,26 +81,6 @@ final class AuditedActions: Sendable {
 
     private func metadata(_ fields: [(key: String, value: String)]) -> Logger.Metadata {
         Logger.Metadata(fields.map { ($0.key, "\($0.value)") }) { first, _ in first }
-    }
-}
-
-/// Limits the log to one refused request per second, so that a client can't fill the disk with
-/// them.
-private struct RefusalThrottle {
-    private static let interval = Duration.seconds(1)
-    private var last: ContinuousClock.Instant?
-    private var suppressed = 0
-
-    /// How many refusals were skipped since the last recorded one; nil if this one is to be skipped
-    /// too.
-    mutating func next(at time: ContinuousClock.Instant) -> Int? {
-        if let last, time - last < Self.interval {
-            suppressed += 1
-            return nil
-        }
-        last = time
-        defer { suppressed = 0 }
-        return suppressed
     }
 }
 

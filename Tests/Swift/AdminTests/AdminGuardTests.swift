@@ -119,7 +119,7 @@ import Testing
     func `an invalid token file is refused`(text: String, mode: mode_t) throws {
         let folder = try TemporaryFolder()
         let file = folder.write("token", text, mode: mode)
-        #expect(throws: TokenFile.FileError.self) { _ = try TokenFile(path: file) }
-        #expect(throws: TokenFile.FileError.self) { _ = try TokenFile(path: "\(file).not") }
+        #expect(throws: SecretFileError.self) { _ = try TokenFile(path: file) }
+        #expect(throws: SecretFileError.self) { _ = try TokenFile(path: "\(file).not") }
     }
 }

@@ -80,7 +80,7 @@ import Testing
             #expect(about.st_mode & 0o777 == 0o600, "\(name)")
         }
         chmod("\(path).key", 0o644)
-        #expect(throws: AuditKey.FileError.exposed("\(path).key")) {
+        #expect(throws: SecretFileError.exposed("\(path).key")) {
             _ = try AuditLog(path: path, node: "s1", log: quiet)
         }
     }

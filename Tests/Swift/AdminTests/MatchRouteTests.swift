@@ -81,7 +81,7 @@ import Testing
         let file = try TokenFile(
             Array(Self.tokens.replacing(":look:", with: ":site:").utf8), path: "t")
         #expect(file.lineForReading.owner.name == "ops" && file.line(of: "shop") == nil)
-        #expect(throws: TokenFile.FileError.self) {
+        #expect(throws: SecretFileError.self) {
             try TokenFile(Array("shop:site:0123456789abcdef\n".utf8), path: "t")
         }
     }

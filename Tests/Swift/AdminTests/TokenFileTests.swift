@@ -52,7 +52,7 @@ import Testing
             #expect(try owner(of: given, in: line) == nil)
         }
         #expect(try owner(of: Self.one, in: "ops:\(Self.one)\n") == Operator(name: "ops"))
-        #expect(throws: TokenFile.FileError.self) { try owner(of: Self.one, in: "#\(line)") }
+        #expect(throws: SecretFileError.self) { try owner(of: Self.one, in: "#\(line)") }
     }
 
     @Test(arguments: [
@@ -63,7 +63,7 @@ import Testing
     ])
     func `a mistake is reported with its line and without the secret`(line: String, reason: String)
     {
-        let error = #expect(throws: TokenFile.FileError.self) {
+        let error = #expect(throws: SecretFileError.self) {
             try owner(of: "", in: "\(Self.one)\n\(line)\n")
         }
         let text = error?.description ?? ""

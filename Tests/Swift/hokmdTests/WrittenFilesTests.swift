@@ -56,7 +56,7 @@ import Testing
             #expect(try with(bytes) { try TokenFile(path: $0).lines[0].bearer } == token)
         }
         for text in ["\(token)t", "\(token)\nmore", "short", "with a space in it"] {
-            #expect(throws: TokenFile.FileError.self) {
+            #expect(throws: SecretFileError.self) {
                 try with(Array(text.utf8)) { try TokenFile(path: $0) }
             }
         }

@@ -66,7 +66,7 @@ extension Failure {
             default: end(Failure(.unavailable, error.description))
             }
         }
-        if error is AdminStartError || error is AuditKey.FileError || error is AuditFault {
+        if error is AdminStartError || error is SecretFileError || error is AuditFault {
             end(Failure(.badConfiguration, "\(error)"))
         }
         let code = Hokmd.exitCode(for: error)

@@ -11,7 +11,7 @@ final class CurrentTokens: Sendable {
         /// The hash of the content that was parsed last.
         var fingerprint: Int?
         /// The error that was logged last.
-        var error: TokenFile.FileError?
+        var error: SecretFileError?
     }
 
     /// How often the file is read, at most. Only a request makes the port read it.
@@ -31,7 +31,7 @@ final class CurrentTokens: Sendable {
         state.withLock { state in
             guard now - state.readAt >= Self.interval else { return state.tokens }
             state.readAt = now
-            do throws(TokenFile.FileError) {
+            do throws(SecretFileError) {
                 try read(into: &state)
                 state.error = nil
             } catch {
@@ -44,7 +44,7 @@ final class CurrentTokens: Sendable {
         }
     }
 
-    private func read(into state: inout State) throws(TokenFile.FileError) {
+    private func read(into state: inout State) throws(SecretFileError) {
         // A pipe can be read only once, and opening it again would block.
         var about = stat()
         if stat(path, &about) == 0, about.st_mode & S_IFMT != S_IFREG { return }

@@ -4,31 +4,14 @@ internal import Text
 
 /// The file with the tokens of the admin port, one on each line.
 package struct TokenFile: Sendable {
-    package enum FileError: Error, Equatable, CustomStringConvertible {
-        case unreadable(String, errno: CInt)
-        /// Other users may read or write it.
-        case exposed(String)
-        case malformed(String, line: Int, reason: String)
-
-        package var description: String {
-            switch self {
-            case .unreadable(let file, let errno):
-                "\(file): \(SystemError(number: errno))"
-            case .exposed(let file):
-                "\(file): others may read this secret; \(PrivateFile.remedy(for: file))"
-            case .malformed(let file, let line, let reason): "\(file):\(line): \(reason)"
-            }
-        }
-    }
-
     /// Never empty.
     package private(set) var lines: [TokenLine] = []
 
-    package init(path: String) throws(FileError) {
+    package init(path: String) throws(SecretFileError) {
         try self.init(try Self.read(path), path: path)
     }
 
-    init(_ bytes: [UInt8], path: String) throws(FileError) {
+    init(_ bytes: [UInt8], path: String) throws(SecretFileError) {
         let text: String
         do throws(TextError) {
             text = String(decoding: try TextDecoder.decode(bytes), as: UTF8.self)
@@ -51,14 +34,14 @@ package struct TokenFile: Sendable {
         }
     }
 
-    static func read(_ path: String) throws(FileError) -> [UInt8] {
+    static func read(_ path: String) throws(SecretFileError) -> [UInt8] {
         let bytesMax = AdminLimits.tokenFileBytesMax
         let bytes: [UInt8]?
         do { bytes = try PrivateFile.read(path, bytesMax: bytesMax + 1) } catch {
-            throw .unreadable(path, errno: error.number)
+            throw .inaccessible(path, errno: error.number)
         }
         guard let bytes else { throw .exposed(path) }
-        guard bytes.count <= bytesMax else { throw .unreadable(path, errno: EFBIG) }
+        guard bytes.count <= bytesMax else { throw .inaccessible(path, errno: EFBIG) }
         return bytes
     }
 

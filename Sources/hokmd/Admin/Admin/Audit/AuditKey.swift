@@ -13,23 +13,6 @@ package final class AuditKey: @unchecked Sendable {
     // Never written after `init`, so threads may share it.
     private let storage: UnsafeMutableRawPointer
 
-    package enum FileError: Error, Equatable, CustomStringConvertible {
-        case unreadable(String, errno: CInt)
-        case exposed(String)
-        case malformed(String)
-        case unwritable(String, errno: CInt)
-
-        package var description: String {
-            switch self {
-            case .unreadable(let file, let errno), .unwritable(let file, let errno):
-                "\(file): \(SystemError(number: errno))"
-            case .exposed(let file):
-                "\(file): others may read this secret; \(PrivateFile.remedy(for: file))"
-            case .malformed(let file): "\(file): expected 64 hexadecimal digits"
-            }
-        }
-    }
-
     package init?(bytes: [UInt8]) {
         guard bytes.count == Self.bytesCount, sodium_init() >= 0,
             let storage = sodium_malloc(Self.bytesCount)
@@ -40,11 +23,12 @@ package final class AuditKey: @unchecked Sendable {
 
     deinit { sodium_free(storage) }
 
-    package convenience init(file path: String) throws(FileError) {
+    package convenience init(file path: String) throws(SecretFileError) {
+        let malformed = SecretFileError.malformed(path, reason: "expected 64 hexadecimal digits")
         var contents: [UInt8]?
         do { contents = try PrivateFile.readText(path, bytesMax: Self.fileBytesMax) } catch {
-            guard case .unreadable(let error) = error else { throw .malformed(path) }
-            throw .unreadable(path, errno: error.number)
+            guard case .unreadable(let error) = error else { throw malformed }
+            throw .inaccessible(path, errno: error.number)
         }
         // `take` leaves a single reference, so that the wiping reaches the bytes and not a copy.
         guard var text = contents.take() else { throw .exposed(path) }
@@ -56,10 +40,10 @@ package final class AuditKey: @unchecked Sendable {
         var count = 0
         let result = sodium_hex2bin(&bytes, bytes.count, digits, digits.count, nil, &count, nil)
         guard result == 0, count == Self.bytesCount, digits.count == 2 * Self.bytesCount else {
-            throw .malformed(path)
+            throw malformed
         }
         guard sodium_init() >= 0, let storage = sodium_malloc(Self.bytesCount) else {
-            throw .unreadable(path, errno: ENOMEM)
+            throw .inaccessible(path, errno: ENOMEM)
         }
         storage.copyMemory(from: bytes, byteCount: Self.bytesCount)
         self.init(owning: storage)
@@ -71,7 +55,7 @@ package final class AuditKey: @unchecked Sendable {
 
     /// Reads the key from a file. If the file does not exist, creates it with a new key, readable
     /// by its owner only.
-    package static func ofFile(_ path: String) throws(FileError) -> AuditKey {
+    package static func ofFile(_ path: String) throws(SecretFileError) -> AuditKey {
         var bytes = [UInt8](repeating: 0, count: bytesCount)
         randombytes_buf(&bytes, bytes.count)
         defer { sodium_memzero(&bytes, bytes.count) }
@@ -82,10 +66,10 @@ package final class AuditKey: @unchecked Sendable {
         do throws(SystemError) {
             try PrivateFile.create(path, text)
         } catch {
-            guard error.number == EEXIST else { throw .unwritable(path, errno: error.number) }
+            guard error.number == EEXIST else { throw .inaccessible(path, errno: error.number) }
             return try AuditKey(file: path)
         }
-        guard let key = AuditKey(bytes: bytes) else { throw .unwritable(path, errno: ENOMEM) }
+        guard let key = AuditKey(bytes: bytes) else { throw .inaccessible(path, errno: ENOMEM) }
         return key
     }
 

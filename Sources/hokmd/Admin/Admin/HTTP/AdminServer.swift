@@ -73,7 +73,7 @@ package struct AdminServer: Sendable {
     ) throws(AdminStartError) -> [AdminToken] {
         var tokens: [AdminToken] = []
         if let file = configuration.tokenFile {
-            do throws(TokenFile.FileError) {
+            do throws(SecretFileError) {
                 tokens = try TokenFile(path: file).tokens
             } catch { throw .token(error) }
         }
@@ -117,7 +117,7 @@ package enum AdminStartError: Error, Equatable, CustomStringConvertible {
     /// The address is not loopback, and the token or the TLS certificate that this requires is
     /// missing.
     case unprotected(address: String, lacks: [String])
-    case token(TokenFile.FileError)
+    case token(SecretFileError)
 
     package var description: String {
         switch self {

@@ -92,7 +92,7 @@ struct FilesCheck {
         guard access("\(path).key", F_OK) == 0 else {
             return [CheckFinding(subject, .ok, "\(path): its key is created at the first start")]
         }
-        do throws(AuditKey.FileError) {
+        do throws(SecretFileError) {
             _ = try AuditKey(file: "\(path).key")
             return [CheckFinding(subject, .ok, path)]
         } catch { return [CheckFinding(subject, .error, error.description)] }
@@ -102,7 +102,7 @@ struct FilesCheck {
     private var adminPort: [CheckFinding] {
         let subject = "admin port"
         if let path = settings.adminTokenFile?.text {
-            do throws(TokenFile.FileError) {
+            do throws(SecretFileError) {
                 _ = try TokenFile(path: path)
             } catch { return [CheckFinding(subject, .error, error.description)] }
         }

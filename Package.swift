@@ -149,7 +149,7 @@ let sources: [Target] = [
         ["CSodium", "HTTPClient", "Policy"] + io),
     .module(
         "Scaler", "Sources/hokmd/Scaler/Scaler",
-        ["Backtest", "EmbeddedFiles", "Monitoring", "Provisioners"] + io),
+        ["Backtest", "CZlib", "EmbeddedFiles", "Monitoring", "Provisioners"] + io),
 
     .module("Admin", "Sources/hokmd/Admin/Admin", ["Gateway", "Monitoring", "YAML"] + io),
 

@@ -193,7 +193,7 @@ import Testing
         for day in 0..<40 { try store.append(record(monday.minute + Int64(day) * 1440)) }
         #expect(folder.files.count == 37)
         let path = "\(folder.path)/minutes-2027-04-09"
-        #expect(truncate(path, off_t(HistorySegment.bytesMax)) == 0)
+        #expect(truncate(path, off_t(HistorySegment.layout.bytesMax)) == 0)
         #expect(throws: HistoryStore.Fault.self) {
             try store.append(record(monday.minute + 39 * 1440 + 1))
         }

@@ -10,17 +10,12 @@ internal import Synchronization
 /// launches anyway. Each step follows from the objects in the API server, so another scaler can
 /// continue a call at any point.
 final class KubernetesProvisioner: Provisioner {
-    private struct State {
-        /// The end of the queue of changes.
-        var lastChange: Task<Void, Never>?
-        /// How many lists in a row had spare pods, since the last change.
-        var listsWithSpares = 0
-    }
-
     private let settings: KubernetesSettings
     /// Nil if neither the settings nor the environment name an API server.
     private let client: EngineClient?
-    private let state = Mutex(State())
+    private let changes = CallQueue()
+    /// How many lists in a row had spare pods, since the last change.
+    private let listsWithSpares = Mutex(0)
     private let templateVersion = Mutex<String?>(nil)
 
     /// Pods that wait for a name are removed after so many lists, which take 30 s. The scaler
@@ -62,7 +57,7 @@ final class KubernetesProvisioner: Provisioner {
         let workload = try await api.workload()
         let fewer = workload.replicasWithFewerSpares(
             atLeast: settings.replicasMin, lacksServers: false)
-        state.withLock { $0.listsWithSpares = fewer == nil ? 0 : $0.listsWithSpares + 1 }
+        listsWithSpares.withLock { $0 = fewer == nil ? 0 : $0 + 1 }
         // The list is valid even if this fails, and a later list tries again.
         if let container = try? await api.templateContainer() {
             templateVersion.withLock { $0 = container.image.effectiveTag }
@@ -88,7 +83,7 @@ final class KubernetesProvisioner: Provisioner {
     /// A spare pod is never ready, so it would block rollouts and evictions. After a failure, the
     /// following lists lead to another attempt.
     func removeSpares(lacksServers: Bool) async {
-        guard state.withLock({ $0.listsWithSpares >= Self.listsWithSparesMax }),
+        guard listsWithSpares.withLock({ $0 >= Self.listsWithSparesMax }),
             let api = try? await makeAPI()
         else { return }
         try? await change(api) { [settings] () throws(ProvisionerError) in
@@ -147,25 +142,11 @@ final class KubernetesProvisioner: Provisioner {
     private func change<Value: Sendable>(
         _ api: KubernetesAPI, _ body: @escaping @Sendable () async throws(ProvisionerError) -> Value
     ) async throws(ProvisionerError) -> Value {
-        let task = state.withLock { state in
-            let task = Task { [previous = state.lastChange] () -> Result<Value, ProvisionerError> in
-                await previous?.value
-                do throws(ProvisionerError) {
-                    try await api.requireNoAutoscaler()
-                    return .success(try await body())
-                } catch {
-                    return .failure(error)
-                }
-            }
-            state = State(lastChange: Task { _ = await task.value })
-            return task
+        listsWithSpares.withLock { $0 = 0 }
+        return try await changes.run { () throws(ProvisionerError) in
+            try await api.requireNoAutoscaler()
+            return try await body()
         }
-        let result = await withTaskCancellationHandler {
-            await task.value
-        } onCancel: {
-            task.cancel()
-        }
-        return try result.get()
     }
 
     private func makeAPI() async throws(ProvisionerError) -> KubernetesAPI {

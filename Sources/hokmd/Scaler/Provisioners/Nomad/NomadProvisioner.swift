@@ -14,8 +14,7 @@ final class NomadProvisioner: Provisioner {
     private let client: Result<NomadClient, ProvisionerError>
     /// The `version` in the metadata of the parameterized job, which a dispatch may override.
     private let parentVersion = Mutex<String?>(nil)
-    /// The end of the queue of launches that spread.
-    private let lastLaunch = Mutex<Task<Result<String, ProvisionerError>, Never>?>(nil)
+    private let spreadLaunches = CallQueue()
 
     private struct Job {
         let id: String
@@ -42,19 +41,9 @@ final class NomadProvisioner: Provisioner {
         let deadline = try client.get().http.deadline
         guard spreads else { return try await launch(request, until: deadline) }
         // Each launch must see where Nomad has placed the one before it.
-        let queued = lastLaunch.withLock { last in
-            let next = Task { [last] () -> Result<String, ProvisionerError> in
-                _ = await last?.value
-                do throws(ProvisionerError) {
-                    return .success(try await self.launch(request, until: deadline))
-                } catch { return .failure(error) }
-            }
-            last = next
-            return next
+        return try await spreadLaunches.run { () throws(ProvisionerError) in
+            try await self.launch(request, until: deadline)
         }
-        return try await withTaskCancellationHandler(
-            operation: { await queued.value }, onCancel: { queued.cancel() }
-        ).get()
     }
 
     private func launch(

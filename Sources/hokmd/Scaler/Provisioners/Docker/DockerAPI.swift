@@ -1,4 +1,4 @@
-internal import CSodium
+internal import Core
 internal import JSON
 internal import NIOCore
 internal import Synchronization
@@ -138,12 +138,8 @@ final class DockerAPI: Sendable {
         guard parts.count == 2 else { throw .failed("docker: \(file) must contain USER:PASSWORD") }
         let json = (["username": .string(parts[0]), "password": .string(parts[1])] as JSONValue)
             .bytes
-        let variant = sodium_base64_VARIANT_URLSAFE
-        var text = [CChar](repeating: 0, count: sodium_base64_encoded_len(json.count, variant))
-        sodium_bin2base64(&text, text.count, json, json.count, variant)
-        let encoded = String(
-            decoding: text.dropLast().map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
-        request.headers.append(("X-Registry-Auth", encoded))
+        let padding = String(repeating: "=", count: (3 - json.count % 3) % 3)
+        request.headers.append(("X-Registry-Auth", Base64URL.encode(json) + padding))
         request.secrets.append(parts[1])
     }
 

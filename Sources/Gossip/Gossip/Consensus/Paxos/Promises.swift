@@ -1,4 +1,3 @@
-internal import CSodium
 public import Core
 
 /// The record that a node keeps in its state directory: its identity as a voter, its newest view,
@@ -35,7 +34,7 @@ public struct Promises: Equatable, Sendable {
         voter.promised.encode(into: &writer)
         writer.byte(voter.accepted == nil ? 0 : 1)
         voter.accepted?.encode(into: &writer)
-        writer.raw(Promises.checksum(writer.bytes))
+        writer.raw(ShortHash.bytes(of: writer.bytes))
         return writer.bytes
     }
 
@@ -63,12 +62,7 @@ public struct Promises: Equatable, Sendable {
     /// Distinguishes a file of a newer release from a damaged one, so every format MUST end with
     /// this checksum.
     static func isIntact(_ bytes: [UInt8]) -> Bool {
-        checksum(Array(bytes.dropLast(checksumBytes))) == Array(bytes.suffix(checksumBytes))
-    }
-
-    private static func checksum(_ bytes: [UInt8]) -> [UInt8] {
-        var hash = [UInt8](repeating: 0, count: checksumBytes)
-        crypto_generichash(&hash, hash.count, bytes, UInt64(bytes.count), nil, 0)
-        return hash
+        ShortHash.bytes(of: Array(bytes.dropLast(checksumBytes)))
+            == Array(bytes.suffix(checksumBytes))
     }
 }

@@ -1,4 +1,5 @@
 internal import Gateway
+internal import Gossip
 package import Logging
 package import Monitoring
 package import NIOCore
@@ -82,7 +83,8 @@ package struct AdminServer: Sendable {
         if tokens.isEmpty { lacks.append("a token file") }
         if configuration.secure == nil { lacks.append("TLS") }
         guard lacks.isEmpty else {
-            throw .unprotected(address: text(address), lacks: lacks)
+            let named = SeedAddress(host: address.ipAddress ?? "?", port: UInt16(address.port ?? 0))
+            throw .unprotected(address: named.description, lacks: lacks)
         }
         return tokens
     }
@@ -103,12 +105,6 @@ package struct AdminServer: Sendable {
         try pipeline.addHandler(
             AdminHandler(
                 responder: responder, peer: peer, deadline: deadline, connections: connections))
-    }
-
-    private static func text(_ address: SocketAddress) -> String {
-        let host = address.ipAddress ?? "?"
-        let port = address.port ?? 0
-        return host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
     }
 }
 

@@ -1,10 +1,11 @@
 import Glibc
 import Keys
 import Platform
-import StoreMessages
 import StoreSQLite
 import TestSupport
 import Testing
+
+@testable import StoreMessages
 
 @Suite struct ReplicaFileTests {
     private let disk: Disk

@@ -8,11 +8,7 @@ package struct StabilizationWindow: Equatable, Sendable {
         package let value: Double
     }
 
-    package private(set) var entries: [Entry]
-
-    package init(entries: [Entry] = []) {
-        self.entries = entries
-    }
+    package private(set) var entries: [Entry] = []
 
     /// - Parameters:
     ///   - keep: how long values are kept.

@@ -1,8 +1,9 @@
 import Keys
 import Link
-import Sockets
 import TestSupport
 import Testing
+
+@testable import Sockets
 
 /// Tests of the player port's TLS with third-party programs.
 @Suite(.tier(.check)) struct PlayerTLSTests {

@@ -1,7 +1,8 @@
 import Core
 import Link
 import Policy
-import Scaler
+
+@testable import Scaler
 
 /// The true state of the simulated servers, from which follows what the provisioner lists and what
 /// gossip and the view show.

@@ -1,5 +1,4 @@
-import Policy
-
+@testable import Policy
 @testable import Scaler
 
 /// A bug that a test injects between the scaler and its environment, so that the product contains

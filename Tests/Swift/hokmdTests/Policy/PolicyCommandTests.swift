@@ -3,10 +3,10 @@ import Backtest
 import Core
 import Glibc
 import Policy
-import Scaler
 import TestSupport
 import Testing
 
+@testable import Scaler
 @testable import hokmd
 
 @Suite struct PolicyCommandTests {

@@ -17,17 +17,6 @@ package struct LoadReport: Sendable {
     /// Errors that kept the run from being completed.
     package var runErrors: [String] = []
 
-    package init(
-        title: String, statistics: ClientStatistics, players: Int, time: TimeAmount,
-        processorTime: TimeAmount
-    ) {
-        self.title = title
-        self.statistics = statistics
-        self.players = players
-        self.time = time
-        self.processorTime = processorTime
-    }
-
     /// How often one kind of fault was injected, and how long rooms were interrupted.
     package struct DisruptionReport: Sendable {
         package var name: String

@@ -296,10 +296,4 @@ public struct TLSHandshakeDone: Equatable, Sendable {
     public var isResumed: Bool
     /// The ID of the cluster key that both sides used; only for links.
     public var keyID: UInt32?
-
-    public init(version: Version, isResumed: Bool, keyID: UInt32?) {
-        self.version = version
-        self.isResumed = isResumed
-        self.keyID = keyID
-    }
 }

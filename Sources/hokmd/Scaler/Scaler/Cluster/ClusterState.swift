@@ -23,7 +23,7 @@ package struct ClusterState: Equatable, Sendable {
         /// The number of rooms in its latest load report; nil if there is none.
         package var rooms: Int?
         /// Whether the node is also a balancer or a scaler, as with `--mode all`.
-        package var isCombined: Bool
+        package var isCombined = false
         /// Its capacity in players times its weight: new players are distributed in this
         /// proportion. Nil until it has reported them.
         package var share: Double?
@@ -35,19 +35,6 @@ package struct ClusterState: Equatable, Sendable {
         package var isRoleInEffect = true
         /// Whether the view lists it as warming or draining, although it announces that it is ready.
         var isViewAtOdds = false
-
-        package init(
-            name: String, version: String, state: State, isInView: Bool, rooms: Int? = nil,
-            isCombined: Bool = false, share: Double? = nil
-        ) {
-            self.isCombined = isCombined
-            self.share = share
-            self.name = name
-            self.version = version
-            self.state = state
-            self.isInView = isInView
-            self.rooms = rooms
-        }
 
         /// The last check before a server is ended: it must have no rooms and must not be in the
         /// view.

@@ -108,10 +108,5 @@ package struct MinuteRecord: Equatable, Sendable {
     package var minute: Int64
     package var metrics: ClusterMetrics
 
-    package init(minute: Int64, metrics: ClusterMetrics) {
-        self.minute = minute
-        self.metrics = metrics
-    }
-
     package var moment: Moment { Moment(seconds: minute * 60) }
 }

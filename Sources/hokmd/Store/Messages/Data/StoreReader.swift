@@ -23,12 +23,6 @@ package struct Backlog: Equatable, Sendable {
     /// Whether the oldest gets another attempt.
     package var isRetried: Bool
 
-    package init(count: Int, oldest: Int64, isRetried: Bool) {
-        self.count = count
-        self.oldest = oldest
-        self.isRetried = isRetried
-    }
-
     package var ageSeconds: Int { Int(max(0, SystemClock.seconds - oldest)) }
 }
 

@@ -49,7 +49,6 @@ public struct SWIM: Sendable {
     public var now: Instant { node.now }
     public var own: Member { node.table.own }
     public var keyring: Keyring { node.keyring }
-    public var awareness: Awareness { detector.awareness }
     public var hasJoined: Bool { node.join.hasJoined }
     public var isLeaving: Bool { leaving != nil }
     /// Whether this node has concluded that it is cut off from the other members.

@@ -48,9 +48,6 @@ public struct ClusterSnapshot: Sendable, Equatable {
     /// The members that are alive or suspect.
     public var present: [ClusterMember] { members.filter { $0.status.isPresent } }
 
-    /// The nodes that the view lists as servers or voters and that are not present.
-    public var missing: Set<NodeID> { view?.nodes.subtracting(present.map(\.id)) ?? [] }
-
     /// Whether a member belongs to a cluster that was founded separately from this one. The two
     /// clusters share gossip, but no servers, rooms or scalers.
     public func isOfOtherCluster(_ member: ClusterMember) -> Bool {

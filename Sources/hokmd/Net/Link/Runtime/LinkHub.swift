@@ -316,11 +316,6 @@ extension LinkHub {
 
     /// Sends a frame on a particular link. Used to answer a request on the link that it came on.
     @discardableResult
-    public func send(_ type: FrameType, _ payload: ByteBuffer, on id: LinkID) -> Bool {
-        send(type, payload.readableBytesSpan, on: connections[id])
-    }
-
-    @discardableResult
     public func send(_ type: FrameType, _ payload: RawSpan, on id: LinkID) -> Bool {
         send(type, payload, on: connections[id])
     }

@@ -22,14 +22,6 @@ public enum JSONError: Error, Equatable, Sendable {
         case endedEarly, unexpectedByte, badLiteral, badNumber, badEscape
         case controlCharacter, badUTF8, trailingBytes
     }
-
-    /// Whether the text is not valid JSON. Otherwise only a value has the wrong type or size.
-    public var isSyntax: Bool {
-        switch self {
-        case .syntax, .tooDeep: true
-        case .mismatch, .notAnInteger, .outOfRange, .loneSurrogate: false
-        }
-    }
 }
 
 extension JSONError: CustomStringConvertible {

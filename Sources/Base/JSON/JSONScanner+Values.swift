@@ -125,17 +125,6 @@ extension JSONScanner {
         return value
     }
 
-    /// Skips the next string if it equals `literal`.
-    ///
-    /// - Returns: whether it did. Any other string can still be read.
-    @_lifetime(self: copy self)
-    public mutating func string(is literal: StaticString) throws(JSONError) -> Bool {
-        try expect(.string)
-        guard text(from: position + 1, is: literal) else { return false }
-        skip()
-        return true
-    }
-
     /// Reads the next value, a string of at most eight ASCII characters, into one integer: the
     /// first character is in the lowest byte. So a keyword can be compared without allocating a
     /// string.

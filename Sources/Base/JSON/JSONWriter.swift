@@ -12,12 +12,6 @@ public struct JSONWriter: Sendable {
         bytes.reserveCapacity(capacity)
     }
 
-    /// Removes the text but keeps the memory for the next one.
-    public mutating func removeAll() {
-        bytes.removeAll(keepingCapacity: true)
-        needsComma = false
-    }
-
     public mutating func beginObject() {
         open(UInt8(ascii: "{"))
     }

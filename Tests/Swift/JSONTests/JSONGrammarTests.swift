@@ -140,3 +140,13 @@ import Testing
         #expect(accepted > Rounds.sample(of: 1_000))
     }
 }
+
+extension JSONError {
+    /// Whether the text is not valid JSON. Otherwise only a value has the wrong type or size.
+    fileprivate var isSyntax: Bool {
+        switch self {
+        case .syntax, .tooDeep: true
+        case .mismatch, .notAnInteger, .outOfRange, .loneSurrogate: false
+        }
+    }
+}

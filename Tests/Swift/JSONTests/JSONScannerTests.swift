@@ -12,7 +12,7 @@ import Testing
         try scanner.enterObject()
         while scanner.nextMember() {
             keys.append(scanner.key())
-            if scanner.key(is: "type") { isPlay = try scanner.string(is: "play") }
+            if scanner.key(is: "type") { isPlay = try scanner.string() == "play" }
             if scanner.key(is: "id") { id = try scanner.int() }
             if scanner.key(is: "none") { isNull = scanner.null() }
             if scanner.key(is: "ok") { ok = try scanner.bool() }
@@ -53,8 +53,7 @@ import Testing
         while scanner.nextMember() {
             found.append(scanner.key(is: "type"))
             found.append(scanner.key(is: "typ"))
-            if try scanner.string(is: "play") { Issue.record("a prefix counts as equal") }
-            found.append(try scanner.string(is: "play🂡"))
+            found.append(try scanner.string() == "play🂡")
         }
         #expect(found == [true, false, true, false, true, false, false, false, false])
     }

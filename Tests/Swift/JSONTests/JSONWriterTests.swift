@@ -48,16 +48,6 @@ import Testing
                 == #"{"a":1,"b":[[],{},true,false,null,1.5,{},"00abff","x"],"c\"":""}"#)
     }
 
-    @Test func `a writer can be reused for the next text`() {
-        var writer = JSONWriter(reserving: 100)
-        writer.int(1)
-        let capacity = writer.bytes.capacity
-        writer.removeAll()
-        writer.int(2)
-        #expect(writer.bytes == Array("2".utf8))
-        #expect(writer.bytes.capacity == capacity)
-    }
-
     @Test(arguments: [
         ("plain", #""plain""#), ("\"\\/", #""\"\\/""#), ("\u{8}\u{C}\n\r\t", #""\b\f\n\r\t""#),
         ("\u{0}\u{1F}\u{7F}", "\"\\u0000\\u001f\u{7F}\""),
@@ -69,7 +59,7 @@ import Testing
         writer.string(text)
         #expect(String(decoding: writer.bytes, as: UTF8.self) == json)
         #expect(try JSONValue.parse(writer.bytes) == .string(text))
-        writer.removeAll()
+        writer = JSONWriter()
         writer.string(text[...])
         #expect(String(decoding: writer.bytes, as: UTF8.self) == json)
     }

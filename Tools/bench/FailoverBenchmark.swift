@@ -1,5 +1,6 @@
 import ArgumentParser
 import Load
+import Mocks
 import NIOCore
 
 /// Starts 2 balancers and 3 servers, lets 200 players play, and measures the pauses that faults

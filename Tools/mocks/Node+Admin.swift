@@ -1,4 +1,5 @@
 internal import HTTPClient
+package import Load
 internal import NIOCore
 internal import NIOPosix
 

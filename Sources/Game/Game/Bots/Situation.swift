@@ -47,6 +47,13 @@ struct Situation: Sendable {
 
     var legalPlays: CardSet { own.legalPlays(led: led) }
 
+    var openTrick: OpenTrick? {
+        guard led != nil else { return nil }
+        return OpenTrick(
+            winningCard: winningCard, partnerWins: winningSeat == turn.partner,
+            isLastSeat: cardsInTrick == 3, trump: trump, legalPlays: legalPlays, unseen: unseen)
+    }
+
     /// Plays a card of the seat on turn. It must be legal.
     mutating func play(_ card: Card) {
         held[turn.index].remove(card)

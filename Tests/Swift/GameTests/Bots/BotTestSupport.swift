@@ -28,8 +28,8 @@ extension TableView {
         return view
     }
 
-    func strongCard(isCancelled: () -> Bool = { false }) -> Card? {
-        var generator = SplitMix64(seed: 1)
+    func strongCard(seed: UInt64 = 1, isCancelled: () -> Bool = { false }) -> Card? {
+        var generator = SplitMix64(seed: seed)
         let move = Bot(.strong).choose(self, using: &generator, isCancelled: isCancelled)
         if case .play(let card) = move { return card }
         return nil

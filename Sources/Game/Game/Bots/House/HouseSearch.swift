@@ -1,5 +1,5 @@
 /// The strong bot's search in a `HouseSituation`: it plays each legal card in the same random deals,
-/// and chooses the one with the best total by `Stakes`.
+/// and chooses the best `Contender` by `Stakes`.
 struct HouseSearch {
     let situation: HouseSituation
     /// The number of cards that each seat holds.
@@ -8,21 +8,26 @@ struct HouseSearch {
 
     /// Few enough that 17 cards take milliseconds.
     private static let worlds = 80
+    /// The usual card wins a tie by this head start, in the unit of `Stakes`.
+    private static let headStart = 0.001
 
     func card(using generator: inout some RandomNumberGenerator, isCancelled: () -> Bool) -> Card? {
-        guard var best = situation.usualCard else { return nil }
-        var sums = InlineArray<52, Double>(repeating: 0)
-        for _ in 0..<Self.worlds where situation.legalPlays.count > 1 && !isCancelled() {
+        guard let usual = situation.usualCard else { return nil }
+        var contenders = situation.legalPlays.map {
+            Contender($0, in: situation.openTrick, headStart: $0 == usual ? Self.headStart : 0)
+        }
+        for _ in 0..<Self.worlds where contenders.count > 1 && !isCancelled() {
             let world = world(using: &generator)
-            for card in situation.legalPlays {
+            for index in contenders.indices {
                 var playout = world
-                playout.play(card)
-                guard let winner = playout.finish() else { continue }
-                sums[card.index] += stakes.value(winner: winner, tricks: playout.tricks)
+                playout.play(contenders[index].card)
+                let value = playout.finish().map {
+                    stakes.value(winner: $0, tricks: playout.tricks)
+                }
+                contenders[index].add(value ?? 0)
             }
         }
-        for card in situation.legalPlays where sums[card.index] > sums[best.index] { best = card }
-        return best
+        return Contender.best(of: contenders).card
     }
 
     /// Deals the unseen cards, first to the seat with the least choice. A seat gets a suit that it

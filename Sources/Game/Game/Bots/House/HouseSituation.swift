@@ -28,6 +28,15 @@ struct HouseSituation {
     var unseen: CardSet { live.subtracting(held[turn.index]) }
     var legalPlays: CardSet { held[turn.index].legalPlays(led: trick.led) }
 
+    var openTrick: OpenTrick? {
+        guard let best = trick.winner(trump: trump) else { return nil }
+        return OpenTrick(
+            winningCard: best.card,
+            partnerWins: variant.team(of: best.seat) == variant.team(of: turn),
+            isLastSeat: trick.count == variant.players - 1, trump: trump, legalPlays: legalPlays,
+            unseen: unseen)
+    }
+
     mutating func play(_ card: Card) {
         held[turn.index].remove(card)
         live.remove(card)
@@ -51,12 +60,12 @@ struct HouseSituation {
 
     /// Takes the trick as cheaply as is safe, and otherwise plays the weakest card.
     var usualCard: Card? {
-        guard let best = trick.winner(trump: trump) else { return lead }
-        let isLast = trick.count == variant.players - 1
-        if variant.team(of: best.seat) == variant.team(of: turn), isLast || isTop(best.card) {
+        guard let open = openTrick else { return lead }
+        let isLast = open.isLastSeat
+        if open.partnerWins, isLast || isTop(open.winningCard) {
             return weakest(of: legalPlays)
         }
-        let winners = CardSet(legalPlays.lazy.filter { $0.beats(best.card, trump: trump) })
+        let winners = CardSet(legalPlays.lazy.filter { $0.beats(open.winningCard, trump: trump) })
         if !isLast, let safe = winners.first(where: isTop), safe.suit == trick.led { return safe }
         return weakest(of: winners) ?? weakest(of: legalPlays)
     }

@@ -1,7 +1,7 @@
 internal import Core
 
 /// The strong bot's search. It plays the candidate cards in the same worlds, drops those that fall
-/// behind, and chooses the one with the best total by `Stakes`.
+/// behind, and chooses the best `Contender` by `Stakes`.
 ///
 /// A *world* is a complete deal that fits the cards seen so far. `PlayModel` finishes the hand in
 /// each, and in the last tricks `Endgame` solves it.
@@ -25,13 +25,6 @@ struct MonteCarlo {
     /// A card is dropped when it is this many standard deviations behind the best one.
     private static let deviationsMax = 3.5
 
-    private struct Contender {
-        let card: Card
-        var total: Double
-        /// The card's value in each world.
-        var values: [Double] = []
-    }
-
     /// Holds only the cards of the seat on turn.
     let situation: Situation
     /// The plays that led to the situation.
@@ -51,9 +44,7 @@ struct MonteCarlo {
         while contenders.count > 1, workLeft > 0, !isCancelled() {
             let world = worlds.next(using: &numbers)
             for index in contenders.indices {
-                let value = value(of: contenders[index].card, in: world, work: &work)
-                contenders[index].total += value
-                contenders[index].values.append(value)
+                contenders[index].add(value(of: contenders[index].card, in: world, work: &work))
             }
             work += Self.worldWork
             workLeft = Self.workMax - work - worlds.ratedTurns
@@ -61,7 +52,7 @@ struct MonteCarlo {
                 Self.narrow(&contenders, to: 2 + 4 * max(workLeft, 0) / Self.workMax)
             }
         }
-        return contenders.reduce(contenders[0]) { $1.total > $0.total ? $1 : $0 }.card
+        return Contender.best(of: contenders).card
     }
 
     /// The candidates with their head starts.
@@ -74,7 +65,8 @@ struct MonteCarlo {
             // The model rates each suit's lowest card. An unrated one ranks behind the next lower.
             rating = ratings[candidates[index]] ?? rating - 3
             let headStart = Self.headStart * Double(situation.own.count * situation.own.count)
-            return Contender(card: candidates[index], total: headStart * rating)
+            return Contender(
+                candidates[index], in: situation.openTrick, headStart: headStart * rating)
         }
     }
 
@@ -91,15 +83,13 @@ struct MonteCarlo {
 
     /// Keeps at most `count` cards, and only those that may still overtake the best one.
     private static func narrow(_ contenders: inout [Contender], to count: Int) {
-        contenders.sort { $0.total > $1.total }
-        let best = contenders[0]
-        contenders = contenders.prefix(count).filter { other in
+        let best = Contender.best(of: contenders)
+        let others = contenders.filter { $0.card != best.card }.sorted { $0.total > $1.total }
+        let rivals = others.prefix(count - 1).filter { other in
             // The first term stands for differences that few worlds may not have shown yet.
-            let variance = zip(best.values, other.values).reduce(800 / Double(best.values.count)) {
-                $0 + ($1.0 - $1.1) * ($1.0 - $1.1)
-            }
-            let gap = (best.total - other.total) / deviationsMax
-            return gap * gap < variance
+            let variance = 800 / Double(best.values.count) + best.variance(against: other)
+            return best.total - other.total < deviationsMax * variance.squareRoot()
         }
+        contenders = [best] + rivals
     }
 }

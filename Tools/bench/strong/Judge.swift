@@ -16,13 +16,15 @@ final class Judge {
         case thrown
         /// Each version against sampling with the double-dummy solver.
         case sampling
+        /// How often the bot makes each `OddPlay`, in games among itself.
+        case odd
 
         var usualDeals: Int {
             switch self {
             case .release: 2_000
             case .normal: 500
             case .thrown: 300
-            case .sampling: 100
+            case .sampling, .odd: 100
             }
         }
     }
@@ -66,6 +68,7 @@ final class Judge {
         case .normal: play(.strong, .normal)
         case .thrown: countThrownHands()
         case .sampling: for player in [Player.strong, .released] { play(player, .sampling) }
+        case .odd: countOddPlays()
         }
         for (player, all) in times.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
             let sorted = all.sorted()
@@ -120,6 +123,32 @@ final class Judge {
                 "  of \(won.count) won hands, \(player.rawValue)",
                 "gives away \(percent(won.count(where: \.isGivenAway), of: won.count))",
                 "and loses \(percent(won.count(where: \.isLost), of: won.count))")
+        }
+    }
+
+    /// Plays the standard game, the games of three and two, and hands without a trump.
+    private func countOddPlays() {
+        for (players, hasTrump) in [(4, true), (3, true), (2, true), (4, false)] {
+            let player: Duel.Player = { view, generator in
+                guard !hasTrump, view.turn?.kind == .trump else {
+                    return Bot(.strong).choose(view, using: &generator)
+                }
+                return NoTrumpCall.allCases.randomElement(using: &generator).map {
+                    .house(.noTrump($0))
+                }
+            }
+            var counts: [OddPlay: Int] = [:]
+            let variant = Variant(HouseRules(players: players, allowsNoTrump: !hasTrump))
+            // The hands of one deal are equal, so only the moves of one team count in each.
+            _ = Duel(first: player, second: player, variant: variant) { table, action, isFirst in
+                guard isFirst, case .play(let card) = action, let seat = table.turn?.seat,
+                    let odd = OddPlay(card, in: table.view(for: .seat(seat)))
+                else { return }
+                counts[odd, default: 0] += 1
+            }.run(deals: deals, seed: seed)
+            print(
+                "  \(players) players \(hasTrump ? "with" : "without") a trump, in \(deals) hands:")
+            for odd in OddPlay.allCases { print("    \(counts[odd] ?? 0) times \(odd.rawValue)") }
         }
     }
 

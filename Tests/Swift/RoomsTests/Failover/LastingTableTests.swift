@@ -33,7 +33,8 @@ import Testing
         stage.attach(0, .join(name: "Ben", nil))
         stage.restart(node)
         stage.attach(1, .join(name: "Cem", nil))
-        #expect(try #require(stage.table).position.seats.compactMap { $0?.name } == ["Ben", "Cem"])
+        let seats = try #require(stage.table).position.seats
+        #expect(seats[0]?.name == "Ben" && seats[1]?.name == "Cem" && seats[2] == nil)
     }
 
     @Test func `a link neither enters nor replaces the room of another table`() throws {

@@ -89,7 +89,7 @@ def restarted(server: Server, driver: Chrome, draw: Random) -> str:
         ring, deadline = player.see(f"[{RING}, s.turn.endsAt]")
         player.shot("restarting-en-phone")
         for page in (host, watcher):
-            expect_banner(page, "دوباره راه می‌افتد")
+            expect_banner(page, "دوباره راه‌اندازی")
         watcher.shot("restarting-fa-wide")
         driver.refresh()
         expect_banner(watcher, "به میزتان وصل")

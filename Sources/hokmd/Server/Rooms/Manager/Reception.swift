@@ -74,18 +74,10 @@ struct Reception {
         for attach: Attach, of arrival: Arrival, to code: RoomCode, _ rooms: inout RunningRooms,
         _ cluster: ClusterStatus, in turn: inout RoomsTurn
     ) throws(ErrorCode) -> Bool {
-        // An overloaded server still fills its tables, whose players could not play otherwise.
-        func requireCapacity(opensRoom: Bool = false) throws(ErrorCode) {
-            guard turn.counters.players < settings.capacity, !opensRoom || !overload.isClosed,
-                !arrival.profile.mayOnlyReturn
-            else {
-                throw .overloaded
-            }
-        }
-        func missing(_ error: ErrorCode) -> ErrorCode {
-            mayReturn(code, rooms.ended, cluster, now: turn.now) ? .unavailable : error
-        }
         let options = rooms[code]?.room.state.options
+        if options == nil, attach.needsRoom, mayReturn(code, rooms.ended, cluster, now: turn.now) {
+            throw .unavailable
+        }
         // The session has its seat already if the answer was lost with the previous owner.
         let hasSeat = rooms[code]?.room.state.players.seat(of: arrival.session) != nil
         let isExpected = hasSeat || rooms[code]?.room.state.expects(arrival.profile.user) == true
@@ -104,11 +96,11 @@ struct Reception {
                 turn.send(.codeTaken(arrival.session), to: arrival.gateway)
                 return false
             }
-            try requireCapacity(opensRoom: true)
+            try requireCapacity(for: arrival, in: turn, opensRoom: true)
             open(code, wanted, &rooms, cluster, in: &turn)
         case .quick(_, let isNew):
             guard options?.houseRules.isStandard ?? true else { throw .roomFull }
-            if !hasSeat { try requireCapacity(opensRoom: options == nil) }
+            if !hasSeat { try requireCapacity(for: arrival, in: turn, opensRoom: options == nil) }
             // The lobby may have chosen the code of a private room for a new one. Or the room was
             // open on another server, and opening it here would make a second one.
             guard options?.isPublic ?? isNew else { throw .roomFull }
@@ -124,28 +116,23 @@ struct Reception {
             guard options == nil || rooms[code]?.room.state.site?.pool == pool else {
                 throw .roomFull
             }
-            if !hasSeat { try requireCapacity(opensRoom: options == nil) }
+            if !hasSeat { try requireCapacity(for: arrival, in: turn, opensRoom: options == nil) }
             guard options == nil else { break }
             open(code, Pools.options(for: arrival.profile.user), &rooms, cluster, in: &turn)
             guard let running = rooms[code] else { break }
             Pools.open(for: arrival.profile.user, players: players, in: &running.room.state)
         case .join, .watch:
-            let table = arrival.profile.table
             guard let options else {
-                let refusal = missing(.noSuchRoom)
-                guard refusal == .noSuchRoom, var wanted = table?.options else { throw refusal }
-                try requireCapacity(opensRoom: true)
-                wanted.isHosted = true
-                wanted.isPublic = false
-                open(code, wanted, &rooms, cluster, in: &turn)
-                rooms[code]?.room.state.openedBy = table?.link
+                try reopen(code, for: arrival, &rooms, cluster, in: &turn)
                 break
             }
-            if let table, table.link != rooms[code]?.room.state.link { throw .noSuchRoom }
+            if let table = arrival.profile.table, table.link != rooms[code]?.room.state.link {
+                throw .noSuchRoom
+            }
             try Level1.requireSupport(of: options, by: arrival)
-            if case .join = attach, !isExpected { try requireCapacity() }
+            if case .join = attach, !isExpected { try requireCapacity(for: arrival, in: turn) }
         case .resume:
-            guard let options else { throw missing(.badToken) }
+            guard let options else { throw .badToken }
             try Level1.requireSupport(of: options, by: arrival)
         case .rejoin(let rejoin):
             guard rooms[code]?.room.state.instance != rejoin.roomInstance else { break }
@@ -153,6 +140,31 @@ struct Reception {
             return false
         }
         return true
+    }
+
+    /// An overloaded server still fills its tables, whose players could not play otherwise.
+    private func requireCapacity(
+        for arrival: Arrival, in turn: borrowing RoomsTurn, opensRoom: Bool = false
+    ) throws(ErrorCode) {
+        guard turn.counters.players < settings.capacity, !opensRoom || !overload.isClosed,
+            !arrival.profile.mayOnlyReturn
+        else { throw .overloaded }
+    }
+
+    /// Opens a room for a table's link, if the player asks for that. Friends would sit at two tables unless
+    /// the caller has proved that no room with this code exists or can return.
+    private func reopen(
+        _ code: RoomCode, for arrival: Arrival, _ rooms: inout RunningRooms,
+        _ cluster: ClusterStatus, in turn: inout RoomsTurn
+    ) throws(ErrorCode) {
+        guard let table = arrival.profile.table, var options = table.options else {
+            throw .noSuchRoom
+        }
+        try requireCapacity(for: arrival, in: turn, opensRoom: true)
+        options.isHosted = true
+        options.isPublic = false
+        open(code, options, &rooms, cluster, in: &turn)
+        rooms[code]?.room.state.openedBy = table.link
     }
 
     /// The options of a table that quick play opens.

@@ -222,7 +222,7 @@ export const en = {
   "own.none": "No match has been finished at this table yet.",
   "own.limit": "This browser keeps {tables} tables, the last {matches} matches of each, and the replays of the latest matches.",
   "own.forget": "Remove from my tables", "own.forget.sure": "Its matches are deleted from this browser. Its link still works.", "own.forget.now": "Delete",
-  "invited.first": "No one is there yet. Sit down, and wait for your friends.",
+  "invited.first": "No one is at table {code} yet. Sit down, and wait for your friends.",
   "reopen.title": "The match was lost on the server", "reopen.about": "Your table, its link and its standings remain. Sit down for a new match.",
   "moving": "Move to another device",
   "moving.about": "Save your name, tables and matches as a file. Send it to your other device, and choose “{open}” there.",

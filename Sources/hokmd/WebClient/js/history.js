@@ -17,7 +17,6 @@ export const itemsInHistory = () => ({ ...carriedItems });
  * @param {Record<string, unknown>} items
  */
 export function keepInHistory(items) {
-  // Browsers limit how often a page may change its history.
   if (JSON.stringify(items) === JSON.stringify(carriedItems ?? {})) return;
   carriedItems = items;
   onCarriedChange();
@@ -41,8 +40,6 @@ export class TabHistory {
   }
 
   setAddress(address) {
-    // Browsers limit how often a page may change its history.
-    if (address === this.#address && address === location.pathname + location.search + location.hash) return;
     this.#address = address;
     this.#settle();
   }
@@ -57,7 +54,9 @@ export class TabHistory {
   #settle() {
     if (this.#isGoingBack) return;
     const entry = carriedItems ? { ...history.state, items: carriedItems } : history.state;
-    if (this.#address !== null || carriedItems) history.replaceState(entry, "", this.#address);
+    // Browsers limit how often a page may change its history.
+    const isMoved = this.#address !== null && this.#address !== location.pathname + location.search + location.hash;
+    if (isMoved || JSON.stringify(entry) !== JSON.stringify(history.state)) history.replaceState(entry, "", this.#address);
     for (let depth = currentDepth() + 1; depth <= this.#depth; depth++) history.pushState({ ...entry, depth }, "");
     if (currentDepth() > this.#depth) {
       this.#isGoingBack = true;

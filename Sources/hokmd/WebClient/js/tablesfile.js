@@ -15,10 +15,10 @@ const fileShape = objectShape({
 });
 
 /** @param {import("./app.js").App} app */
-export const tablesFileText = ({ model }) => `${JSON.stringify({
+export const tablesFileText = ({ model }) => JSON.stringify({
   type: TABLES_TYPE, version: TABLES_VERSION, name: model.name, picture: model.settings.picture, muted: savedMuted(),
   tables: ownTables(), replays: ownReplays(),
-})}\n`;
+});
 
 /**
  * Adds the file's content to what the browser has. It throws before any change if the file is damaged.

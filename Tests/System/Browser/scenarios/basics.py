@@ -118,7 +118,7 @@ def lobby(server, driver, draw):
 def manners(server, driver, draw):
     """What goes wrong at the door is said in words, and names are only ever text."""
     page = Page(driver, server.url, name="", language="en")
-    page.press("[data-way=bots]")
+    page.press("[data-way=friends]")
     expect("What should we call you" in page.text(".problem"), "a missing name is asked for")
     expect(page.focused() == "name", "and the field has the focus")
     page.keys("<b>x</b> &amp;")

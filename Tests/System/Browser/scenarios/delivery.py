@@ -35,8 +35,8 @@ def visits(server: Server, driver: Chrome, draw: Random) -> None:
         expect(relay.bytes <= FIRST_VISIT_BYTES_MAX, f"the first visit takes {relay.bytes} bytes")
 
         relay.reset_counts()
-        driver.get(relay.url + "/?room=BBBBBB")
-        page.until("m.invitation === 'BBBBBB'")
+        driver.get(f"{relay.url}/?table={'B' * 18}")
+        page.until(f"m.invitation === '{'B' * 18}'")
         expect(relay.bytes <= LATER_VISIT_BYTES_MAX, f"the next visit takes {relay.bytes} bytes")
 
         relay.answer = lambda path: response("200 OK", "<h1>Upgraded</h1>") if path == "/" else None
@@ -46,7 +46,7 @@ def visits(server: Server, driver: Chrome, draw: Random) -> None:
 
         for room, failure in (("CCCCCC", CLOSE), ("DDDDDD", response("502 Bad Gateway")), ("EEEEEE", SILENCE)):
             relay.answer = lambda path, failure=failure: failure if path == "/" else None
-            driver.get(f"{relay.url}/?room={room}")
+            driver.get(f"{relay.url}/?table={room * 3}")
             expect(room in page.text(".invited"), f"no front page after {failure!r}")
         for event in ("offline", "online"):
             page.run("dispatchEvent(new Event(arguments[0]))", event)

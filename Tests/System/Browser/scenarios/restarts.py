@@ -12,6 +12,7 @@ from friend import Friend, finish_match
 from page import DESKTOP, PHONE, Page, expect
 from play import MINE, legal, open_table
 from scenarios.learning import open_replay
+from scenarios.meeting import wording
 from scenarios.troubles import at_table, hear
 from selenium.webdriver import Chrome
 from server import BOT_THINK, Server, page_url
@@ -151,7 +152,7 @@ def dealt_anew(server: Server, driver: Chrome, draw: Random) -> None:
         player.audit("a new deal", with_axe=True)
         player.shot("dealt-anew-en-phone")
         watcher.to_front().until(f"{IS_BACK} && s.hand === 6", CLUSTER_PATIENCE)
-        expect("دوباره ورق دادیم" in watcher.text(".anew"), "the watcher gets no line")
+        expect(wording(watcher, "dealt.anew") in watcher.text(".anew"), "the watcher gets no line")
         watcher.shot("dealt-anew-fa-wide")
         watcher.close()
 

@@ -52,6 +52,11 @@ def wait_for_text(page: Page, css: str, words: str) -> None:
     page.to_front().until(f"document.querySelector({json.dumps(css)})?.innerText.includes({json.dumps(words)})")
 
 
+def first_words(page: Page) -> str:
+    """How the invitation to a table without a room ends."""
+    return wording(page, "invited.first").split("}")[1]
+
+
 def look(page: Page, name: str) -> None:
     page.to_front().audit(name, with_axe=page.is_chromium)
     page.shot(f"{name}-{page.see('m.settings.language')}")
@@ -110,7 +115,7 @@ def next_evening(server: Server, driver: Chrome, draw: Random) -> None:
         look(host, "own-tables-empty")
         # For a friend who has been at the table, its code is enough.
         for page, path in zip(friends[:3], (link, link, f"/?room={room}"), strict=True):
-            wait_for_text(visit(page, path), ".inviter", wording(page, "invited.first"))
+            wait_for_text(visit(page, path), ".inviter", first_words(page))
         look(friends[1], "invited-first")
         # The last friend's tab has stayed open.
         sit_at_once(friends)
@@ -145,7 +150,7 @@ def during_failover(server: Server, driver: Chrome, draw: Random) -> None:
         host.press("[data-action=leave]")
         wait_for_text(host, ".own-tables", wording(host, "own.empty"))
         for page in friends:
-            wait_for_text(visit(page, link), ".inviter", wording(page, "invited.first"))
+            wait_for_text(visit(page, link), ".inviter", first_words(page))
         sit_at_once(friends)
         cluster.nodes.pop(owner).kill()
         expect_together(friends)
@@ -162,7 +167,7 @@ def taken_code(server: Server, driver: Chrome, draw: Random) -> None:
         stranger, *friends = friends_at(origins, driver, draw)
         room = open_table(stranger.to_front())
         link = f"/?room={room}&table={room}0123456789AB"
-        wait_for_text(visit(friends[0], link), ".inviter", wording(friends[0], "invited.first"))
+        wait_for_text(visit(friends[0], link), ".inviter", first_words(friends[0]))
         expect(friends[0].sit().see("s.room") != room, "a link leads to a stranger's table")
         stranger.to_front().press("[data-tool=menu]")
         stranger.press("[data-action=leave]")

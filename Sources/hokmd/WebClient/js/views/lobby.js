@@ -205,7 +205,7 @@ export class Lobby {
       if (!peek.table && !isTableLink(place)) return app.showGone();
       const names = presentAt(peek), host = peek.table?.seats[peek.table.host];
       if (host && !own) setText(title, t("invited.by", { name: isolate(host.name) }));
-      setText(people, names.length > 0 ? t("invited.people", { code, people: nameList(names) }) : t("invited.first"));
+      setText(people, names.length > 0 ? t("invited.people", { code, people: nameList(names) }) : t("invited.first", { code }));
     });
     return h("div", { class: "inviter", "aria-live": "polite" }, title, people);
   }

@@ -41,7 +41,7 @@ export class Recorder {
   /** @param {App} app */
   constructor(app) {
     this.#app = app;
-    addEventListener("storage", () => this.reload());
+    addEventListener("storage", ({ key }) => (!key || key.includes("tables")) && this.reload());
   }
 
   /** Shows the stored list. */

@@ -1,5 +1,6 @@
 """What differs between phones: the engine, its age, and the room that the browser leaves for the page."""
 
+import json
 from random import Random
 
 from friend import Friend
@@ -12,6 +13,7 @@ from situations import LONG_NAMES, situations
 from staged import StagedPage
 
 from scenarios.reading import PANELS, PEOPLE, font_size
+from scenarios.returning import GOLDEN
 
 # The part of an iPhone's screen that Safari leaves to the page.
 IPHONE = (390, 664, True)
@@ -29,12 +31,15 @@ READING = """const { top } = document.querySelector(".lines").getBoundingClientR
     return [line.lastChild.textContent, Math.round(line.getBoundingClientRect().top)]"""
 SMALL = [(360, 640, 100), (640, 360, 100), (360, 640, 200), (640, 360, 200)]
 # Each dialog with the situation and the buttons that open it. The replay has scenarios of its own.
-FRONT_DIALOGS = [("practice", None, ["[data-action=practice]"]), ("picture", None, ["[data-tool=picture]"])]
+FRONT_DIALOGS = [("practice", None, ["[data-action=practice]"]), ("picture", None, ["[data-tool=picture]"]),
+                 ("rules", None, ["[data-tool=rules]"]), ("standings", None, [".own-tables .round"]),
+                 ("moving", None, ["[data-action=moving]"])]
 TABLE_DIALOGS = [*(panel for panel in PANELS if panel[0] != "chat"),
                  ("remove", "waiting", [".chair-top", "[data-action=remove]"]),
                  *((name, "table", ["[data-tool=menu]", f"[data-action={name}]"]) for name in ("concede", "device"))]
 # Returns the main buttons that are not wholly in sight, and the controls that stay covered when they get the focus.
-OUT_OF_SIGHT = """const all = (css) => [...document.querySelectorAll(`dialog :is(${css})`)];
+OUT_OF_SIGHT = """const all = (css) => [...document.querySelectorAll(`dialog :is(${css})`)]
+      .filter((control) => !control.closest("[hidden], details:not([open])"));
     const isHit = (control, downs) => downs.every((down) => {
       const { left, top, width, height } = control.getBoundingClientRect();
       return control.contains(document.elementFromPoint(left + width / 2, top + height * down));
@@ -85,6 +90,9 @@ def main_buttons(server: Server, driver: Chrome, draw: Random) -> None:
     staged = situations(LONG_NAMES)
     for language in PEOPLE:
         front = Page(driver, server.url, PHONE, language)
+        front.run("localStorage['hokm.tables'] = JSON.stringify({ version: 1, list: arguments[0] })",
+                  json.loads(GOLDEN.read_text())["tables"])
+        front.run("dispatchEvent(new Event('storage'))")
         for page, panels in ((front, FRONT_DIALOGS), (StagedPage(server, driver, PHONE, language), TABLE_DIALOGS)):
             page.to_front()
             for view in each_view(page, [view for view in SMALL if page.is_chromium or view[2] == 100]):
@@ -93,7 +101,7 @@ def main_buttons(server: Server, driver: Chrome, draw: Random) -> None:
                         page.show(staged[situation])
                     page.run("for (const css of arguments[0]) document.querySelector(css).click()", buttons)
                     page.until(f"m.panel === '{name}' && document.getAnimations().length === 0")
-                    if name in ("options", "device", "concede"):
+                    if name in ("options", "device", "concede", "rules", "standings"):
                         page.shot(f"dialog-{name}-{view}")
                     findings += [f"{view} {name}: {finding}" for finding in page.run(OUT_OF_SIGHT)]
                     page.run("document.querySelector('.dialog-close').click()")

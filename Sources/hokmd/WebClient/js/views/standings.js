@@ -73,7 +73,7 @@ export function standingsView(app, link) {
   const table = /** @type {OwnTable[]} */ (app.model.tables).find((one) => one.link === link);
   if (!table) return h("p", { text: t("own.none") });
   const field = nameField({
-    id: "table-name", autocomplete: "off", value: table.name, placeholder: tableName({ ...table, name: null }),
+    id: "table-name", autocomplete: "off", dir: null, value: table.name, placeholder: tableName({ ...table, name: null }),
     oninput: () => {
       changeTable(link, () => ({ name: field.value.trim() || null }));
       app.recorder.reload();

@@ -50,7 +50,8 @@ def keeps_seat(tab: Tab, language: str, name: str) -> None:
         expect(tab.until(PLACE) == before, f"{name}: the seat is {tab.see(PLACE)}, not {before}")
         tab.until("!history.state.depth")
     after = tab.see("[sent[0].key, m.settings.language, location.search + location.hash]")
-    expect(after == [key, language, f"?room={room}&table={tab.see('s.table')}"], f"{name}: key, language and address are {after}")
+    address = f"?room={room}&table={tab.see('s.table')}"
+    expect(after == [key, language, address], f"{name}: key, language and address are {after}")
     expect(not tab.see("sent.some(({ type }) => type === 'visit')"), "a tab counts as a visitor")
     tab.shot(f"storage-{name}-{language}")
     tab.press("[data-tool=menu]")

@@ -55,7 +55,7 @@ final class ReplicatedRoom {
     /// Timers wait for the commit of the latest change. So a stranger who sends faster than the room commits
     /// would stop them for ever. A real pause does not count, since it moves the deadlines.
     func hasStarvedTimer(now: Instant) -> Bool {
-        guard pendingSince != nil, room.state.hasStrangers, let due = room.ownDeadline() else {
+        guard pendingSince != nil, room.hasStrangers(), let due = room.ownDeadline() else {
             return false
         }
         return due + RoomSettings.pauseNoticeDelay < now
@@ -166,7 +166,7 @@ final class ReplicatedRoom {
     func excuse(outage: Instant = .never, commit: Instant = .never, now: Instant) {
         let commit = min(commit, pendingSince ?? .never)
         // A slow commit is no pause once the players see the turn. A stranger could cause one after another.
-        let isTurnShown = room.state.hasStrangers && room.state.turnStart < commit
+        let isTurnShown = room.hasStrangers() && room.state.turnStart < commit
         let ignored = isTurnShown ? RoomSettings.pauseNoticeDelay : RoomSettings.ignoredPauseMax
         let start = max(excusedUntil, min(outage, commit < now - ignored ? commit : .never))
         guard start < now else { return }
@@ -206,6 +206,7 @@ extension Room {
     }
 
     mutating func isOpen() -> Bool { state.isOpen }
+    fileprivate mutating func hasStrangers() -> Bool { state.hasStrangers }
     mutating func isHeld() -> Bool { state.restoration.heldUntil != nil }
     fileprivate mutating func ownDeadline() -> Instant? { nextDeadline }
     mutating func ownRecord(at now: Instant) -> [UInt8] { record(at: now) }

@@ -96,12 +96,13 @@ public final class GatewayLinks: ServerPort {
 
     /// Answers the frames that have no translation in the older server's place.
     private func translate(_ frames: [GatewayFrame], for node: NodeID) -> [GatewayFrame] {
-        for frame in frames where frame.forRelease04 == nil {
+        frames.compactMap { frame in
+            if let translated = frame.forRelease04 { return translated }
             hub.eventLoop.assumeIsolated().execute {
                 self.sessions?.receive([.refused(frame.session, .notSupported)], from: node)
             }
+            return nil
         }
-        return frames.compactMap(\.forRelease04)
     }
 
     private func handle(_ update: ClusterUpdate) {

@@ -373,9 +373,7 @@ public struct SessionMachine {
                 attaching.room == link.code
             {
                 // The friends stay in the spare room after the stranger's room has ended.
-                attaching.startOver(in: link.spareCode)
-                state = .attaching(attaching)
-                return rerouted(router, now: now, effects: &effects)
+                return startOver(attaching, in: link.spareCode, router, now: now, effects: &effects)
             }
             guard code == .overloaded, case .create = attaching.attach else {
                 return refused(code, attaching, now: now, router: router, effects: &effects)
@@ -386,14 +384,11 @@ public struct SessionMachine {
             guard let room = router.placeNewRoom(except: attaching.full, using: &generator) else {
                 return refused(code, attaching, now: now, router: router, effects: &effects)
             }
-            attaching.startOver(in: room)
-            state = .attaching(attaching)
-            rerouted(router, now: now, effects: &effects)
+            startOver(attaching, in: room, router, now: now, effects: &effects)
         case .codeTaken:
             guard case .create = attaching.attach else { return }
-            attaching.startOver(in: router.placeNewRoom(using: &generator))
-            state = .attaching(attaching)
-            rerouted(router, now: now, effects: &effects)
+            let room = router.placeNewRoom(using: &generator)
+            startOver(attaching, in: room, router, now: now, effects: &effects)
         case .moved, .lost:
             attaching.attempt.moved(by: node, now: now)
             state = .attaching(attaching)
@@ -590,8 +585,8 @@ public struct SessionMachine {
             effects.append(.withdraw(attaching.room))
             var codes = Randomness(seed: id.rawValue ^ UInt64(attaching.room.number))
             var placing = router
-            attaching.startOver(in: placing.placeNewRoom(using: &codes))
-            return requestPlace(attaching, router, isNewView: false, now: now, effects: &effects)
+            let room = placing.placeNewRoom(using: &codes)
+            return startOver(attaching, in: room, router, now: now, effects: &effects)
         case .quick(let name, isNew: true) where isRepeated || hasNewOwner:
             attaching.attach = .quick(name: name, isNew: false)
         case .matched where hasNewOwner:
@@ -609,6 +604,16 @@ public struct SessionMachine {
         let frame = GatewayFrame.attach(
             id, id: attaching.reply.id, attaching.room, attaching.attach, identity.profile)
         effects.append(.toServer(node, frame))
+    }
+
+    /// Repeats the request for a place under another code.
+    private mutating func startOver(
+        _ attaching: AttachRequest, in room: RoomCode, _ router: Router, now: Instant,
+        effects: inout [SessionEffect]
+    ) {
+        var attaching = attaching
+        attaching.startOver(in: room)
+        requestPlace(attaching, router, isNewView: false, now: now, effects: &effects)
     }
 
     /// Starts to rejoin a room whose server this session has lost.

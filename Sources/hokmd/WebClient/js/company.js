@@ -164,9 +164,9 @@ export class Company {
   /// Hides or shows a person's messages, and a watcher's name, in this browser only.
   toggleMute(person) {
     const { muted } = this.#state;
-    const people = muted.includes(person) ? muted.filter((other) => other !== person) : [...muted, person];
-    keepMuted([...savedMuted().filter((other) => other !== person), ...people.filter((one) => one === person)]);
-    this.#app.set({ state: { ...this.#state, muted: people } });
+    const toggled = (people) => people.filter((other) => other !== person).concat(muted.includes(person) ? [] : person);
+    keepMuted(toggled(savedMuted()));
+    this.#app.set({ state: { ...this.#state, muted: toggled(muted) } });
     this.#app.keep();
   }
 

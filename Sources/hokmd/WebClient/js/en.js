@@ -78,7 +78,7 @@ export const en = {
   "rules.target": "The first to reach {n} points wins the match.", "rules.target.one": "One hand decides the match.",
   "rules.turn": "You have {n} s for each turn. After that, a bot plays for you.", "rules.no.limit": "Turns have no time limit.",
   "rules.trick": "Each player puts down one card. That is a trick, and the highest card takes it: ace, king, queen, jack, then 10 down to 2.",
-  "rules.lead": "Whoever takes a trick plays the first card of the next. The marks at the top count each team’s tricks.",
+  "rules.lead": "The winner of a trick plays the first card of the next. The marks at the top count each team’s tricks.",
   "lesson": "Learn with a guided hand", "lesson.step": "{n} of {all}", "next": "Next", "lesson.teams": "Try it with the last cards of a hand.",
   "lesson.trick": "Tap the heart that beats the queen.", "lesson.trick.done": "Your king is the highest, so you take the trick.",
   "lesson.partner": "Start with your 4 of diamonds.", "lesson.partner.done": "Your partner’s ace takes it. That counts for both of you.",

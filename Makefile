@@ -1,7 +1,7 @@
-# `make help` lists the usual targets, and CONTRIBUTING.md has the others.
+# `make help` lists the usual targets, and the comments below explain the others.
 
 SOURCES := Package.swift Sources Tests Examples Tools
-# All release builds have the same flags, so that they can share a folder. docs/decisions/packaging.md
+# All release builds have the same flags, so that they can share a folder. docs/decisions/building.md
 # explains them: they make the build reproducible and let the linker drop unused code.
 BUILD_TMP := $(CURDIR)/.build/tmp
 BUILD = mkdir -p $(BUILD_TMP) && HOKMD_RELEASE=1 TMPDIR=$(BUILD_TMP) swift build
@@ -61,7 +61,7 @@ Ship
   make image          the container image, in artifacts
   make clean          remove all that was built, and the games of make run
 
-CONTRIBUTING.md lists the parts of each tier of tests, and the benchmarks.
+CONTRIBUTING.md lists the parts of each tier of tests, and docs/benchmarks.md the benchmarks.
 endef
 
 help:
@@ -102,7 +102,7 @@ mutations: dependencies
 check-model: model-dependencies
 	Tools/model/check $(FLAGS)
 
-# Records a new profile for release builds (docs/decisions/build-flags.md).
+# Records a new profile for release builds (docs/decisions/building.md).
 PROFILING := .build/profiling
 COUNTING := $(COMMON_FLAGS) --scratch-path $(PROFILING) -Xswiftc -Xfrontend -Xswiftc -ir-profile-generate \
 	-Xlinker --wrap=_exit -Xlinker $(CURDIR)/$(PROFILING)/profile-exit.o \

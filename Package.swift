@@ -193,7 +193,7 @@ var tools: [Target] = [
         ["Gateway", "Rooms", "Scaler", "Simulation", "StoreReplication", "StoreSQLite"]),
 ]
 
-// Flags of the Makefile's release builds, each measured in docs/decisions/build-flags.md. Other
+// Flags of the Makefile's release builds, explained in docs/decisions/building.md. Other
 // packages get the libraries without them.
 if Context.environment["HOKMD_RELEASE"] != nil {
     let inlined = [
@@ -280,7 +280,7 @@ for target in sources + tools + tests where target.swiftSettings != nil {
     modulesBelow[target.name] = direct.union(indirect)
 }
 
-// Flags that shorten debug builds; docs/decisions/build-flags.md explains them. They stand here, so
+// Flags that shorten debug builds; docs/decisions/building.md explains them. They stand here, so
 // that `make` and a plain `swift build` share their objects. The libraries get none.
 let libraries = modulesBelow["PlayerProtocol", default: []].union(["PlayerProtocol"])
 let quickCompiling = ["-driver-batch-size-limit", "200", "-Xfrontend", "-disable-llvm-verify"]

@@ -1,4 +1,4 @@
-# See docs/deploying.md for the commands, and docs/decisions/ecs-and-nomad.md for the reasons.
+# See docs/deploying.md for the commands, and docs/decisions/engines.md for the reasons.
 #
 # Costs: three tasks and one for each server, each with 0.25 vCPU, 0.5 GB and a public IPv4 address; the
 # load balancer, traffic, and small amounts for EFS, DNS, the secret and CloudWatch.

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Referee
 
-/// The referee and the game implement docs/house-rules.md independently, and must agree.
+/// The referee and the game implement docs/playing.md#house-rules independently, and must agree.
 @Suite struct HouseRuleFaultTests {
     private func match(players: Int, seed: UInt8) throws -> TableScript {
         let rules = HouseRules(players: players, allowsNoTrump: true, allowsRedeal: true)

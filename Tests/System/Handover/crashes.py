@@ -11,7 +11,7 @@ from single import Single
 from support.waiting import PATIENCE, wait
 from support.wire import BINARY, Client
 
-# The kinds of the messages are numbered in the order of docs/decisions/handover.md.
+# The kinds of the messages are numbered in the order of docs/decisions/network.md#handover.
 HELLO, COMMIT, PROMOTE, RUNNING = 1, 9, 10, 11
 
 

@@ -1,5 +1,5 @@
 /// Decides how long an event loop with many players pauses between its turns, so that one wake-up and one write
-/// serve many rooms (docs/decisions/event-loop.md).
+/// serve many rooms (docs/decisions/network.md#event-loop).
 ///
 /// No message waits longer than one interval, and one that follows a quiet time does not wait. The pause depends on
 /// the players and not on the rate of messages: a few fast clients wait for each answer, so a pause would slow them

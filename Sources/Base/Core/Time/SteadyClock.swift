@@ -1,5 +1,5 @@
 /// A time of day that never jumps. Whatever expires must have expired by this clock and by the
-/// system's, so a wrong system clock deletes nothing (docs/decisions/clocks.md).
+/// system's, so a wrong system clock deletes nothing (docs/decisions/store.md#clocks).
 ///
 /// It advances with the monotonic clock, and slews towards the system's clock: at twice the speed
 /// while it is behind, and at half the speed while it is ahead. So a system clock that is a year

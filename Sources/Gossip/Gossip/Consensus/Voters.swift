@@ -6,8 +6,8 @@ public import Core
 /// a quorum if it has more than half of all votes, so in a set of even size an exact half that
 /// includes the casting voter is enough. Two quorums of one `Voters` always have a voter in common.
 /// Two quorums of consecutive views do too, because no view is proposed or agreed to for which
-/// `quorumsIntersect` returns false. docs/decisions/voters.md explains why the casting voter can't simply be
-/// the one with the lowest id.
+/// `quorumsIntersect` returns false. docs/decisions/membership.md#the-casting-vote explains why
+/// the casting voter can't simply be the one with the lowest id.
 public struct Voters: Equatable, Sendable {
     /// In ascending order, each node once.
     public let members: [VoterID]

@@ -25,7 +25,7 @@ package enum InvitationAnswer: Equatable, Sendable {
 }
 
 /// The new node's side of one request and its answer on the gossip port
-/// (docs/decisions/first-hour.md).
+/// (docs/decisions/trust.md#invitations).
 ///
 /// Both packets are sealed with the invitation's secret. The answer is also encrypted to a key pair
 /// that exists for this exchange only, so a secret from a shell's history opens no recording.

@@ -1,5 +1,5 @@
 /// The regions of a view's servers, and the room codes that belong to each
-/// (docs/decisions/placement.md).
+/// (docs/decisions/rooms.md#regions).
 ///
 /// The first character of a code is its *prefix*. A region's prefix depends only on its name, so
 /// its rooms stay when servers or other regions come and go. Regions with the same prefix divide

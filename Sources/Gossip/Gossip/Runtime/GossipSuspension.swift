@@ -2,7 +2,7 @@ internal import Core
 internal import Dispatch
 internal import Synchronization
 
-/// Stops a node's gossip while a new process tries to take over (docs/decisions/handover.md).
+/// Stops a node's gossip while a new process tries to take over (docs/decisions/network.md#handover).
 ///
 /// It blocks gossip's event loop, so this process neither reads nor sends nor votes. The new process
 /// writes nothing before `GossipService.beginVoting`, and a vote is sent only after its write. So

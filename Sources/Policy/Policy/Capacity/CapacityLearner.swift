@@ -1,5 +1,5 @@
 /// Learns from the servers' reports how many players one of them carries at 75 % of its CPU and
-/// memory (docs/decisions/capacity.md).
+/// memory (docs/decisions/scaler.md#capacity).
 ///
 /// It extends the line from a server's quietest minute through its latest one. So the usage of an
 /// idle server does not count as the cost of its few players.

@@ -1,6 +1,6 @@
 internal import JSON
 
-/// The rules that a table plays by: the standard ones, or house rules (docs/house-rules.md).
+/// The rules that a table plays by: the standard ones, or house rules (docs/playing.md#house-rules).
 struct RefereeRules: Equatable {
     static let playerCounts = 2...4
     /// The cards from which the hakem names the trump.

@@ -1,6 +1,6 @@
 public import Core
 
-/// When an event loop of a server or a gateway takes no new tables (docs/decisions/overload.md).
+/// When an event loop of a server or a gateway takes no new tables (docs/decisions/network.md#overload).
 public struct OverloadLimit: Sendable {
     /// The longest lasting delay of the loop; zero for no limit.
     public var delayMax = Duration.milliseconds(8)

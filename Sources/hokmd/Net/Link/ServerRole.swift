@@ -1,7 +1,7 @@
 public import Core
 public import Gossip
 
-/// The part that the scaler assigns to a server during a rollout (docs/decisions/placement.md).
+/// The part that the scaler assigns to a server during a rollout (docs/decisions/rooms.md#canaries).
 ///
 /// A role changes only the server's weight and state in the view, and the codes of new rooms. So
 /// all nodes compute the same owners without knowing the roles.

@@ -10,7 +10,7 @@ from relay import CLOSE, SILENCE, relay_to, response
 from selenium.webdriver import Chrome
 from server import Server
 
-# All responses of a visit, with their headers, compressed (docs/decisions/web-page.md).
+# All responses of a visit, with their headers, compressed (docs/decisions/game.md#one-response).
 FIRST_VISIT_BYTES_MAX = 150_000
 # A later visit above this has downloaded the page again instead of using the cache.
 LATER_VISIT_BYTES_MAX = 30_000

@@ -9,7 +9,7 @@ from proxy import SOURCES, embedded_files
 from selenium.webdriver import Chrome
 from tab import Tab
 
-# What a browser downloads, compressed (docs/decisions/web-page.md).
+# What a browser downloads, compressed (docs/decisions/game.md#one-response).
 DOWNLOAD_BYTES_MAX = 150_000
 
 

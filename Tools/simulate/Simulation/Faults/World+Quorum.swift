@@ -80,7 +80,7 @@ extension World {
 
     /// Whether a voter of the latest view stays that no scaler launched. The last one that leaves
     /// may give its vote to a new node, so that node must not be one that crashes for good
-    /// (docs/decisions/voters.md).
+    /// (docs/decisions/membership.md#who-votes).
     package func hasStayingVoter(besides index: Int? = nil) -> Bool {
         guard let voters = viewCheck.latest?.voters else { return false }
         return nodes.contains {

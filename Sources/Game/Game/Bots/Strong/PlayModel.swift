@@ -1,5 +1,5 @@
 /// A small neural network that rates the cards of the seat on turn, from what that seat can see.
-/// The strong bot uses it as its model of all four players (docs/decisions/strong-bot.md).
+/// The strong bot uses it as its model of all four players (docs/decisions/game.md#the-strong-bot).
 ///
 /// For each suit, the hidden layer is the sum of the rows that `PlayFeatures` selects, with negative
 /// lanes set to 0. A card's rating is the dot product of that layer and an output row. All numbers

@@ -1,7 +1,7 @@
 package import Core
 
 /// Decides from the members' broken links which servers a view must leave out, so that the rest
-/// can run all rooms (docs/decisions/broken-paths.md).
+/// can run all rooms (docs/decisions/membership.md#broken-paths).
 ///
 /// All servers of a view need links to each other, and every balancer needs one to each of them.
 /// A listed server is never removed in favour of one that is not listed, which has no copies. So

@@ -1,7 +1,7 @@
 internal import Core
 
 /// Decides which zone each server has in a view, so that a room's copies are on different machines
-/// (docs/decisions/placement.md).
+/// (docs/decisions/rooms.md#copies).
 ///
 /// `Rendezvous` puts a room's successor outside the owner's zone. For the servers of each region:
 ///

@@ -1,7 +1,7 @@
 internal import Core
 
 /// Keeps a quorum on disks while nodes stop or fail, so that the cluster continues when they start
-/// again (docs/decisions/voters.md).
+/// again (docs/decisions/membership.md#planned-stops).
 ///
 /// No node can tell whether the others will stop or lose power a moment later. So the rule holds for
 /// each step: if the voters with a state directory are a quorum, they are one in the next view too.

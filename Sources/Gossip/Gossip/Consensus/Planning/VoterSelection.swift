@@ -1,6 +1,6 @@
 internal import Core
 
-/// Decides, from one node's evidence, which nodes should be voters (docs/decisions/voters.md).
+/// Decides, from one node's evidence, which nodes should be voters (docs/decisions/membership.md#who-votes).
 struct VoterSelection {
     let evidence: Evidence
     let now: Instant

@@ -1,7 +1,7 @@
 internal import Core
 
 /// Chooses voters so that of three or more machines, zones or regions, none has half of the votes
-/// (docs/decisions/voters.md).
+/// (docs/decisions/membership.md#spread-of-the-votes).
 ///
 /// It takes the candidates in their order, and skips each one whose group is full. Machines lie
 /// within zones, and zones within regions. Limits on such nested groups form a laminar matroid, so

@@ -1,7 +1,7 @@
 internal import Core
 
 /// Spreads a planned change of the servers over several views, so that a busy server moves only a few rooms at a
-/// time (docs/decisions/placement.md).
+/// time (docs/decisions/rooms.md#planned-changes).
 ///
 /// Each server announces about how many steps it needs (`Metadata.rampSteps`), and the highest number counts. A step is
 /// smaller at a low weight, where the same change moves more rooms and the other servers are busiest. With four steps

@@ -1,6 +1,6 @@
 internal import Core
 
-/// Relates the lineage of a recovered cluster to the one before (docs/decisions/recovery.md).
+/// Relates the lineage of a recovered cluster to the one before (docs/decisions/membership.md#recovery).
 ///
 /// A recovery adds a small random step to the lineage. So a node can tell from two numbers which of
 /// two clusters must yield, without further stored state.

@@ -3,7 +3,7 @@ internal import Core
 /// A node's part in the recovery of a cluster that has lost the majority of its voters.
 ///
 /// The survivors continue without a majority, on an operator's order and only if all of them agree
-/// (docs/decisions/recovery.md). This type decides; `ViewMachine` sends the messages and adopts the
+/// (docs/decisions/membership.md#recovery). This type decides; `ViewMachine` sends the messages and adopts the
 /// recovered view.
 struct Recovery: Sendable {
     /// What the node that took the operator's order must do next.

@@ -3,7 +3,7 @@ public enum StorePhase: UInt8, Sendable, CaseIterable {
     case inUse
     /// The same as `inUse`. Release 0.4.0 founds a cluster without servers in this phase.
     case unused
-    /// The data is still in the files of release 0.3.0 (docs/decisions/import.md). The primary takes no
+    /// The data is still in the files of release 0.3.0 (docs/decisions/releases.md#import). The primary takes no
     /// command of a server, and sends no webhook.
     case importing
     /// The store is in use, but nodes of release 0.4.0 are trying to go back to those files.

@@ -1,7 +1,7 @@
 /// Recognises the servers that a scaler launched, whichever provisioner it uses.
 ///
 /// Such a server may end at any time, and all of them may end at once. So they vote only if the
-/// other nodes are a majority without them (docs/decisions/voters.md).
+/// other nodes are a majority without them (docs/decisions/membership.md#who-votes).
 public enum LaunchedServer {
     /// The scaler names its servers with this prefix and a number.
     public static let namePrefix = "auto-"

@@ -9,7 +9,7 @@ internal import Platform
 /// This type creates the sockets itself because datagrams are sent with `sendmsg` and not through
 /// NIO. NIO closes a datagram channel when the system rejects a single packet (no route, or a
 /// firewall's "not permitted"), and a node must continue after that
-/// (docs/decisions/gossip-sockets.md).
+/// (docs/decisions/network.md#datagrams).
 // Unchecked: the creator passes the object to one event loop, and only that loop uses it.
 final class Sockets: @unchecked Sendable {
     /// Passed to NIO, which closes them.

@@ -229,7 +229,7 @@ package final class SimulatedClients: Sendable {
     }
 }
 
-/// A house rule of docs/house-rules.md that simulated players can choose for their tables.
+/// A house rule of docs/playing.md#house-rules that simulated players can choose for their tables.
 package enum HouseRule: String, CaseIterable, Sendable {
     case twoPlayers = "two-players"
     case threePlayers = "three-players"

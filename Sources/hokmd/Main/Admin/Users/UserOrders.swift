@@ -19,7 +19,7 @@ struct UserOrders {
     private static let erasingTimeMax = Duration.seconds(15)
 
     /// A token's `iat` is a time of the site's clock. So the removal also covers the time by which that
-    /// clock may be ahead, unless the balancers' tokens show that it is not (docs/decisions/pools.md).
+    /// clock may be ahead, unless the balancers' tokens show that it is not (docs/decisions/game.md#removed-users).
     func remove(_ user: String) async throws(AdminRefusal) -> String {
         let now = UInt64(clamping: SystemClock.seconds)
         var outcome = try await revoke(user, until: now)

@@ -26,7 +26,7 @@ struct Supervision {
 
     /// How long a start waits for the cluster. After that the node reports that it has started,
     /// even if the other nodes are not up yet. It would not help if the manager waited longer or
-    /// restarted the node (docs/decisions/readiness.md).
+    /// restarted the node (docs/decisions/building.md#readiness).
     static let startTimeMax = Duration.seconds(20)
 
     private enum Phase: Equatable {

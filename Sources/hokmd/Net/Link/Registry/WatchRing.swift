@@ -1,6 +1,6 @@
 internal import Core
 
-/// Chooses the links between servers that need no frequent pings (docs/decisions/links.md).
+/// Chooses the links between servers that need no frequent pings (docs/decisions/network.md#quiet-links).
 ///
 /// The servers form a ring in the order of their IDs, and each is watched by its two neighbours.
 enum WatchRing {

@@ -11,7 +11,7 @@ public import Sockets
 ///
 /// A node dials the links on which it sends, and the peer answers on the same link. Two nodes that
 /// dial each other at the same time therefore need no rule for which connection to keep
-/// (`docs/decisions/links.md`). All methods and callbacks run on the event loop.
+/// (`docs/decisions/network.md#links`). All methods and callbacks run on the event loop.
 public final class LinkHub {
     public let eventLoop: SocketLoop
     private let identity: LinkIdentity

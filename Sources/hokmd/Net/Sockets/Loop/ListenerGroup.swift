@@ -4,7 +4,7 @@ internal import Synchronization
 /// The listeners of one port on several event loops. It chooses the loop that serves a new connection.
 ///
 /// The kernel spreads connections evenly. But each loop has wake-ups and links of its own, so the same players cost
-/// less on one loop than on several (docs/decisions/event-loop.md).
+/// less on one loop than on several (docs/decisions/network.md#event-loop).
 package final class ListenerGroup: Sendable {
     /// A listener whose loop would serve the connections of the others.
     struct Offer {

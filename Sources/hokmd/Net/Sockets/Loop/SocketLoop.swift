@@ -12,7 +12,7 @@ package protocol Flushable: AnyObject {
 }
 
 /// The event loop of players' sockets, links and rooms: a thread that waits in epoll
-/// (docs/decisions/event-loop.md).
+/// (docs/decisions/network.md#event-loop).
 ///
 /// A turn reads the sockets that are ready, runs timers and tasks, and writes what they produced.
 /// So a single message leaves at once, and the messages of a busy turn leave together. With many

@@ -5,7 +5,7 @@ internal import Synchronization
 /// Runs each server as a standalone task on AWS Fargate.
 ///
 /// No deployment or scale-in of ECS stops such a task, so a server with rooms is protected without
-/// UpdateTaskProtection (docs/decisions/ecs-and-nomad.md).
+/// UpdateTaskProtection (docs/decisions/engines.md#ecs).
 final class ECSProvisioner: Provisioner {
     private let settings: ECSSettings
     /// Marks the tasks of this hokmd cluster.

@@ -3,7 +3,7 @@ internal import NIOCore
 internal import Platform
 internal import Synchronization
 
-/// Runs servers as the pods of a Deployment (docs/decisions/kubernetes.md).
+/// Runs servers as the pods of a Deployment (docs/decisions/engines.md#kubernetes).
 ///
 /// A new pod waits until a launch writes a server's name into one of its labels. So the pods that
 /// Kubernetes creates after an eviction or in a rollout become the replacements that the scaler

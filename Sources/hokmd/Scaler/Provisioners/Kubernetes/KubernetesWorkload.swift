@@ -1,5 +1,5 @@
 /// The Deployment of the servers at one moment, and the rules for its number of replicas.
-/// docs/decisions/kubernetes.md has the reasons.
+/// docs/decisions/engines.md#kubernetes has the reasons.
 struct KubernetesWorkload: Sendable {
     let replicas: Int
     /// The version that `replicas` was read from.

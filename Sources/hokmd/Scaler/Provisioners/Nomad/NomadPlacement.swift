@@ -3,7 +3,7 @@ internal import NIOCore
 
 /// Spreads servers over Nomad's clients, and finds those on a client that drains, during one call of
 /// the provisioner. Nomad does neither for batch jobs with one allocation each
-/// (docs/decisions/ecs-and-nomad.md).
+/// (docs/decisions/engines.md#nomad).
 struct NomadPlacement: Sendable {
     let client: NomadClient
     let deadline: NIODeadline

@@ -2,7 +2,7 @@ internal import Game
 internal import Link
 internal import RoomMessages
 
-/// From which copy a room continues on its new owner (docs/decisions/takeover.md).
+/// From which copy a room continues on its new owner (docs/decisions/rooms.md#takeover).
 ///
 /// A former holder offers nothing both if it never got the room and if the room has ended. For
 /// example, A is cut off, B and C play the match to its end, B dies, and A returns with the only copy.

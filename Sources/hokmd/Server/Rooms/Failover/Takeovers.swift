@@ -4,7 +4,7 @@ internal import Link
 internal import RoomMessages
 
 /// Collects the copies of the rooms that the current view assigns to this server, and continues each
-/// room from the newest one (docs/decisions/takeover.md).
+/// room from the newest one (docs/decisions/rooms.md#takeover).
 struct Takeovers {
     private let settings: RoomSettings
     private let store: StoreClient

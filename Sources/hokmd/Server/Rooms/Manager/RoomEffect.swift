@@ -39,7 +39,7 @@ public struct BotMoveRequest: Equatable, Sendable {
     public var strength: BotStrength
     /// For the bot's random choices.
     public var seed: UInt64
-    /// Whether players chose the strength, so that the `SearchBudget` applies.
+    /// Whether players chose the strength, so that `BotWorkers.searchRate` applies.
     var isBudgeted = false
 
     /// A room has one turn at a time, so its mark identifies the request.

@@ -315,7 +315,7 @@ public struct RoomManager {
     }
 
     /// Continues as a newer instance of this server, because other nodes know a newer one than this
-    /// and accept no older one in a view (docs/decisions/takeover.md).
+    /// and accept no older one in a view (docs/decisions/rooms.md#outdated-servers).
     ///
     /// For the other servers the former instance is gone with its rooms, but its memory is still
     /// here. The rooms stop and become copies for the owners that the next view names. That view

@@ -5,7 +5,7 @@ internal import Gossip
 internal import RoomMessages
 internal import StoreMessages
 
-/// Answers the site's requests for the room codes of this server (docs/decisions/store.md).
+/// Answers the site's requests for the room codes of this server (docs/decisions/store.md#orders).
 struct SiteDesk {
     /// A request of the site, or the store's check of an order.
     private struct Query {

@@ -5,7 +5,7 @@ internal import Gossip
 internal import Link
 internal import StoreMessages
 
-/// A server's side of the store (docs/decisions/store.md). Its rooms, orders and results go there,
+/// A server's side of the store (docs/decisions/store.md#restoring-rooms). Its rooms, orders and results go there,
 /// and a room comes back if no server has a sure copy.
 final class StoreClient {
     private enum Purpose {

@@ -3,7 +3,7 @@ internal import Gossip
 internal import Link
 internal import StoreMessages
 
-/// Commits a primary's batches to a database (docs/decisions/postgresql.md).
+/// Commits a primary's batches to a database (docs/decisions/store.md#postgresql).
 ///
 /// The view's other replicas have no rows, and no commit waits for them. They get the position of each commit,
 /// and the voters promote one of them when the primary is gone.

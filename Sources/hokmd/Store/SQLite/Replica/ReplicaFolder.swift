@@ -5,7 +5,7 @@ internal import Platform
 internal import StoreMessages
 internal import SystemPackage
 
-/// Opens, creates, repairs and replaces `store.db` (docs/decisions/files.md). Every method blocks.
+/// Opens, creates, repairs and replaces `store.db` (docs/decisions/store.md#files). Every method blocks.
 ///
 /// | the former file | is kept as |
 /// |---|---|

@@ -1,7 +1,7 @@
 /// A page as one HTML document that contains its style sheets and scripts.
 ///
 /// A browser gets all code in one response, so it cannot mix the files of two versions while
-/// balancers are upgraded. See docs/decisions/web-page.md.
+/// balancers are upgraded. See docs/decisions/game.md#one-response.
 package struct WebPage {
     /// Marks the one place in the template that gets the origin of each request.
     private static let originMark = "{origin}"

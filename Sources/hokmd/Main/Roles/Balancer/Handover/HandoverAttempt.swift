@@ -6,7 +6,7 @@ import NIOCore
 import Platform
 import Text
 
-/// The old process's side of one handover (docs/decisions/handover.md).
+/// The old process's side of one handover (docs/decisions/network.md#handover).
 struct HandoverAttempt: Sendable {
     let channel: HandoverChannel
     let newProcess: NewProcess

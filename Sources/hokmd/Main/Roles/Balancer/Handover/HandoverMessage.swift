@@ -3,7 +3,7 @@ internal import Gateway
 internal import Glibc
 
 /// A message between a balancer's old and new process, or between `hokmd upgrade` and the old one.
-/// docs/decisions/handover.md shows their order.
+/// docs/decisions/network.md#handover shows their order.
 struct HandoverMessage: Equatable, Sendable {
     enum Kind: UInt8, Sendable {
         case hello = 1

@@ -2,7 +2,7 @@ internal import Core
 package import NIOCore
 
 /// One side of a TLS 1.3 connection after its handshake: data, alerts and KeyUpdate
-/// (docs/decisions/tls-records.md).
+/// (docs/decisions/network.md#tls-records).
 package struct RecordLayer {
     private let cipher: RecordCipher
     private let reading: TrafficKeys

@@ -32,6 +32,18 @@ def expose_the_token(host: Host, path: str) -> None:
     assert "use sudo" in text, text
 
 
+def check_without_sudo(host: Host) -> None:
+    check = ("runuser", "-u", "nobody", "hokmd", "check")
+    assert "run sudo hokmd check" in (text := host.run(*check)), text
+    kept = (host.root / CONFIGURATION[1:]).read_text()
+    host.machine.write(CONFIGURATION, f"{kept}log-levl: debug\n")
+    assert "did you mean log-level" in (text := host.run(*check, fails=True)), text
+    host.machine.write(CONFIGURATION, kept)
+    host.run("chmod", "700", "/etc/hokmd")
+    assert "Permission denied" in (text := host.run(*check, fails=True)), text
+    host.run("chmod", "755", "/etc/hokmd")
+
+
 def reload_too_much(host: Host) -> None:
     host.machine.configure(auth="required")
     assert "failed" in host.run("systemctl", "reload", "hokmd", fails=True)

@@ -115,6 +115,7 @@ class Year:
         if not earlier:
             mistakes.move_the_state(first)
             mistakes.expose_the_token(first, "/etc/hokmd/admin-token-file")
+            mistakes.check_without_sudo(first)
             mistakes.reload_too_much(first)
             mistakes.start_before_the_address(first)
         self.hosts.append(first)

@@ -21,7 +21,7 @@ extension EndToEnd {
             let none = try await ServerProcess.spawn(
                 ["--time-scale", "0"], environment: Self.isTest)
             #expect(try await none.ended() == .exit(64))
-            let help = try await ServerProcess.spawn(["--help"])
+            let help = try await ServerProcess.spawn(["help", "options"])
             #expect(try await help.ended() == .exit(0))
             let text = try await help.allOutput()
             #expect(text.contains("--hold") && !text.contains("time-scale"))

@@ -117,7 +117,7 @@ import YAML
     @Test(
         arguments: [
             (["--plyers", "x"], "unknown flag '--plyers'; did you mean --players?"),
-            (["--quux"], "unknown flag '--quux'; hokmd --help lists them"),
+            (["--quux"], "unknown flag '--quux'; hokmd help options lists them"),
             (["--players"], "--players needs a value: --players HOST:PORT"),
             (["--players", "--echo"], "--players needs a value: --players HOST:PORT"),
             (["--loops", "1", "--loops", "2"], "--loops is given twice"),
@@ -136,7 +136,16 @@ import YAML
                 ["--mode", "none"],
                 "--mode: 'none' where one of server|balancer|scaler|all is expected"
             ),
-            (["start"], "'start' is neither a command nor a flag"),
+            (["start"], "'start' is neither a command nor a flag; see hokmd --help"),
+            (["statu"], "'statu' is neither a command nor a flag; did you mean hokmd status?"),
+            (
+                ["server"],
+                "'server' is neither a command nor a flag; to run a node in this mode, use: hokmd --mode server"
+            ),
+            (
+                ["version"],
+                "'version' is neither a command nor a flag; write it with two hyphens: --version"
+            ),
             (
                 ["—loops", "1"],
                 "'—loops' is neither a command nor a flag; write it with two hyphens: --loops"

@@ -27,12 +27,15 @@ esac
 def commands(program: str, words: tuple[str, ...] = ()) -> frozenset[str]:
     """Each command, option and listed value in the program's help, as a user would type it."""
     text = subprocess.check_output([program, *words, "--help"], text=True)
+    # Since 0.5.0, the help refers to these lists instead of containing them.
+    for topic in set(re.findall(r"hokmd help (options|commands)", text)):
+        text += subprocess.check_output([program, "help", topic], text=True)
     found = {" ".join(words)}
     for option, value in re.findall(r"^  (?:-\w, )?(--[\w-]+)(?: (<\S+|\S+$))?", text, re.MULTILINE):
         values = ["VALUE", *(value.split("|") if "|" in value else [])] if value else [""]
         found |= {" ".join([*words, option, each]).strip() for each in values}
     names = re.findall(r"^  ([a-z][\w-]*)", text.partition("SUBCOMMANDS:")[2], re.MULTILINE)
-    # `check` takes a node's options, and prints the help of the whole program.
+    # Before 0.5.0, `check` printed the help of the whole program.
     if words != ("check",):
         for name in names:
             found |= commands(program, (*words, name))

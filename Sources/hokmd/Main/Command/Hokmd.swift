@@ -6,36 +6,47 @@ struct Hokmd: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "hokmd",
         abstract: "Hosts the card game Hokm.",
-        usage: """
-            hokmd [--mode all] [flags]
-            hokmd <command>
-            """,
-        discussion: """
-            Every option can also be set in the file that --config names, or in a variable HOKMD_…. \
-            Flags override variables, and variables override the file.
-
-            \(Settings.help)
-            """,
+        usage: "hokmd <command>",
         version: version,
-        subcommands: [
-            RunCommand.self, StatusCommand.self, TopCommand.self, MembersCommand.self,
-            RoomsCommand.self, CostCommand.self, DrainCommand.self, ForgetCommand.self,
-            RecoverCommand.self, InviteCommand.self, JoinCommand.self, LeaveCommand.self,
-            BackupCommand.self, RestoreCommand.self, StoreMoveCommand.self, HTTPSCommand.self,
-            AnnounceCommand.self,
-            KeysCommand.self, LogLevelCommand.self, AuditCommand.self, CheckCommand.self,
-            KeygenCommand.self, VerifyCommand.self, PolicyCommand.self, LoadCommand.self,
-            RolloutCommand.self,
-            UpgradeCommand.self, DowngradeCommand.self, WebhooksCommand.self, UsersCommand.self,
+        subcommands: [RunCommand.self],
+        groupedSubcommands: [
+            group(
+                "watching", StatusCommand.self, TopCommand.self, MembersCommand.self,
+                RoomsCommand.self, AuditCommand.self, LogLevelCommand.self),
+            group(
+                "setting up", CheckCommand.self, HTTPSCommand.self, KeygenCommand.self,
+                KeysCommand.self),
+            group(
+                "machines", InviteCommand.self, JoinCommand.self, LeaveCommand.self,
+                DrainCommand.self, ForgetCommand.self, RecoverCommand.self),
+            group(
+                "data", BackupCommand.self, RestoreCommand.self, VerifyCommand.self,
+                StoreMoveCommand.self),
+            group("scaling", PolicyCommand.self, CostCommand.self, LoadCommand.self),
+            group("releases", UpgradeCommand.self, RolloutCommand.self, DowngradeCommand.self),
+            group("players", AnnounceCommand.self, UsersCommand.self, WebhooksCommand.self),
         ],
         defaultSubcommand: RunCommand.self)
 
     static let version = "0.5.0"
 
+    static var commandNames: [String] {
+        configuration.groupedSubcommands.flatMap(\.subcommands)
+            .compactMap { $0.configuration.commandName }
+    }
+
+    private static func group(_ name: String, _ commands: any ParsableCommand.Type...)
+        -> CommandGroup
+    {
+        CommandGroup(name: name, subcommands: commands)
+    }
+
     static func main() async {
         FirstProcess.acceptSignals()
         do {
-            var command = try parseAsRoot(CommandOrder.ordered(ProcessArguments.all))
+            let arguments = CommandOrder.ordered(ProcessArguments.all)
+            if let help = Help.text(for: arguments) { throw CleanExit.message(help) }
+            var command = try parseAsRoot(arguments)
             if var command = command as? any AsyncParsableCommand {
                 try await command.run()
             } else {

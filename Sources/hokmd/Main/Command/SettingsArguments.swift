@@ -6,15 +6,21 @@ struct SettingsArguments: ParsableArguments {
     @Argument(parsing: .captureForPassthrough, help: .hidden)
     var flags: [String] = []
 
-    var asksForHelp: Bool { flags.contains("--help") || flags.contains("-h") }
+    func validate() throws {
+        if flags.contains("--help") || flags.contains("-h") { throw CleanExit.helpRequest() }
+    }
 
-    /// Without flags and variables, an operator means the package's service. The process then becomes its user.
+    /// Without flags and a node's variables, an operator means the package's configuration. Under sudo, the
+    /// process then becomes the user of its service.
     ///
     /// - Returns: whether the flags are those of that service.
     @discardableResult
     mutating func assumeService() throws(Failure) -> Bool {
-        let hasVariables = EnvironmentVariables.names.contains { $0.hasPrefix("HOKMD_") }
-        if flags.isEmpty, !hasVariables, PackageService.isOperator {
+        // `HOKMD_ADMIN` and its token file also select the node for commands such as `hokmd status`.
+        let hasVariables = EnvironmentVariables.names.contains {
+            $0.hasPrefix("HOKMD_") && !$0.hasPrefix("HOKMD_ADMIN")
+        }
+        if flags.isEmpty, !hasVariables, PackageService.hasConfiguration {
             flags = ["--config", PackageService.configuration]
         }
         let isService = PackageService.isInstalled && flags.contains(PackageService.configuration)
@@ -22,10 +28,8 @@ struct SettingsArguments: ParsableArguments {
         return isService
     }
 
-    /// Reads the settings from flags, variables and the configuration file. Throws a `Failure`, or
-    /// a request for the help text.
-    func settings() throws -> Settings {
-        if asksForHelp { throw CleanExit.helpRequest(Hokmd.self) }
+    /// Reads the settings from flags, variables and the configuration file.
+    func settings() throws(Failure) -> Settings {
         do {
             return try read()
         } catch {

@@ -41,19 +41,22 @@ struct FlagParser {
         given[index].values += values
     }
 
-    /// The error for an argument that is not a flag. Word processors and web pages replace the two
-    /// hyphens of a flag with a dash, so the text points that out.
     private static func notAFlag(_ argument: String, in table: [Setting]) -> String {
-        let name = argument.drop { $0 == "-" || $0 == "–" || $0 == "—" }
-        let flag = "--" + name.prefix { $0 != "=" }
-        let hint =
-            name != argument[...] && table.contains { $0.flag == flag }
-            ? "; write it with two hyphens: \(flag)" : ""
-        return "\(quoted(argument)) is neither a command nor a flag\(hint)"
+        let problem = "\(quoted(argument)) is neither a command nor a flag"
+        if (try? Mode(text: argument)) != nil {
+            return "\(problem); to run a node in this mode, use: hokmd --mode \(argument)"
+        }
+        // Word processors and web pages replace the two hyphens of a flag with a dash.
+        let flag = "--" + argument.drop { "-–—".contains($0) }.prefix { $0 != "=" }
+        if flag == "--version" || table.contains(where: { $0.flag == flag }) {
+            return "\(problem); write it with two hyphens: \(flag)"
+        }
+        let hint = nearest(to: argument, in: Hokmd.commandNames).map { "did you mean hokmd \($0)?" }
+        return "\(problem); \(hint ?? "see hokmd --help")"
     }
 
     private static func unknown(_ flag: String, in table: [Setting]) -> String {
         let hint = nearest(to: flag, in: table.map(\.flag)).map { "did you mean \($0)?" }
-        return "unknown flag \(quoted(flag)); \(hint ?? "hokmd --help lists them")"
+        return "unknown flag \(quoted(flag)); \(hint ?? "hokmd help options lists them")"
     }
 }

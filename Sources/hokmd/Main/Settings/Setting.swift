@@ -154,17 +154,6 @@ extension Setting {
 }
 
 extension Settings {
-    /// The options for `hokmd --help`.
-    static var help: String {
-        table.map { setting in
-            let usage =
-                setting.arity == .boolean ? setting.flag : "\(setting.flag) \(setting.placeholder)"
-            let value = setting.defaultText ?? setting.absent ?? ""
-            let lines = wrapped("\(setting.help) (default: \(value))", width: 72)
-            return "  \(usage)\n" + lines.map { "      \($0)\n" }.joined()
-        }.joined()
-    }
-
     /// Breaks text into lines at spaces. A word that is longer than a line gets a line of its own.
     static func wrapped(_ text: String, width: Int) -> [String] {
         var lines: [String] = []

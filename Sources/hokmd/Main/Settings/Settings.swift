@@ -59,7 +59,7 @@ struct Settings: Sendable {
 
     /// Every option, in the order of the documentation. To add an option, add a property with its
     /// default value above, or to `RoomSettings` or `GatewayLimits`, and a row here. The flag, the
-    /// variable, the key in the file, `--help`, `config/hokmd.yaml`, `docs/configuration.md` and
+    /// variable, the key in the file, the help, `config/hokmd.yaml`, `docs/configuration.md` and
     /// what launched servers inherit are all made from that row.
     static let table = nodeTable + siteTable
 

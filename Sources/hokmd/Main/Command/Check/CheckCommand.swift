@@ -11,8 +11,8 @@ struct CheckCommand: AsyncParsableCommand {
         usage: "hokmd check [--json] [--config FILE] [flags]",
         discussion: """
             Exits with 0 if a node would start, possibly with warnings, and with 1 if it would \
-            not. Run it as the user that the node runs as. Under sudo and without flags, it \
-            checks the package's service, as that service's user.
+            not. Run it as the user that the node runs as. Without flags, it checks the \
+            package's service, for which it needs sudo. `hokmd help options` lists the flags.
             """)
 
     @OptionGroup var arguments: SettingsArguments
@@ -26,36 +26,48 @@ struct CheckCommand: AsyncParsableCommand {
         do {
             settings = try given.settings()
             if settings.mode.hasScaler { _ = try settings.scalingPolicy() }
-        } catch let failure as Failure where failure.code == .badConfiguration {
+        } catch {
+            guard error.code == .badConfiguration else { throw error }
             if printsJSON {
-                print(Self.json([CheckFinding("configuration", .error, failure.reason)]))
+                print(Self.json([CheckFinding("configuration", .error, error.reason)]))
             }
-            throw Failure(.failed, failure.reason)
+            throw Failure(.failed, error.reason)
         }
-        let file = settings.config?.text ?? "configuration"
-        var findings =
-            [CheckFinding("configuration", .ok, file)]
-            + EnvironmentVariables.unknown().map {
-                CheckFinding("variable \($0)", .warning, "no option has this name")
-            }
-            + settings.unusedVariables.map {
-                CheckFinding("variable \($0)", .warning, "not used: the file takes precedence")
-            } + FilesCheck(settings: settings).findings
-            + MachineCheck(settings: settings).findings + Self.proxyFindings(settings)
-        if isService { findings += ServiceSandbox().findings(for: settings) }
-        findings += DatabaseCheck(settings: settings).findings
-        findings += await ProvisionerCheck(settings: settings).findings()
+        let file = settings.config?.text
+        let source = file ?? "no file was read; --config names one"
+        var findings = [CheckFinding("configuration", .ok, source)]
+        if file == PackageService.configuration, PackageService.needsSudo {
+            let text = "its keys, folders and ports were not checked; run sudo hokmd check"
+            findings.append(CheckFinding("service", .warning, text))
+        } else {
+            findings += await Self.findings(for: settings, isService: isService)
+        }
         let errors = findings.filter { $0.outcome == .error }
         if printsJSON {
             print(Self.json(findings))
         } else {
             print(Self.lines(findings, .standardOutput).joined(separator: "\n"))
-            if errors.isEmpty { print("\(file): ok") }
+            if errors.isEmpty { print("\(file ?? "configuration"): ok") }
         }
         guard errors.isEmpty else {
             throw Failure(
                 .failed, errors.map { "\($0.subject): \($0.text)" }.joined(separator: "; "))
         }
+    }
+
+    private static func findings(for settings: Settings, isService: Bool) async -> [CheckFinding] {
+        let service = isService ? ServiceSandbox() : nil
+        var findings =
+            EnvironmentVariables.unknown().map {
+                CheckFinding("variable \($0)", .warning, "no option has this name")
+            }
+            + settings.unusedVariables.map {
+                CheckFinding("variable \($0)", .warning, "not used: the file takes precedence")
+            } + FilesCheck(settings: settings).findings
+            + MachineCheck(settings: settings, service: service).findings + proxyFindings(settings)
+        findings += service?.findings(for: settings) ?? []
+        findings += DatabaseCheck(settings: settings).findings
+        return await findings + ProvisionerCheck(settings: settings).findings()
     }
 
     static func lines(_ findings: [CheckFinding], _ style: TerminalStyle) -> [String] {

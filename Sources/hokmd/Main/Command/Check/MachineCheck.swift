@@ -11,6 +11,8 @@ internal import Platform
 /// Checks what a node needs from the machine: ports, limits, the clock and randomness.
 struct MachineCheck {
     let settings: Settings
+    /// The unit whose limits count instead of those of this process.
+    let service: ServiceSandbox?
 
     var findings: [CheckFinding] {
         ports + narrowPorts + advertised + acceptQueue + [
@@ -168,7 +170,7 @@ struct MachineCheck {
     private var descriptors: CheckFinding {
         Self.descriptors(
             connectionsMax: settings.gatewayLimits.connectionsMax,
-            allowed: DescriptorLimit.attainable)
+            allowed: service?.limit("LimitNOFILE") ?? DescriptorLimit.attainable)
     }
 
     static func descriptors(connectionsMax: Int, allowed: Int) -> CheckFinding {
@@ -191,7 +193,8 @@ struct MachineCheck {
         guard Key.generate() != nil else {
             return CheckFinding(subject, .error, "none is available for keys: raise LimitMEMLOCK")
         }
-        return hokmd_may_lock_memory(Self.lockedBytes) != 0
+        let mayLock = service?.limit("LimitMEMLOCK").map { $0 >= Self.lockedBytes }
+        return mayLock ?? (hokmd_may_lock_memory(Self.lockedBytes) != 0)
             ? CheckFinding(subject, .ok, "keys are not swapped out")
             : CheckFinding(
                 subject, .warning,

@@ -9,6 +9,7 @@ struct ServiceSandbox {
         shown: String? = try? Program.output([
             "systemctl", "show", PackageService.unit,
             "--property=ProtectSystem,ProtectHome,PrivateTmp,ReadWritePaths,StateDirectory,BindPaths",
+            "--property=LimitNOFILE,LimitMEMLOCK",
         ])
     ) {
         let pairs = (shown ?? "").split(separator: "\n").map {
@@ -22,6 +23,9 @@ struct ServiceSandbox {
     static func advice(toWrite folder: String) -> String {
         "run sudo systemctl edit hokmd, and add ReadWritePaths=\(folder) below [Service]"
     }
+
+    /// Nil if systemd names no number.
+    func limit(_ name: String) -> Int? { properties[name].flatMap { Int($0) } }
 
     func findings(for settings: Settings) -> [CheckFinding] {
         Settings.table.compactMap { setting in

@@ -17,7 +17,9 @@ enum PackageService {
     private static let pollInterval = Duration.milliseconds(100)
 
     static var isSystemdRunning: Bool { access("/run/systemd/system", F_OK) == 0 }
-    static var isInstalled: Bool { isSystemdRunning && access(configuration, F_OK) == 0 }
+    /// It is also true if this user may not look into the file's folder.
+    static var hasConfiguration: Bool { access(configuration, F_OK) == 0 || errno == EACCES }
+    static var isInstalled: Bool { isSystemdRunning && hasConfiguration }
 
     static var isActive: Bool {
         isInstalled && (try? Program.run(["systemctl", "--quiet", "is-active", unit])) != nil
@@ -110,8 +112,8 @@ enum PackageService {
         }
     }
 
-    /// Whether this process can read the service's files.
-    static var isOperator: Bool { isInstalled && access(stateFolder, R_OK) == 0 }
+    /// Whether the service's files are closed to this process.
+    static var needsSudo: Bool { access(stateFolder, R_OK) != 0 && errno == EACCES }
 
     /// Continues as the service does: in its folder and, under sudo, as its user.
     static func assumeUser() throws(Failure) {

@@ -21,7 +21,7 @@ struct StoreMoveCommand: ParsableCommand {
 
         @OptionGroup var arguments: SettingsArguments
 
-        func run() throws { print(try StoreMove(settings(arguments, of: self)).toDatabase()) }
+        func run() throws { print(try StoreMove(settings(arguments)).toDatabase()) }
     }
 
     struct Export: ParsableCommand {
@@ -32,14 +32,11 @@ struct StoreMoveCommand: ParsableCommand {
 
         @OptionGroup var arguments: SettingsArguments
 
-        func run() throws { print(try StoreMove(settings(arguments, of: self)).toFile()) }
+        func run() throws { print(try StoreMove(settings(arguments)).toFile()) }
     }
 
-    private static func settings(_ arguments: SettingsArguments, of command: some ParsableCommand)
-        throws -> Settings
-    {
+    private static func settings(_ arguments: SettingsArguments) throws -> Settings {
         var arguments = arguments
-        if arguments.asksForHelp { throw CleanExit.helpRequest(command) }
         try arguments.assumeService()
         return try arguments.settings()
     }

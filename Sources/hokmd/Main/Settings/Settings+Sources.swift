@@ -4,9 +4,10 @@ extension Settings {
     /// Reads the settings from flags, variables and the configuration file. A flag takes precedence
     /// over a variable, a variable over the file, and the file over what a scaler passes on.
     ///
-    /// `variable` returns the value of an environment variable, and `read` the content of a file.
+    /// `variable` returns the value of an environment variable, and `read` the content of a file. Options
+    /// that need each other are checked only if the sources are `isWhole`.
     init(
-        flags arguments: [String],
+        flags arguments: [String], isWhole: Bool = true,
         variable: (String) -> String?,
         read: (String) throws(SettingsError) -> [UInt8]
     ) throws(SettingsError) {
@@ -41,6 +42,7 @@ extension Settings {
         if adminTokenFile != nil { isAdminLocked = false }
         if auditLog != nil { auditsAtScaler = false }
         try requireTest(variable)
+        guard isWhole else { return }
         try checkLocation()
         try checkDurability()
         try checkSite()

@@ -104,7 +104,8 @@ struct RestoreCommand: ParsableCommand {
         guard let (item, bytes) = backup.configuration else { return nil }
         do {
             return try ConfigurationFile(
-                item.path, text: String(decoding: TextDecoder.decode(bytes), as: UTF8.self))
+                item.path, text: String(decoding: TextDecoder.decode(bytes), as: UTF8.self),
+                isWhole: backup.manifest.isService)
         } catch {
             throw Failure(
                 .failed,

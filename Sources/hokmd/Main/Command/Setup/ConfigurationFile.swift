@@ -9,6 +9,8 @@ struct ConfigurationFile {
     let text: String
     /// What the file alone configures.
     let settings: Settings
+    /// False if the node's flags or variables may complete the file.
+    private let isWhole: Bool
 
     /// A missing file counts as an empty one.
     init(_ path: String) throws(Failure) {
@@ -19,10 +21,13 @@ struct ConfigurationFile {
         } catch { throw Failure(error) }
     }
 
-    init(_ path: String, text: String) throws(SettingsError) {
+    init(_ path: String, text: String, isWhole: Bool = true) throws(SettingsError) {
         self.path = path
         self.text = text
-        settings = try Settings(flags: ["--config", path], variable: { _ in nil }) { _ in
+        self.isWhole = isWhole
+        settings = try Settings(
+            flags: ["--config", path], isWhole: isWhole, variable: { _ in nil }
+        ) { _ in
             Array(text.utf8)
         }
     }
@@ -44,7 +49,7 @@ struct ConfigurationFile {
             edited.set(setting.name, to: values.isEmpty ? nil : value)
         }
         do throws(SettingsError) {
-            let file = try ConfigurationFile(path, text: edited.text)
+            let file = try ConfigurationFile(path, text: edited.text, isWhole: isWhole)
             if Settings.table.allSatisfy({ $0.texts(file.settings) == $0.texts(expected) }) {
                 return file
             }

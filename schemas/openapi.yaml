@@ -293,6 +293,10 @@ paths:
         - name: limit
           in: query
           schema: {type: integer, minimum: 1, maximum: 10000, default: 10000}
+        - name: forward
+          in: query
+          description: Also asks the other servers, and lists up to `limit` rooms of each in `elsewhere`.
+          schema: {type: boolean, default: false}
       responses:
         "200":
           description: The report.
@@ -305,6 +309,10 @@ paths:
       summary: One room, without cards.
       parameters:
         - {name: code, in: path, required: true, schema: {type: string, pattern: "^[0-9A-HJKMNP-TV-Za-hjkmnp-tv-z]{6}$"}}
+        - name: forward
+          in: query
+          description: Asks the room's owner. Otherwise a node without the room only names its servers.
+          schema: {type: boolean, default: false}
       responses:
         "200":
           description: The report.

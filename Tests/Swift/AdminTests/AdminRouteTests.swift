@@ -29,6 +29,8 @@ import Testing
             ("/v1/members?x=1", .report(.members)),
             ("/v1/rooms", .report(.rooms(limit: 10_000))),
             ("/v1/rooms?limit=5", .report(.rooms(limit: 5))),
+            ("/v1/rooms?limit=5&forward=true", .report(.rooms(limit: 5, forwards: true))),
+            ("/v1/rooms/0A1B2C?forward=true", .report(.room("0A1B2C", forwards: true))),
             ("/v1/rooms/0A1B2C", .report(.room("0A1B2C"))),
             ("/v1/scaling", .query(NodeQuery(.scaling))),
             ("/v1/scaling/trace", .scalingTrace), ("/v1/keys", .report(.keys)),

@@ -41,10 +41,10 @@ final class FakeSource: AdminSource {
         switch report {
         case .status: return now.status
         case .members: return now.members
-        case .rooms(let limit):
+        case .rooms(let limit, _):
             set { $0.limits.append(limit) }
             return now.rooms
-        case .room(let code):
+        case .room(let code, _):
             guard let room = now.rooms.rooms.first(where: { $0.room == code }) else {
                 throw AdminRefusal(.notFound, "there is no room \(code)")
             }

@@ -18,10 +18,39 @@ import Text
         try Report(json: report.encodedJSON)
     }
 
-    @Test func `status fits on one screen`() throws {
+    @Test func `a healthy node shows no details, and a second machine what the cluster needs`()
+        throws
+    {
+        var status = Sample.status
+        (status.seats, status.queue, status.rooms.paused) = (600, 0, 0)
+        status.alarms = []
+        status.scalerMode = "dry-run"
+        status.policyFallback = "buffer"
+        status.survives = try Survival(
+            json: Array(
+                #"{"any_one":[],"except":[{"kind":"machine","name":"x","loses":["quorum"]}]}"#.utf8)
+        )
+        for index in status.nodes.indices { status.nodes[index].machine = "x" }
+        #expect(
+            StatusScreen(status: try value(status), style: plain).lines.prefix { !$0.isEmpty }
+                .joined(separator: "\n") == """
+                    node     b1, mode balancer, version 0.4.0, up 3h 12m
+                    cluster  hokm
+                    ready    yes
+                    quorum   yes
+                    rooms    120
+                    players  431 of 600 seats, 440 connections
+                    scaler   acts on b1, policy predictive, mode dry-run, 2 launched servers
+                    """)
+        status.nodes[1].machine = "y"
+        let lines = StatusScreen(status: try value(status), style: plain).lines
+        #expect(lines[4] == "needs    machine x (for the quorum)")
+    }
+
+    @Test func `the verbose status fits on one screen`() throws {
         var status = Sample.status
         status.seats = 600
-        let lines = StatusScreen(status: try value(status), style: plain).lines
+        let lines = StatusScreen(status: try value(status), style: plain, isVerbose: true).lines
         #expect(
             lines.joined(separator: "\n") == """
                 node     b1, mode balancer, version 0.4.0, up 3h 12m
@@ -32,7 +61,8 @@ import Text
                 rooms    120, 118 with a copy, 2 without, 1 paused
                 players  431 of 600 seats (the servers take up to 10000 players), 440 connections
                 queue    3 waiting for a table
-                scaler   acts on b1, policy predictive, 2 instances, last: add 1 by busy-servers 12s ago (players 431 above 400)
+                scaler   acts on b1, policy predictive, 2 launched servers
+                decided  add 1 by busy-servers 12s ago (players 431 above 400)
                 listens  players 0.0.0.0:8080, gossip 0.0.0.0:7946, link 0.0.0.0:7947, admin 127.0.0.1:7801
 
                 NODE  STATUS   STATE     MODES            ZONE  VERSION  ROOMS  PLAYERS  CONNECTIONS  CPU  MEMORY
@@ -45,13 +75,13 @@ import Text
                 """)
     }
 
-    @Test func `the status screen shows the stored rooms`() throws {
+    @Test func `the status screen shows the stored rooms when one was lost`() throws {
         var status = Sample.status
         status.storage = StatusReport.Storage(
             rooms: 120, keepers: ["b1", "s1"], bytes: 1 << 18, writeP99Seconds: 0.00234,
             restoredToday: 40, dealtAnewToday: 3, lostToday: 1)
         #expect(
-            StatusScreen(status: try value(status), style: plain).lines[6]
+            StatusScreen(status: try value(status), style: plain).lines[5]
                 == "stored   120 rooms on b1 s1, 256 KiB, write p99 2.3 ms; "
                 + "today 40 restored, 3 dealt anew, 1 lost")
     }
@@ -64,6 +94,8 @@ import Text
         status.scaler = nil
         status.alarms = []
         let lines = StatusScreen(status: try value(status), style: plain).lines
+        #expect(lines.contains("rooms    120, 118 with a copy, 2 without, 1 paused"))
+        #expect(lines.contains("queue    3 waiting for a table"))
         #expect(lines[2] == "ready    no: no quorum")
         #expect(
             lines[3] == "quorum   no: nothing is changed until a majority of voters is back")
@@ -98,28 +130,34 @@ import Text
 
     @Test func `rooms line up, and say how many are not shown`() throws {
         let rooms = try value(Sample.rooms).rooms
+        let report = RoomsReport(
+            total: 10, here: 6, rooms: [rooms[1]],
+            elsewhere: [
+                .init(node: "s1", rooms: 1, listed: [rooms[0]]), .init(node: "s3", rooms: 3),
+            ])
         #expect(
-            RoomsCommand.lines(rooms, here: 7, plain).joined(separator: "\n") == """
+            RoomsCommand.lines(report, limit: 2, plain).joined(separator: "\n") == """
                 ROOM    PHASE           OWNER  COPY  EPOCH  VERSION  PLAYERS  BOTS  SPECTATORS  PAUSED
                 0A1B2C  choosing_trump  s1     s2       12      345        3     1           2
                 ZZZZZZ  waiting         s2     none      9        1        1     0           0  s1 is out of reach
                 and 5 more; --limit shows them
+                3 rooms on s3: ask there
                 """)
-        #expect(RoomsCommand.lines([], here: 0, plain) == ["no rooms"])
+        let empty = RoomsReport(total: 0, here: 0, rooms: [], elsewhere: [])
+        #expect(RoomsCommand.lines(empty, limit: 2, plain) == ["no rooms"])
     }
 
     @Test func `rooms of other servers are counted, and one of them is where placement says`()
         throws
     {
         let others = try value(Sample.rooms).elsewhere
-        #expect(
-            RoomsCommand.lines([], here: 0, elsewhere: others, plain) == ["1 room on s3: ask there"]
-        )
+        let report = RoomsReport(total: 1, here: 0, rooms: [], elsewhere: others)
+        #expect(RoomsCommand.lines(report, limit: 9, plain) == ["1 room on s3: ask there"])
         let placed = try value(RoomReport(room: "0A1B2C", owner: "s3", successors: ["s1"]))
         let json = try JSONValue.parse(placed.encodedJSON)
         #expect(json["epoch"] == .null && json["phase"] == .null)
         #expect(
-            RoomsCommand.lines([placed], here: 1, plain).last
+            RoomsCommand.table(of: [placed], plain).last
                 == "0A1B2C  ask the owner  s3     s1        -        -        -     -           -")
     }
 

@@ -47,6 +47,7 @@ extension EndToEnd {
                         #expect(placed["version"] == .null && placed["phase"] == .null)
                     }
                 }
+                for node in fleet.running { try await expectCommandLists(12, on: node) }
                 // Another server takes its rooms over, so its latest report no longer counts.
                 let gone = try #require(fleet.servers.last)
                 let witness = try #require(fleet.balancers.first)
@@ -64,6 +65,17 @@ extension EndToEnd {
                 throw error
             }
             try await fleet.end()
+        }
+
+        private func expectCommandLists(_ count: Int, on node: Node) async throws {
+            let admin = ["--admin", "127.0.0.1:\(try await AdminPort.port(of: node))"]
+            let rows = try await hokmd(["rooms"] + admin).output.split(separator: "\n").dropFirst()
+            #expect(rows.count == count, "\(rows)")
+            for row in rows {
+                let one = try await hokmd(["rooms", String(row.prefix(6))] + admin)
+                #expect(one.ending == .exit(0) && !one.output.contains("ask the owner"))
+            }
+            #expect(try await hokmd(["rooms", "000000"] + admin).ending == .exit(1))
         }
     }
 }

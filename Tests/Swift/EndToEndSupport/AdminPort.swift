@@ -24,7 +24,7 @@ enum AdminPort {
         try await waitUntilReady(port: port(of: node))
     }
 
-    private static func port(of node: Node) async throws -> Int {
+    static func port(of node: Node) async throws -> Int {
         try await poll(until: "\(node.name) has an admin port") { node.address(of: "admin") != nil }
         return try #require(
             node.address(of: "admin")?.split(separator: ":").last.flatMap { Int($0) })

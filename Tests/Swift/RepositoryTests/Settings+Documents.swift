@@ -99,9 +99,10 @@ extension Settings {
         ## Signals and exit codes
 
         **SIGTERM and SIGINT** stop the node cleanly. It closes its players' connections with the code 1012,
-        which makes them reconnect. Its rooms move to other servers, or are stored. In mode `all` this takes up
-        to 5 seconds. In other modes, the node closes the connections gradually during `drain-spread`, and waits
-        up to a minute for its rooms to move. A second signal ends the process at once.
+        which makes them reconnect. Its rooms move to other servers, or are stored. That usually takes a few
+        seconds, and a balancer takes `drain-spread`. Allow every node 65 s beyond `drain-spread`, because a busy
+        server waits for its rooms to move, and a node with a `state-dir` until another disk has its data. A second
+        signal ends the process at once.
 
         **SIGHUP** makes the node read its configuration again. It applies `log-level` and `dry-run`, reloads
         the keys in `key-file` and the certificate, and reopens the audit log if that was moved. Other changed

@@ -80,7 +80,7 @@ import Testing
         #expect(
             causes(snapshot([own, left] + failed)) == [
                 "node_failed":
-                    "1 node failed: s1. Restart each one, or remove it with `hokmd forget s1`."
+                    "1 node failed: s1. Restart it, or remove it with `hokmd forget s1`."
 
             ])
         let launched = causes(snapshot([own, member("auto-7", .server, .failed)] + [failed[1]]))

@@ -30,7 +30,9 @@ import Testing
             store: StoreView(
                 replicas: members.prefix(3).map { .init(node: $0.id, instance: 1, state: .current) }
             ))
-        return Survival(snapshot)?.text
+        guard let survival = Survival(snapshot) else { return nil }
+        return [survival.survivedText, survival.neededText.map { "needs \($0)" }].compactMap { $0 }
+            .joined(separator: "; ")
     }
 
     @Test func `a spread cluster survives any single loss`() {
@@ -43,23 +45,23 @@ import Testing
     @Test func `the line names the machine or zone on which the cluster depends`() {
         #expect(
             line(machines: ["x"])
-                == "not the loss of machine x (the quorum, all servers, all balancers, all stored data)"
+                == "needs machine x (for the quorum, all servers, all balancers and all stored data)"
         )
         #expect(
             line(machines: ["x", "x", "x", "y"])
-                == "the loss of any one node, but not of machine x (the quorum, all stored data)")
+                == "the loss of any one node; needs machine x (for the quorum and all stored data)")
         #expect(
             line(machines: ["x", "y", "z"], zones: ["a", "b", "b"])
-                == "the loss of any one node or machine, but not of zone b (the quorum)")
+                == "the loss of any one node or machine; needs zone b (for the quorum)")
         #expect(
             line(machines: ["x", "y", "z", "x"], copyZones: ["", "", "", ""])
-                == "the loss of any one node, but not of machine x (owner and successor of rooms)")
+                == "the loss of any one node; needs machine x (for owner and successor of rooms)")
     }
 
     @Test func `a failed voter does not count`() {
         #expect(
             line(machines: ["x", "y", "z"], failed: 2)
-                == "not the loss of machine x (the quorum) or machine y (the quorum)")
+                == "needs machine x (for the quorum) and machine y (for the quorum)")
     }
 
     @Test func `nothing is claimed for machines while a node names none`() {

@@ -68,10 +68,10 @@ package enum AdminPath: String, CaseIterable, Sendable {
 package enum AdminReport: Hashable, Sendable {
     case status
     case members
-    /// The rooms in the order of their codes.
-    case rooms(limit: Int)
-    /// The room with this code, on any server of the cluster.
-    case room(String)
+    /// This node's rooms in the order of their codes, and with `forwards` those of the other servers too.
+    case rooms(limit: Int, forwards: Bool = false)
+    /// The room with this code. With `forwards`, its owner is asked for its state.
+    case room(String, forwards: Bool = false)
     case keys
     case logLevel
     /// The summary that every node has from the load reports, for when no scaler answers.
@@ -215,8 +215,10 @@ enum AdminRoute: Hashable, Sendable {
         case .health, .readiness: throw .method("GET, HEAD, OPTIONS")
         case .status: return .report(.status)
         case .members: return .report(.members)
-        case .rooms: return .report(.rooms(limit: try request.roomsLimit()))
-        case .room: return .report(.room(name))
+        case .rooms:
+            return .report(
+                .rooms(limit: try request.roomsLimit(), forwards: try request.forwards()))
+        case .room: return .report(.room(name, forwards: try request.forwards()))
         case .keys: return .report(.keys)
         case .logLevel:
             guard request.method != .get, request.method != .head else { return .report(.logLevel) }

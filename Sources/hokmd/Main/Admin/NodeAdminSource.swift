@@ -17,7 +17,7 @@ internal import YAML
 /// Provides the reports of the admin port about this node and its cluster.
 final class NodeAdminSource: AdminSource {
     private let settings: Settings
-    private let gossip: GossipService
+    private let queries: NodeQueries
     private let game: RunningGame
     private let scaler: ScalerRuntime?
     private let reports: ReportStore
@@ -32,12 +32,12 @@ final class NodeAdminSource: AdminSource {
     private static let storeStartMax = Duration.seconds(10)
 
     init(
-        settings: Settings, gossip: GossipService, game: RunningGame, scaler: ScalerRuntime?,
+        settings: Settings, queries: NodeQueries, game: RunningGame, scaler: ScalerRuntime?,
         reports: ReportStore, history: SharedHistory, alarms: AlarmWatch, actions: OperatorActions,
         output: LogOutput
     ) {
         self.settings = settings
-        self.gossip = gossip
+        self.queries = queries
         self.game = game
         self.scaler = scaler
         self.reports = reports
@@ -47,11 +47,9 @@ final class NodeAdminSource: AdminSource {
         self.output = output
     }
 
-    private var name: String { gossip.snapshot.own.name }
-
-    private var finder: RoomFinder {
-        RoomFinder(gossip: gossip, service: game.parts?.rooms, reports: reports)
-    }
+    private var gossip: GossipService { queries.gossip }
+    private var name: String { queries.name }
+    private var finder: RoomFinder { RoomFinder(queries: queries, service: game.parts?.rooms) }
 
     func notReadyReason() async -> String? {
         switch game.phase {
@@ -81,11 +79,10 @@ final class NodeAdminSource: AdminSource {
             status.migration = game.importReport(in: gossip.snapshot)
             return status
         case .members: return await members()
-        case .rooms(let limit):
-            await refreshOwnLoad()
-            return await finder.rooms(limit: limit)
-        case .room(let code):
-            guard let room = await finder.room(code) else {
+        case .rooms(let limit, let forwards):
+            return await finder.rooms(limit: limit, counted: reports, forwards: forwards)
+        case .room(let code, let forwards):
+            guard let room = await finder.room(code, forwards: forwards) else {
                 throw AdminRefusal(.notFound, "there is no room \(code)")
             }
             return room

@@ -238,7 +238,7 @@ struct Daemon: Sendable {
             name: settings.nodeName, keyring: keyring, version: Hokmd.version)
         options.inheritance = inheritance
         if settings.keyFile == nil {
-            log.warning(
+            log.info(
                 "no key file",
                 metadata: ["consequence": "gossip and link are on loopback only"])
         }

@@ -131,7 +131,7 @@ struct NodeServices: Sendable {
             queries: queries, reports: reports, game: game, invitations: invitations,
             output: start.output)
         let source = NodeAdminSource(
-            settings: settings, gossip: gossip, game: game, scaler: scaler, reports: reports,
+            settings: settings, queries: queries, game: game, scaler: scaler, reports: reports,
             history: history,
             alarms: alarms, actions: actions, output: start.output)
         let sampling = NodeSampler.Needs(

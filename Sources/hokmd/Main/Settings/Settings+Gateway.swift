@@ -60,7 +60,7 @@ extension Settings {
     var roomsRampTime: Duration { mode == .server ? .seconds(25) : .zero }
 
     /// How long a stop may take before the remaining services are cancelled. In mode `all` a node
-    /// must be gone 5 s after SIGTERM.
+    /// without a `state-dir` must be gone 5 s after SIGTERM.
     var stopTimeMax: Duration {
         mode == .all ? .milliseconds(4_500) : playersSpread + roomsDrainTime + .seconds(5)
     }

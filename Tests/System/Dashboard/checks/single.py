@@ -49,6 +49,20 @@ def a_single_node_is_green_and_shows_its_downtime_deliveries_and_reports(_: Clus
             tab.check_access()
 
 
+def a_fresh_node_lacks_nothing_and_offers_only_the_seats_that_it_can_connect(_: Cluster, driver: Chrome) -> None:
+    with new_world() as world:
+        node = world.node({"dry-run": "true", "connections-max": "2000"}).run()
+        with Tab(driver, f"http://{node.admin_address}") as tab:
+            tab.shows("#players-number", "of 2,000 seats")
+            tab.shows("#servers-number", "scaler in mode dry-run")
+            assert "wanted" not in tab.text("#servers-number")
+            tab.has("#plot .now")
+            assert tab.run("""const plot = document.querySelector("#plot").getBoundingClientRect();
+                return [...document.querySelectorAll("#plot text")]
+                    .every((label) => label.getBoundingClientRect().top >= plot.top - 2)""")
+            tab.shot("fresh-node")
+
+
 def postgresql_shows_its_connection_its_commits_and_its_failure(_: Cluster, driver: Chrome) -> None:
     with new_world() as world:
         database, node = run_one(world)
@@ -65,4 +79,5 @@ def postgresql_shows_its_connection_its_commits_and_its_failure(_: Cluster, driv
 
 
 CHECKS = [a_single_node_is_green_and_shows_its_downtime_deliveries_and_reports,
+          a_fresh_node_lacks_nothing_and_offers_only_the_seats_that_it_can_connect,
           postgresql_shows_its_connection_its_commits_and_its_failure]

@@ -160,6 +160,13 @@ struct AdminRequest: Equatable, Sendable {
         return limit
     }
 
+    func forwards() throws(AdminRequestError) -> Bool {
+        guard let forwards = Bool(parameter("forward") ?? "false") else {
+            throw .invalid("forward must be true or false")
+        }
+        return forwards
+    }
+
     /// Decodes percent encoding (RFC 3986 section 2.1). A `%` without two hex digits is kept.
     static func decoded(_ text: Substring) -> String {
         var rest = text.utf8

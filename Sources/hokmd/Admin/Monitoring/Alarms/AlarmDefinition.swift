@@ -63,7 +63,8 @@ package struct AlarmDefinition: Sendable {
         .init(
             .foundedApart, .warning,
             todo:
-                "Move the nodes of the newer cluster with `hokmd invite` and `hokmd join --force`."),
+                "Move the nodes of the cluster with fewer machines, or else of the newer one, with `hokmd invite` and `hokmd join --force`."
+        ),
         // A restart causes it for a few seconds.
         .init(
             .settingsDiffer, .warning, after: .seconds(10),

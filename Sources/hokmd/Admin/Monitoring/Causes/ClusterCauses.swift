@@ -99,7 +99,7 @@ package struct ClusterCauses {
             causes.append(
                 .advising(
                     .foundedApart,
-                    "\(apart.joined(separator: ", ")) belongs to a cluster that was founded separately.",
+                    "A cluster that was founded separately has \(apart.joined(separator: ", ")).",
                     todo: own.count == others.count || smaller.isEmpty ? nil : todo,
                     about: apart))
         }

@@ -32,8 +32,8 @@ struct FailedNodes {
             facts.append(
                 "\(Quantities.counted(started.count, "node")) failed: "
                     + "\(started.joined(separator: ", ")).")
-            let name = started.count == 1 ? started[0] : "NODE"
-            advice.append("Restart each one, or remove it with `hokmd forget \(name)`.")
+            let (each, name) = started.count == 1 ? ("it", started[0]) : ("each one", "NODE")
+            advice.append("Restart \(each), or remove it with `hokmd forget \(name)`.")
         }
         if !launched.isEmpty {
             facts.append(

@@ -27,6 +27,12 @@ package struct ClusterReading {
     /// The figures of the active scaler.
     package var scaling: ClusterFigures? { statuses.compactMap(\.status.cluster).first }
 
+    /// The players' connections that all balancers together accept; nil until one has reported.
+    package var connectionsMax: Int? {
+        let total = figures.reduce(0) { $0 + $1.connectionsMax }
+        return total > 0 ? total : nil
+    }
+
     /// The server with the longest answer time, and that time.
     package var slowest: (node: String, seconds: Double)? {
         statuses.compactMap { member, status in

@@ -22,11 +22,18 @@ export function drawnPolicy() {
   return named(state.place.policy ?? data?.suggestion);
 }
 
+/// The chart shows the servers' seats, also where the balancers accept fewer players.
+function serverSeats() {
+  const { seats, seats_per_server: each, servers } = state.status;
+  return each * servers?.ready > seats ? each * servers.ready : seats;
+}
+
 /// A series that is up to date ends with the status, so that the chart agrees with the numbers above.
 function untilNow(name) {
   const points = shownSeries(name).filter(([time]) => time < statusTime());
   const lag = 2 * ((shownHistory()?.step_seconds ?? 0) + RANGES[shownRange()].refresh);
-  return points.at(-1)?.[0] > statusTime() - lag ? [...points, [statusTime(), state.status[name] ?? NaN]] : points;
+  const now = () => name === "seats" ? serverSeats() : state.status[name];
+  return points.at(-1)?.[0] > statusTime() - lag ? [...points, [statusTime(), now() ?? NaN]] : points;
 }
 
 /// Seated and waiting players at the times when they exceeded the seats. A mean would hide those.
@@ -74,12 +81,12 @@ function chartFrame(lines, from) {
 }
 
 function presentMark({ x, y, top, bottom, right, isNarrow }) {
-  const { players, seats } = state.status;
+  const [players, seats] = [state.status.players, serverSeats()];
   const at = x(statusTime());
-  const above = (value) => y(Math.min(value, top)) - 8;
+  const above = (value) => y(value) - 8;
   // The label of the seats clears the part of their line below it.
   const highest = Math.max(seats, peak(seatsInScale().filter(([time]) => x(time) > at - 70))[1] ?? 0);
-  const hasLabel = !isNarrow && known(seats) && ["live", "24h"].includes(shownRange());
+  const hasLabel = !isNarrow && known(seats) && seats < top && ["live", "24h"].includes(shownRange());
   return [
     rule("now", at, 6, at, bottom),
     hasLabel && caption(plural(seats, "seat"), at - 7, above(highest), "end", seats < players && "crit"),

@@ -1,7 +1,7 @@
 // The row of large numbers on each tab.
 
 import { costs, hasAlarm, hasMode, isSilent, members, moment, money, roundMoney, statusTime } from "../cluster.js";
-import { h, joined } from "../dom.js";
+import { h, joined, text } from "../dom.js";
 import { DASH, clock, comparison, count, duration, known, latency, midnight, minutes } from "../format.js";
 import { parseTime, percent, plural, ratio, successRate } from "../format.js";
 import { historyOf } from "../history.js";
@@ -42,15 +42,18 @@ function waitingNumber({ queue, players, capacity }) {
   return { value: count(queue), note: known(most) && (most > 0 ? `at most ${count(most)} today, at ${clock(time)}` : "no player waited today") };
 }
 
-function serversNumber({ servers }) {
-  const { ready, wanted, starting, min, max } = servers ?? {};
+function serversNumber({ servers, scaler_mode: mode }) {
+  const { ready, starting, min, max } = servers ?? {};
+  // A scaler that starts no servers causes no shortfall.
+  const isIdle = known(servers?.wanted) && mode && mode !== "act";
+  const wanted = isIdle ? null : servers?.wanted;
   const silent = members().filter((node) => isSilent(node) && hasMode(node, "server")).length;
   const shared = { value: count(ready), unit: starting > 0 ? `+ ${count(starting)} starting` : ready < wanted && `of ${count(wanted)} wanted` };
   if (silent && !(known(wanted) && ready >= wanted)) return { ...shared, tone: "crit", note: `${plural(silent, "does", "do")} not answer` };
   const limits = state.place.tab === "scaling" ? `${count(min)} to ${count(max)} allowed` : `at most ${count(max)}`;
   return {
     ...shared, tone: hasAlarm("scaler_at_maximum") && "crit",
-    note: known(wanted) ? `${count(wanted)} wanted, ${limits}` : "no scaler decides",
+    note: known(wanted) ? `${count(wanted)} wanted, ${limits}` : isIdle ? ["scaler in mode ", text(mode)] : "no scaler decides",
   };
 }
 

@@ -36,6 +36,8 @@ struct QueryDesk: Sendable {
             return await ACMEChallenges.answer(query, from: game.parts?.players?.acmeWebroot)
         case .runningMatches:
             return await RunningMatchList(queries: queries).answer(query, with: game.parts?.rooms)
+        case .rooms:
+            return await RoomFinder(queries: queries, service: game.parts?.rooms).answer(query)
         case .revoked: return await revocations.receive(query)
         case .revenue:
             return await revenue.answer(field: query.parameters["field"] ?? "", with: game.store)

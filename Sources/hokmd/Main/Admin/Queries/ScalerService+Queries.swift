@@ -19,7 +19,7 @@ extension ScalerService {
         case .history, .events, .costs, .policies, .nodeHistory, .audit, .matches, .webhooks,
             .testWebhook, .resendWebhook, .giveUpWebhook, .runningMatches, .revoke, .revocations,
             .revoked, .erase, .revenue, .challenge, .backup,
-            .recoverDatabase, .formerRooms:
+            .recoverDatabase, .formerRooms, .rooms:
             await answerFromRecords(query)
         }
     }

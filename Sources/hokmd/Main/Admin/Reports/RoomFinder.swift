@@ -1,49 +1,115 @@
 import Game
 import Gossip
+import JSON
 import Link
 import NIOCore
 import Rooms
 
 /// Reports where rooms are, and the state of their matches.
 struct RoomFinder {
-    let gossip: GossipService
+    let queries: NodeQueries
     /// Nil if this node runs no rooms.
     let service: RoomsService?
-    let reports: ReportStore
 
-    func rooms(limit: Int) async -> RoomsReport {
-        let snapshot = gossip.snapshot
-        let listings = (try? await service?.listing().get()) ?? []
-        let others = snapshot.present.filter { $0.id != snapshot.own.id }
-        let elsewhere = others.map {
-            RoomsReport.Elsewhere(node: $0.name, rooms: reports.load(of: $0.id)?.rooms ?? 0)
+    /// With the longest names, so many rooms stay below the 256 KiB of an answer between nodes.
+    private static let pageRoomsMax = 400
+    /// How long the other servers have to list their rooms. A command waits longer than this.
+    private static let timeMax = Duration.seconds(3)
+
+    func rooms(limit: Int, counted reports: ReportStore, forwards: Bool) async -> RoomsReport {
+        let snapshot = queries.gossip.snapshot
+        let listings = await listings()
+        let others = snapshot.present.filter {
+            $0.id != snapshot.own.id && $0.modes.contains(.server)
+        }
+        let end = ContinuousClock.now + Self.timeMax
+        let asked = others.map { server in
+            Task { forwards ? await rooms(of: server, limit: limit, until: end) : nil }
+        }
+        var elsewhere: [RoomsReport.Elsewhere] = []
+        for (server, task) in zip(others, asked) {
+            let page = await task.value
+            let count = page?.here ?? reports.load(of: server.id)?.rooms ?? 0
+            if count > 0 {
+                elsewhere.append(.init(node: server.name, rooms: count, listed: page?.rooms))
+            }
         }
         return RoomsReport(
             total: elsewhere.reduce(listings.count) { $0 + $1.rooms }, here: listings.count,
-            rooms: listings.prefix(limit).map(report(of:)),
-            elsewhere: elsewhere.filter { $0.rooms > 0 })
+            rooms: listings.prefix(limit).map(report(of:)), elsewhere: elsewhere)
     }
 
-    /// The state of a room that this node runs or has a copy of. For any other room, only the
-    /// servers that the placement assigns to it.
-    func room(_ code: String) async -> RoomReport? {
+    /// The state of a room that this node runs or has a copy of, or that its owner reports. For any
+    /// other room, only the servers that the placement assigns to it.
+    func room(_ code: String, forwards: Bool) async -> RoomReport? {
         guard let code = RoomCode(code) else { return nil }
-        let listing = (try? await service?.listing(of: code).get()).flatMap { $0 }
-        if let listing { return report(of: listing) }
-        let snapshot = gossip.snapshot
+        if let listing = await listing(of: code) { return report(of: listing) }
+        let snapshot = queries.gossip.snapshot
         guard let view = snapshot.view,
             let place = Rendezvous(view).place(PlacementKey(code: code.number)),
             // A room that is placed on this node but missing here does not exist.
             place.owner != snapshot.own.id
         else { return nil }
+        if forwards, let owner = snapshot[place.owner],
+            let page = await page(of: owner, ["code": code.description], within: Self.timeMax)
+        {
+            return page.rooms.first
+        }
         let successors = [place.successor, place.third].compactMap { $0.map(snapshot.name(of:)) }
         return RoomReport(
             room: code.description, owner: snapshot.name(of: place.owner),
             successor: successors.first, successors: successors)
     }
 
+    /// Answers another node with the room `code`, or with the rooms whose codes follow `after`.
+    func answer(_ query: NodeQuery) async -> NodeAnswer {
+        let all: [RoomListing] =
+            if let code = query.parameters["code"].flatMap({ RoomCode($0) }) {
+                await listing(of: code).map { [$0] } ?? []
+            } else {
+                await listings()
+            }
+        let after = query.parameters["after"] ?? ""
+        let page = all.drop { $0.code.description <= after }.prefix(Self.pageRoomsMax)
+        return .json(Page(here: all.count, rooms: page.map(report(of:))).encodedJSON)
+    }
+
+    private struct Page: Codable {
+        /// The number of all rooms of the server.
+        var here: Int
+        var rooms: [RoomReport]
+    }
+
+    /// Nil if the server does not answer, as one of release 0.4.0 doesn't.
+    private func rooms(of server: ClusterMember, limit: Int, until end: ContinuousClock.Instant)
+        async -> Page?
+    {
+        guard var all = await page(of: server, [:], within: end - .now) else { return nil }
+        while all.rooms.count < min(limit, all.here), let last = all.rooms.last, .now < end,
+            let next = await page(of: server, ["after": last.room], within: end - .now),
+            !next.rooms.isEmpty
+        {
+            all.rooms += next.rooms
+        }
+        return Page(here: all.here, rooms: Array(all.rooms.prefix(limit)))
+    }
+
+    private func page(
+        of server: ClusterMember, _ parameters: [String: String], within time: Duration
+    )
+        async -> Page?
+    {
+        try? Page(json: await queries.ask(server, NodeQuery(.rooms, parameters), within: time).json)
+    }
+
+    private func listings() async -> [RoomListing] { (try? await service?.listing().get()) ?? [] }
+
+    private func listing(of code: RoomCode) async -> RoomListing? {
+        try? await service?.listing(of: code).get()
+    }
+
     private func report(of room: RoomListing) -> RoomReport {
-        let snapshot = gossip.snapshot
+        let snapshot = queries.gossip.snapshot
         let holders = room.holders.map { snapshot.name(of: $0.id) }
         let phase =
             switch room.phase {

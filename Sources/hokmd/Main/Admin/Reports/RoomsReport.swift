@@ -4,6 +4,8 @@ struct RoomsReport: Codable {
     struct Elsewhere: Codable {
         var node: String
         var rooms: Int
+        /// The first of these rooms; nil unless the request was forwarded, and the server has answered.
+        var listed: [RoomReport]?
     }
 
     /// The number of rooms in the cluster.
@@ -16,8 +18,8 @@ struct RoomsReport: Codable {
 
 /// One room: its servers and the state of its match, without cards and names.
 ///
-/// The state is nil if another server has the room. The placement then shows which server would own
-/// the room, but not whether the room exists.
+/// The state is nil if another server has the room and was not asked, or did not answer. The placement
+/// then shows which server would own the room, but not whether the room exists.
 struct RoomReport: Codable {
     var room: String
     var owner: String

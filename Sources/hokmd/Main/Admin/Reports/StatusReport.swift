@@ -128,6 +128,7 @@ struct StatusReport: Codable {
     var lastAlarm: EndedAlarm?
     /// When the report was made. Like all times in reports, it is RFC 3339 in UTC.
     var now: String?
+    /// The players for whom both the ready servers and the balancers have room.
     var seats: Int?
     var seatsPerServer: Int?
     var spectators: Int?
@@ -159,7 +160,7 @@ struct StatusReport: Codable {
     mutating func addOverview(_ reading: ClusterReading, seats: Int, today: ActivityCounts) {
         let scaling = reading.scaling
         let ready = reading.readyServers
-        self.seats = seats
+        self.seats = min(seats, reading.connectionsMax ?? seats)
         seatsPerServer = ready > 0 ? seats / ready : scaling?.seatsPerServer
         spectators = reading.figures.reduce(0) { $0 + $1.spectators }
         playersPaused = reading.figures.reduce(0) { $0 + $1.pausedPlayers }

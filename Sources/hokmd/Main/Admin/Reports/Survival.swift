@@ -62,23 +62,26 @@ struct Survival: Codable, Equatable {
         if losses.isEmpty, groups[nil] == nil { anyOne.append(kind) }
     }
 
-    /// The line of `hokmd status`. It names the narrowest groups, and nodes only if no group is known.
-    var text: String {
+    /// The line `survives` of `hokmd status`.
+    var survivedText: String? {
+        anyOne.isEmpty ? nil : "the loss of any one \(Self.list(anyOne, "or"))"
+    }
+
+    /// The line `needs`. It names the narrowest groups, and nodes only if no group is known.
+    var neededText: String? {
         let kind = except.first { $0.kind != "node" }?.kind ?? "node"
         let losses = except.filter { $0.kind == kind }
         var named = losses.prefix(Self.namedMax).map { loss in
             let needs = loss.loses.map { Need(rawValue: $0)?.text ?? $0 }
-            return "\(kind) \(loss.name) (\(needs.joined(separator: ", ")))"
+            return "\(kind) \(loss.name) (for \(Self.list(needs, "and")))"
         }
         if losses.count > named.count { named.append("\(losses.count - named.count) more") }
-        guard !anyOne.isEmpty else { return "not the loss of \(Self.list(named))" }
-        return "the loss of any one \(Self.list(anyOne))"
-            + (named.isEmpty ? "" : ", but not of \(Self.list(named))")
+        return named.isEmpty ? nil : Self.list(named, "and")
     }
 
-    private static func list(_ words: [String]) -> String {
+    private static func list(_ words: [String], _ conjunction: String) -> String {
         guard words.count > 1, let last = words.last else { return words.joined() }
-        return words.dropLast().joined(separator: ", ") + " or " + last
+        return words.dropLast().joined(separator: ", ") + " \(conjunction) " + last
     }
 }
 

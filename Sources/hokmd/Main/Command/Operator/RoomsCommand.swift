@@ -24,23 +24,29 @@ struct RoomsCommand: ParsableCommand {
 
     func run() throws {
         if let code {
-            return try options.show(.room, name: code.uppercased()) {
-                Self.lines([$0], here: 1, $1)
+            return try options.show(.room, name: code.uppercased(), query: "?forward=true") {
+                Self.table(of: [$0], $1)
             }
         }
-        try options.show(.rooms, query: "?limit=\(limit)") { (report: RoomsReport, style) in
-            Self.lines(report.rooms, here: report.here, elsewhere: report.elsewhere, style)
+        try options.show(.rooms, query: "?limit=\(limit)&forward=true") {
+            Self.lines($0, limit: limit, $1)
         }
     }
 
-    static func lines(
-        _ rooms: [RoomReport], here: Int, elsewhere: [RoomsReport.Elsewhere] = [],
-        _ style: TerminalStyle
-    ) -> [String] {
-        let others = elsewhere.map {
-            style.text("\(Quantities.counted($0.rooms, "room")) on \($0.node): ask there", .faint)
-        }
-        guard !rooms.isEmpty else { return others.isEmpty ? ["no rooms"] : others }
+    static func lines(_ report: RoomsReport, limit: Int, _ style: TerminalStyle) -> [String] {
+        let all = report.rooms + report.elsewhere.flatMap { $0.listed ?? [] }
+        let shown = Array(all.sorted { $0.room < $1.room }.prefix(limit))
+        let unlisted = report.elsewhere.filter { $0.listed == nil }
+        let rest = unlisted.reduce(report.total - shown.count) { $0 - $1.rooms }
+        let notes =
+            (rest > 0 ? ["and \(rest) more; --limit shows them"] : [])
+            + unlisted.map { "\(Quantities.counted($0.rooms, "room")) on \($0.node): ask there" }
+        let lines =
+            (shown.isEmpty ? [] : table(of: shown, style)) + notes.map { style.text($0, .faint) }
+        return lines.isEmpty ? ["no rooms"] : lines
+    }
+
+    static func table(of rooms: [RoomReport], _ style: TerminalStyle) -> [String] {
         var table = TextTable(
             ["ROOM", "PHASE", "OWNER", "COPY"],
             numbers: ["EPOCH", "VERSION", "PLAYERS", "BOTS", "SPECTATORS"], then: ["PAUSED"])
@@ -53,10 +59,7 @@ struct RoomsCommand: ParsableCommand {
                 number(room.bots), number(room.spectators), .init(room.paused ?? "", .bad),
             ])
         }
-        let rest = here - rooms.count
         return table.lines(style)
-            + (rest > 0 ? [style.text("and \(rest) more; --limit shows them", .faint)] : [])
-            + others
     }
 
     private static func number(_ value: (some BinaryInteger)?) -> TextTable.Cell {

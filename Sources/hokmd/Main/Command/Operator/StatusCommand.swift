@@ -11,9 +11,14 @@ struct StatusCommand: ParsableCommand {
     @Flag(help: "Only check that the node is ready: exit code 0 if so, else 1 with the reason.")
     var ready = false
 
+    @Flag(
+        name: .shortAndLong,
+        help: "Also show the view, the store, the ports and the scaler's reasons.")
+    var verbose = false
+
     func run() throws {
         guard !ready else { return try checkReadiness() }
-        try options.show(.status) { StatusScreen(status: $0, style: $1).lines }
+        try options.show(.status) { StatusScreen(status: $0, style: $1, isVerbose: verbose).lines }
     }
 
     /// A node that does not answer also gives exit code 1: Docker defines no other code for a

@@ -5,6 +5,8 @@ import Text
 struct StatusScreen {
     let status: StatusReport
     let style: TerminalStyle
+    /// Without it, a detail is shown only while it needs attention.
+    var isVerbose = false
 
     /// Scripts match lines such as `ready    yes`, so a longer key must not widen the column.
     private static let keyWidth = 9
@@ -16,20 +18,29 @@ struct StatusScreen {
         let node = "\(status.ownName), mode \(status.mode), version \(status.version), up \(uptime)"
         let table: KeyValuePairs<String, String?> = [
             "node": plain(node), "cluster": plain(status.cluster), "ready": readiness,
-            "quorum": quorum, "survives": survival, "view": view.map(plain), "rooms": rooms,
-            "stored": stored, "database": database, "backup": backup,
+            "quorum": quorum,
+            "survives": detail(survived, or: hasSeveralMachines),
+            "needs": detail(needed, or: hasSeveralMachines),
+            "view": detail(view.map(plain)), "rooms": rooms,
+            "stored": detail(stored, or: status.storage?.lostToday != 0),
+            "database": database, "backup": backup,
             "format": status.migration.map { style.text($0.text, .warning) },
-            "players": plain(players), "seats": seats.map(plain),
+            "players": plain(players), "seats": detail(seats.map(plain)),
             "limit": status.balancers?.text.map { style.text($0, .warning) },
-            "queue": plain("\(status.queue) waiting for a table"),
-            "answers": availability.map(plain), "scaler": plain(scaler),
-            "policy": policyFile.map(plain),
-            "listens": plain(addresses),
+            "queue": detail(plain("\(status.queue) waiting for a table"), or: status.queue > 0),
+            "answers": detail(availability.map(plain)), "scaler": plain(scaler),
+            "policy": policyFile.map(plain), "fallback": detail(fallback.map(plain)),
+            "decided": detail(decision.map(plain)), "changed": detail(change.map(plain)),
+            "listens": detail(plain(addresses)),
         ]
         return table.compactMap { key, value in
             let gap = String(repeating: " ", count: Self.keyWidth - key.count)
             return value.map { style.text(key, .faint) + gap + $0 }
         }
+    }
+
+    private func detail(_ line: String?, or needsAttention: Bool = false) -> String? {
+        isVerbose || needsAttention ? line : nil
     }
 
     private func plain(_ text: String) -> String { style.text(text, .plain) }
@@ -52,9 +63,13 @@ struct StatusScreen {
             : style.text("no: nothing is changed until a majority of voters is back", .bad)
     }
 
-    private var survival: String? {
-        status.survives.map { style.text($0.text, $0.except.isEmpty ? .good : .warning) }
+    /// An operator of one machine expects to depend on it.
+    private var hasSeveralMachines: Bool {
+        Set(status.nodes.filter { $0.status != .left }.compactMap(\.machine)).count > 1
     }
+
+    private var survived: String? { status.survives?.survivedText.map { style.text($0, .good) } }
+    private var needed: String? { status.survives?.neededText.map { style.text($0, .warning) } }
 
     private var view: String? {
         guard let view = status.view else { return nil }
@@ -66,6 +81,9 @@ struct StatusScreen {
 
     private var rooms: String {
         let rooms = status.rooms
+        guard isVerbose || has(.roomsUnreplicated) || rooms.paused > 0 else {
+            return plain("\(rooms.total)")
+        }
         return [
             plain("\(rooms.total), \(rooms.replicated) with a copy"),
             style.text(
@@ -105,7 +123,7 @@ struct StatusScreen {
     private var players: String {
         let seats = status.seats ?? status.capacity
         return "\(status.players) of \(seats) seats"
-            + (seats < status.capacity
+            + (isVerbose && seats < status.capacity
                 ? " (the servers take up to \(status.capacity) players), " : ", ")
             + Quantities.counted(status.connections, "connection")
     }
@@ -135,27 +153,26 @@ struct StatusScreen {
         return "\(policy.file) of \(node) decides"
     }
 
-    /// What keeps the selected policy from deciding, or its decisions from being carried out.
-    private var steering: String {
-        let fallback = status.policyFallback.map {
-            "\($0) decides: \(status.policyFallbackReason ?? "?")"
-        }
-        let mode = status.scalerMode.flatMap { $0 == "act" ? nil : "mode \($0)" }
-        let notes = [fallback, mode].compactMap { $0 }
-        return notes.isEmpty ? "" : " (\(notes.joined(separator: "; ")))"
-    }
-
     private var scaler: String {
         guard let scaler = status.scaler else { return "none" }
-        let policy = scaler.policy?.name.map { ", policy \($0)\(steering)" } ?? ""
-        let acting = (scaler.acting.map { "acts on \($0)" } ?? "does not act") + policy
-        let instances = Quantities.counted(scaler.instances, "instance")
-        guard let decision = scaler.lastDecision else {
-            return "\(acting), \(instances), no decision yet"
-        }
-        let now = "\(acting), \(instances), last: \(text(of: decision))"
-        guard decision.action == "none", let action = scaler.lastAction else { return now }
-        return "\(now); before that \(text(of: action))"
+        var parts = [scaler.acting.map { "acts on \($0)" } ?? "does not act"]
+        if let policy = scaler.policy?.name { parts.append("policy \(policy)") }
+        if let mode = status.scalerMode, mode != "act" { parts.append("mode \(mode)") }
+        parts.append(Quantities.counted(scaler.instances, "launched server"))
+        return parts.joined(separator: ", ")
+    }
+
+    /// What keeps the selected policy from deciding.
+    private var fallback: String? {
+        status.policyFallback.map { "\($0) decides: \(status.policyFallbackReason ?? "?")" }
+    }
+
+    private var decision: String? { status.scaler?.lastDecision.map(text(of:)) }
+
+    /// The latest decision that changed the number of servers, if there was another one since.
+    private var change: String? {
+        guard status.scaler?.lastDecision?.action == "none" else { return nil }
+        return status.scaler?.lastAction.map(text(of:))
     }
 
     private func text(of decision: DecisionReport) -> String {

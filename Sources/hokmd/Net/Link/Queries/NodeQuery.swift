@@ -51,6 +51,8 @@ package struct NodeQuery: Hashable, Sendable {
         case recoverDatabase = 25
         /// A part of the rooms that a node has in the files of release 0.3.0, for the store's primary.
         case formerRooms = 26
+        /// A page of a server's rooms, or one of them.
+        case rooms = 27
     }
 
     package var topic: Topic

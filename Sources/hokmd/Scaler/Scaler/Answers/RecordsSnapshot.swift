@@ -24,7 +24,7 @@ struct RecordsSnapshot: Sendable {
         case .scaling, .switchPolicy, .nodeHistory, .rollout, .changeRollout, .audit, .matches,
             .webhooks, .testWebhook, .resendWebhook, .giveUpWebhook, .runningMatches, .revoke,
             .revocations, .revoked, .erase, .revenue, .challenge, .policyEdition, .backup,
-            .recoverDatabase, .formerRooms:
+            .recoverDatabase, .formerRooms, .rooms:
             .refused(.unsupported, "the scaler's records do not answer this query")
         }
     }

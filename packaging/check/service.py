@@ -64,7 +64,7 @@ def installed(machine):
 
 
 def clustered(machine):
-    """Sets up a balancer and two servers on one machine, as docs/clusters.md describes."""
+    """Sets up a balancer and two servers on one machine, like "Join without an invitation" in docs/networks.md."""
     certify(f"{root}/etc/hokmd/cert.pem", f"{root}/etc/hokmd/key.pem")
     machine.run("chown", "root:hokmd", "/etc/hokmd/key.pem")
     machine.run("chmod", "640", "/etc/hokmd/key.pem")

@@ -168,7 +168,7 @@ class Year:
         """The new machine has the address of the lost one, and another host name."""
         host = self.new_host(lost.host)
         (host.root / BACKUP).write_bytes(self.backups[lost.name])
-        text = host.follow("operating.md", block)
+        text = host.follow("troubleshooting.md" if block == "found" else "operating.md", block)
         host.name = lost.name
         self.hosts.append(host)
         return text

@@ -47,7 +47,7 @@ def prepare(work: Path, archive: str, tools: Path) -> str:
     """Copies the project, enters its folder and loads the images. Returns the name of hokmd's image."""
     for name in ("compose", "monitoring"):
         shutil.copytree(
-            ROOT / "packaging" / name, work / name, ignore=shutil.ignore_patterns("tls", "backup.tar"))
+            ROOT / "packaging" / name, work / name, ignore=shutil.ignore_patterns("tls", "hokmd.backup"))
     os.chdir(work / "compose")
     shell("chmod -R a+rX ..")
     plugins = work / "client/cli-plugins"

@@ -310,7 +310,7 @@ Resources:
             - {Name: SLOTS, Value: "1"}
             - {Name: HOKMD_BOOTSTRAP_EXPECT, Value: !Ref Balancers}
             - {Name: HOKMD_JOIN, Value: !Sub "balancers.${AWS::StackName}.internal:7946"}
-            - Name: POLICY # config/policy.yaml explains the keys.
+            - Name: POLICY # man hokmd-policy.yaml has the keys.
               Value: !Sub |
                 apiVersion: hokmd/v1
                 kind: ScalingPolicy

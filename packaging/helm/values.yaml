@@ -64,7 +64,7 @@ keda:
   # Lets KEDA follow such changes too. Its ScaledObject must have the field `tolerance`.
   exactSteps: false
 
-# The scaling policy; config/policy.yaml explains the keys. A change needs no restart.
+# The scaling policy; man hokmd-policy.yaml has the keys. A change needs no restart.
 policy:
   policy: predictive
   mode: act

@@ -52,7 +52,7 @@ locals {
     {{ if nomadVarExists "nomad/jobs/hokmd" }}{{ with nomadVar "nomad/jobs/hokmd" }}{{ .store_ca }}{{ end }}{{ end }}
   EOT
 
-  # config/policy.yaml explains the keys.
+  # man hokmd-policy.yaml has the keys.
   policy = <<-EOT
     apiVersion: hokmd/v1
     kind: ScalingPolicy

@@ -23,11 +23,11 @@ func repositoryFile(_ path: String) throws -> [UInt8] {
     }
 }
 
-/// The policy that we ship, with one of its policies switched on.
+/// The examples that we ship, with one of their policies switched on.
 ///
 /// - Parameter players: a fixed `playersPerInstance`; nil keeps that of the file.
 func shipped(_ active: String = "predictive", players: Double? = 150) throws -> ScalingPolicy {
-    let bytes = try repositoryFile("config/policy.yaml")
+    let bytes = try repositoryFile("packaging/examples/policies.yaml")
     var policy = try ScalingPolicy(bytes.span, file: "policy.yaml", zone: tehran)
     policy.active = active
     if let players { policy.capacity.playersPerInstance = players }

@@ -202,7 +202,7 @@ import Testing
 
     @Test func `no mutation of the shipped file traps`() throws {
         var generator = SplitMix64(seed: seed)
-        let original = try repositoryFile("config/policy.yaml")
+        let original = try repositoryFile("packaging/examples/policies.yaml")
         var taken = 0
         for _ in 0..<300 {
             var bytes = original

@@ -63,7 +63,8 @@ import YAML
             engine.decide(metrics: metrics(players: 700, ready: 5), at: now).input.forecast?
                 .unusableReason
                 == nil)
-        let text = String(decoding: try repositoryFile("config/policy.yaml"), as: UTF8.self)
+        let text = String(
+            decoding: try repositoryFile("packaging/examples/policies.yaml"), as: UTF8.self)
         let changed = Array(
             text.split(separator: "metric: players\n").joined(separator: "metric: connections\n")
                 .utf8)

@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct RolloutPolicyTests {
     private func text(_ section: String) throws -> String {
-        String(decoding: try repositoryFile("config/policy.yaml"), as: UTF8.self)
+        String(decoding: try repositoryFile("packaging/examples/policies.yaml"), as: UTF8.self)
             + "\nrollout: {\(section)}\n"
     }
 

@@ -8,7 +8,7 @@ import Testing
     private func policy() throws -> ScalingPolicy {
         var policy = try PolicyFile.read(
             Checkout.root
-                + "/config/policy.yaml")
+                + "/packaging/examples/policies.yaml")
         policy.active = "thresholds"
         return policy
     }

@@ -27,8 +27,7 @@ def documents_are_valid() -> None:
 
 
 def configuration_files_fit() -> None:
-    examples = [file for file in (ROOT / "packaging/examples").glob("*.yaml") if "mode:" in file.read_text()]
-    assert examples
+    examples = [ROOT / f"packaging/examples/{mode}.yaml" for mode in ("all", "balancer", "scaler", "server")]
     for file in [ROOT / "config/hokmd.yaml", ROOT / "packaging/compose/config/hokmd.yaml", *examples]:
         require("hokmd.schema.json", yaml.safe_load(file.read_text()))
     for wrong in [{"auth": "on"}, {"loops": 257}, {"hold": 5}, {"webhook_url": "http://a"}, {"results-size": 9}]:

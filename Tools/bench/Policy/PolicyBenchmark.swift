@@ -10,7 +10,7 @@ struct PolicyBenchmark: ParsableCommand {
         discussion: ScalingTable.origin)
 
     @Argument(help: "The policy file.")
-    var path: String = "config/policy.yaml"
+    var path: String = "packaging/examples/policies.yaml"
 
     @Argument(help: "The folder with the traces to run every policy on.")
     var traces: String?

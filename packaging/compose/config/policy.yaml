@@ -1,4 +1,4 @@
-# How the cluster scales. The scaler applies an edit within a second. docs/scaling.md has all keys.
+# How the cluster scales. The scaler applies an edit within a second. man hokmd-policy.yaml has all keys.
 apiVersion: hokmd/v1
 kind: ScalingPolicy
 policy: predictive

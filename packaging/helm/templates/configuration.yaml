@@ -16,5 +16,5 @@ kind: ConfigMap
 {{ include "hokmd.metadata" (list . "-policy") }}
 data:
   policy.yaml: |
-    # config/policy.yaml explains the keys. Check a change with: hokmd policy check FILE
+    # man hokmd-policy.yaml has the keys. Check a change with: hokmd policy check FILE
     {{- include "hokmd.policy" . | nindent 4 }}

@@ -10,7 +10,7 @@ import Testing
 @testable import hokmd
 
 @Suite struct PolicyCommandTests {
-    private static let shipped = Checkout.root + "/config/policy.yaml"
+    private static let shipped = Checkout.root + "/packaging/examples/policies.yaml"
 
     /// Runs with a folder that is gone afterwards.
     private func inFolder(_ body: (String) throws -> Void) throws {

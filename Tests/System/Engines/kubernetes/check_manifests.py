@@ -54,11 +54,11 @@ def check_sources(folder: Path) -> None:
     version = run(ROOT / "packaging/version").strip()
     assert chart["version"] == chart["appVersion"] == version, f"Chart.yaml must have the version {version}"
     policies = yaml.safe_load((CHART / "values.yaml").read_text())["policy"]["policies"]
-    shipped = yaml.safe_load((ROOT / "config/policy.yaml").read_text())["policies"]
+    shipped = yaml.safe_load((ROOT / "packaging/examples/policies.yaml").read_text())["policies"]
     # PyYAML would split the expression in `floor` at its comma.
     for key in shipped["predictive"].keys() - {"floor"}:
         assert policies["predictive"].get(key) == shipped["predictive"][key], (
-            f"predictive.{key} differs between packaging/helm/values.yaml and config/policy.yaml")
+            f"predictive.{key} differs between packaging/helm/values.yaml and packaging/examples/policies.yaml")
     passed("the chart has the program's version and the shipped forecast")
 
 

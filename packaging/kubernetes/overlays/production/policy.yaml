@@ -1,4 +1,4 @@
-# config/policy.yaml explains the keys. Check a change with: hokmd policy check FILE
+# man hokmd-policy.yaml has the keys. Check a change with: hokmd policy check FILE
 apiVersion: hokmd/v1
 capacity:
   playersPerInstance: auto

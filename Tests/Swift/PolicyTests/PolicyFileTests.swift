@@ -4,7 +4,7 @@ import YAML
 @testable import Policy
 
 @Suite struct PolicyFileTests {
-    @Test func `the shipped file says what its comments say`() throws {
+    @Test func `the examples say what their comments say`() throws {
         let policy = try shipped()
         #expect(policy.active == "predictive" && policy.mode == .act)
         #expect(policy.limits == InstanceLimits(min: 2, max: 20, maxUp: 3, maxDown: 2))
@@ -16,8 +16,63 @@ import YAML
         #expect(abs((policy.cost?.blendedPrice ?? 0) - 0.032) < 1e-12)
     }
 
+    private func edited(_ path: String, _ edits: [String: String] = [:]) throws -> ScalingPolicy {
+        let text = String(decoding: try repositoryFile(path), as: UTF8.self)
+        let bytes = Array(edits.reduce(text) { $0.replacing($1.key, with: $1.value) }.utf8)
+        return try ScalingPolicy(bytes.span, file: "policy.yaml", zone: tehran)
+    }
+
+    @Test func `the short file has the settings of the examples`() throws {
+        let short = try edited("config/policy.yaml")
+        let long = try shipped(players: nil)
+        #expect(short.active == long.active && short.limits == long.limits)
+        #expect(short.capacity == long.capacity && short.cost == long.cost)
+        #expect(short.guards == long.guards && short.idleRules == [])
+        for name in ["predictive", "buffer", "target"] {
+            let bodies = [short, long].map { $0.policies.first { $0.name == name }?.body }
+            #expect(bodies[0] != nil && bodies[0] == bodies[1], "\(name)")
+        }
+        let emergencies = [short, long].map {
+            $0.policies.flatMap(\.body.rules).filter(\.ignoresCooldown)
+        }
+        #expect(emergencies[0].elementsEqual(emergencies[1]) { $0.isSame(as: $1) })
+    }
+
+    @Test(arguments: ["predictive", "buffer", "target"], ["min: 2, max: 3", "min: 1, max: 1"])
+    func `the short file takes each policy with any limits`(name: String, limits: String) throws {
+        let edits = ["policy: predictive": "policy: \(name)", "min: 2, max: 20": limits]
+        let policy = try edited("config/policy.yaml", edits)
+        #expect(policy.active == name && policy.warnings == [] && policy.limits.max < 20)
+    }
+
+    @Test(arguments: ["min: 2, max: 3", "min: 19, max: 20"])
+    func `a conflict with the limits is an error only in the selected policy`(limits: String) throws
+    {
+        let path = "packaging/examples/policies.yaml"
+        let policy = try edited(path, ["min: 2, max: 20": limits])
+        #expect(policy.choosing("evening") == nil && policy.choosing("buffer") != nil)
+        #expect(policy.warnings.contains { $0.reason.hasSuffix("policy evening cannot be used") })
+        let error = #expect(throws: YAMLError.self) {
+            try edited(path, ["min: 2, max: 20": limits, "policy: predictive": "policy: evening"])
+        }
+        #expect(error?.description.contains("18 is not between") == true)
+    }
+
+    @Test(arguments: [
+        ("tolerance: 10%", "tolerance: 20%", true), ("instances > 100", "instances > 90", true),
+        ("max(cpu) > 90%", "max(cpu) > 80%", false), ("hold: 15m", "hold: 20m", false),
+        ("max: 20", "max: 30", false), ("# Keeps", "# It keeps", false),
+    ])
+    func `an edit is idle if the selected policy does not use it`(
+        old: String, new: String, isIdle: Bool
+    ) throws {
+        let path = "packaging/examples/policies.yaml"
+        #expect(try edited(path, [old: new]).isIdleEdit(of: edited(path)) == isIdle)
+    }
+
     @Test func `the shipped thresholds ratchet, and lint says where`() throws {
-        let text = String(decoding: try repositoryFile("config/policy.yaml"), as: UTF8.self)
+        let text = String(
+            decoding: try repositoryFile("packaging/examples/policies.yaml"), as: UTF8.self)
         let bytes = Array(text.replacing("policy: predictive", with: "policy: thresholds").utf8)
         let policy = try ScalingPolicy(bytes.span, file: "policy.yaml", zone: tehran)
         #expect(policy.idleRules == [])
@@ -28,7 +83,7 @@ import YAML
         #expect(reasons.allSatisfy { $0.hasPrefix("policy.yaml:") })
     }
 
-    @Test func `the shipped file has idle rules and no warning`() throws {
+    @Test func `the examples have idle rules and no warning`() throws {
         let policy = try shipped(players: nil)
         #expect(policy.warnings == [] && policy.capacity.playersPerInstance == nil)
         #expect(
@@ -245,7 +300,7 @@ import YAML
         for name in ["evening", "indirect"] {
             let error = #expect(throws: YAMLError.self) { _ = try read(name) }
             #expect(error?.description.hasSuffix("install the package tzdata") == true)
-            #expect(throws: YAMLError.self) { try plain.requireZones(of: name) }
+            #expect(throws: YAMLError.self) { try plain.requireUsable(name) }
         }
     }
 

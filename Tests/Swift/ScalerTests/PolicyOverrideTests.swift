@@ -16,6 +16,18 @@ import Testing
         fixture.run(2)
     }
 
+    @Test func `a switch to a policy beyond the limits is refused with the reason`() throws {
+        let text = """
+            {apiVersion: hokmd/v1, kind: ScalingPolicy, policy: calm, limits: {max: 3},
+             capacity: {playersPerInstance: 100}, policies: {calm: {fixed: 2}, busy: {fixed: 4}}}
+            """
+        var fixture = ScalerFixture(
+            try ScalingPolicy(Array(text.utf8).span, file: "p") { _ in nil })
+        fixture.run(2)
+        let answer = fixture.machine.switchPolicy(["policy": "busy"])
+        #expect("\(answer)".contains("4 is not between 2 and 3"))
+    }
+
     @Test mutating func `an override decides until its time is over`() {
         fixture.run(55)
         #expect(fixture.machine.servers.ready == 4)

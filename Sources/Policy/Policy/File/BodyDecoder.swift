@@ -11,7 +11,10 @@ struct BodyDecoder {
     private let zones: [String: Zone]
     /// The references to policies, with their positions.
     private(set) var uses: [(name: String, mark: Mark)] = []
+    private(set) var conflicts: [PolicyConflict] = []
     private var ruleIDs: Set<String> = []
+    /// The name of the policy that is being decoded.
+    private var policy = ""
 
     init(limits: InstanceLimits, zones: [String: Zone]) {
         self.limits = limits
@@ -21,6 +24,7 @@ struct BodyDecoder {
     /// Decodes a policy. If it is named after a kind other than `chain` and `fixed`, it is of that
     /// kind. Otherwise its only key names the kind.
     mutating func named(_ name: String, _ node: YAMLNode) throws(YAMLError) -> PolicyBody {
+        policy = name
         if let kind = Kind(rawValue: name), kind != .chain, kind != .fixed {
             return try body(kind, node, path: name)
         }
@@ -55,8 +59,19 @@ struct BodyDecoder {
         case .buffer: return .buffer(try buffer(node))
         case .predictive: return .predictive(try predictive(node, path: path))
         case .chain: return .chain(try chain(node, path: path))
-        case .fixed: return .fixed(try node.int(in: limits.min...limits.max))
+        case .fixed: return .fixed(try fixed(node))
         }
+    }
+
+    private mutating func fixed(_ node: YAMLNode) throws(YAMLError) -> Int {
+        let count = try node.int(in: 1...PolicyLimits.instancesMax)
+        if !(limits.min...limits.max).contains(count) {
+            let reason =
+                "\(count) is not between \(limits.min) and \(limits.max): "
+                + "change this number or the limits"
+            conflicts.append(PolicyConflict(policy: policy, mark: node.mark, reason: reason))
+        }
+        return count
     }
 
     private mutating func thresholds(

@@ -16,8 +16,10 @@ struct Lint {
         let idle = Set(policy.idleRules.map(\.mark))
         warnings.removeAll { !$0.isFatal && idle.contains($0.mark) }
         checkBudget()
-        for zone in policy.missingZones {
-            warn(at: zone.mark, "\(zone.reason), or policy \(zone.policy) cannot be used")
+        for conflict in policy.conflicts {
+            warn(
+                at: conflict.mark, "\(conflict.reason), or policy \(conflict.policy) cannot be used"
+            )
         }
         checkStartTime()
     }

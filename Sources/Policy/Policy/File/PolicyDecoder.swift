@@ -21,7 +21,7 @@ extension ScalingPolicy {
         self = try PolicyDecoder(root: root, zones: zones).policy(with: provisioner)
         let shared = try root.mapping().filter { $0.key != "provisioner" }
         sharedText = YAMLNode(mark: root.mark, content: .mapping(shared)).canonicalText
-        try requireZones(of: active)
+        try requireUsable(active)
         warnings = Lint(policy: self, root: root).warnings
         if let fatal = warnings.first(where: \.isFatal) {
             throw YAMLError(at: fatal.mark, fatal.reason)
@@ -78,7 +78,7 @@ private struct PolicyDecoder {
             guards: try Guards(root["guards"], readyWithin: provisioner.type.readyWithin),
             policies: policies,
             provisioner: provisioner, rollout: try root["rollout"].map(RolloutPolicy.init),
-            missingZones: zones.missing, warnings: [])
+            conflicts: zones.missing + bodies.conflicts, warnings: [])
     }
 
     private func instanceLimits(_ node: YAMLNode?) throws(YAMLError) -> InstanceLimits {

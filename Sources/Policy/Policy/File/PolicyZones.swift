@@ -1,32 +1,10 @@
-package import YAML
-
-/// A time zone that a policy names but that this machine does not have. Many containers have no
-/// time zones at all.
-struct MissingZone: Equatable, Sendable {
-    let name: String
-    /// The policy whose schedule names the time zone.
-    let policy: String
-    let mark: Mark
-
-    var reason: String {
-        "this machine has no time zones, and \(quoted(name)) is one: install the package tzdata"
-    }
-}
-
-extension ScalingPolicy {
-    /// Throws an error if the policy cannot be used, because it, or a policy that it refers to,
-    /// needs a missing time zone.
-    package func requireZones(of policy: String) throws(YAMLError) {
-        let used = names(usedBy: policy)
-        guard let zone = missingZones.first(where: { used.contains($0.policy) }) else { return }
-        throw YAMLError(at: zone.mark, zone.reason)
-    }
-}
+internal import YAML
 
 /// The time zones that the policies of a file name.
 struct PolicyZones {
     private(set) var loaded = Dictionary(uniqueKeysWithValues: Zone.utcNames.map { ($0, Zone.utc) })
-    private(set) var missing: [MissingZone] = []
+    /// Many containers have no time zones at all.
+    private(set) var missing: [PolicyConflict] = []
 
     init(_ root: YAMLNode, hasZones: Bool, zone: (String) -> [UInt8]?) throws(YAMLError) {
         // Other errors in the file are reported when it is decoded.
@@ -36,7 +14,11 @@ struct PolicyZones {
                 let name = try node.string()
                 guard loaded[name] == nil else { continue }
                 guard hasZones else {
-                    missing.append(MissingZone(name: name, policy: policy.key, mark: node.mark))
+                    let reason =
+                        "this machine has no time zones, and \(quoted(name)) is one: "
+                        + "install the package tzdata"
+                    missing.append(
+                        PolicyConflict(policy: policy.key, mark: node.mark, reason: reason))
                     continue
                 }
                 loaded[name] = try read(name, node.mark, zone)

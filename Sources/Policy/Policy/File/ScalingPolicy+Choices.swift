@@ -1,3 +1,5 @@
+package import YAML
+
 /// The policies that an operator can compare and switch to: those of the file, and three buffers.
 extension ScalingPolicy {
     /// A name in a file can't contain a colon, so these never collide with one.
@@ -14,13 +16,13 @@ extension ScalingPolicy {
         return names
     }
 
-    /// Returns this file with another active policy; nil if there is no such policy, or if it needs
-    /// a time zone that is missing.
+    /// Returns this file with another active policy; nil if there is no such policy, or if it has a
+    /// conflict.
     package func choosing(_ name: String) -> ScalingPolicy? {
         var chosen = self
         chosen.active = name
         if policies.contains(where: { $0.name == name }) {
-            return (try? requireZones(of: name)) == nil ? nil : chosen
+            return (try? requireUsable(name)) == nil ? nil : chosen
         }
         guard let percent = Self.buffers.first(where: { $0.name == name })?.percent else {
             return nil
@@ -35,6 +37,28 @@ extension ScalingPolicy {
             NamedPolicy(name: name, mark: policies[0].mark, body: .buffer(buffer)))
         return chosen
     }
+
+    /// Throws if the policy, or one that it refers to, has a conflict.
+    package func requireUsable(_ policy: String) throws(YAMLError) {
+        let used = names(usedBy: policy)
+        guard let conflict = conflicts.first(where: { used.contains($0.policy) }) else { return }
+        throw YAMLError(at: conflict.mark, conflict.reason)
+    }
+
+    /// Whether this file differs from the former one, but only in what the active policy does not use.
+    package func isIdleEdit(of former: ScalingPolicy) -> Bool {
+        let before = Self.settings(in: former.sharedText)
+        let after = Self.settings(in: sharedText)
+        let changed = Set(before.keys).union(after.keys).filter { before[$0] != after[$0] }
+        let used = names(usedBy: active)
+        let isIdle = changed.allSatisfy { key in
+            key.hasPrefix("policies.") && !used.contains { key.hasPrefix("policies.\($0).") }
+        }
+        return !changed.isEmpty && isIdle
+            && emergencies.elementsEqual(former.emergencies) { $0.isSame(as: $1) }
+    }
+
+    private var emergencies: [Rule] { policies.flatMap(\.body.rules).filter(\.ignoresCooldown) }
 
     /// The rules that never act under the active policy, whatever its schedules select.
     package var idleRules: [Rule] {

@@ -13,8 +13,7 @@ package struct ScalingPolicy: Equatable, Sendable {
     package var policies: [NamedPolicy]
     package var provisioner: ProvisionerChoice
     package var rollout: RolloutPolicy?
-    /// The time zones that policies name but that are missing, because this machine has none.
-    var missingZones: [MissingZone]
+    var conflicts: [PolicyConflict]
     /// Settings that are valid but probably not intended.
     package var warnings: [PolicyWarning]
     /// The file as other scalers get it: without its comments and its provisioner.
@@ -28,6 +27,14 @@ package struct ScalingPolicy: Equatable, Sendable {
         /// Do not change the number of instances.
         case off
     }
+}
+
+/// Why a policy can't be used with the file's limits, or on this machine. It is an error only once the policy
+/// is selected.
+struct PolicyConflict: Equatable, Sendable {
+    let policy: String
+    let mark: Mark
+    let reason: String
 }
 
 /// The limits on the number of instances and on the size of one change.
@@ -99,6 +106,11 @@ package struct ProvisionerChoice: Equatable, Sendable {
     package var type: Kind
     /// The other settings of the provisioner, which reads them itself.
     package var settings: YAMLNode?
+
+    /// The section `provisioner`, which completes a `sharedText` to a policy file.
+    package var text: String {
+        settings?.lines(after: "provisioner:").map { $0 + "\n" }.joined() ?? ""
+    }
 
     package enum Kind: String, CaseIterable, Sendable {
         case process, systemd, command, docker, kubernetes, nomad, ecs

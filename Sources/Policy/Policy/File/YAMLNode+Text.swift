@@ -1,7 +1,22 @@
 internal import JSON
 internal import YAML
 
+extension ScalingPolicy {
+    /// The values of a `sharedText` by their paths, such as `limits.max`. A list is one value.
+    package static func settings(in text: String) -> [String: String] {
+        let root = try? YAMLNode.parse(text, file: "")
+        return Dictionary(root?.settings(at: []) ?? []) { first, _ in first }
+    }
+}
+
 extension YAMLNode {
+    fileprivate func settings(at path: [String]) -> [(String, String)] {
+        guard case .mapping(let entries) = content else {
+            return [(path.joined(separator: "."), lines.joined(separator: "\n"))]
+        }
+        return entries.flatMap { $0.value.settings(at: path + [$0.key]) }
+    }
+
     /// The tree as YAML in block style. Files that differ only in comments and layout give the same text.
     var canonicalText: String { lines.map { $0 + "\n" }.joined() }
 
@@ -21,7 +36,7 @@ extension YAMLNode {
         }
     }
 
-    private func lines(after start: String) -> [String] {
+    func lines(after start: String) -> [String] {
         if case .scalar = content { return lines.map { "\(start) \($0)" } }
         return [start] + lines.map { "  \($0)" }
     }

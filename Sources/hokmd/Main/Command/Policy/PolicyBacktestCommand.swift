@@ -206,7 +206,7 @@ struct PolicyBacktestCommand: ParsableCommand {
                 guard read.policies.contains(where: { $0.name == name }) else {
                     throw Failure(.badUsage, "\(file) has no policy '\(name)'")
                 }
-                try failing(as: .failed) { try read.requireZones(of: name) }
+                try failing(as: .failed) { try read.requireUsable(name) }
                 read.active = name
                 policies.append((prefix + name, read))
             }

@@ -2,6 +2,7 @@ internal import Core
 internal import JSON
 internal import Link
 internal import Policy
+internal import YAML
 
 /// Selects the policy that decides: the one that the file selects, or an operator's choice.
 struct PolicySelection: Sendable {
@@ -33,6 +34,7 @@ struct PolicySelection: Sendable {
     {
         let name = parameters["policy"] ?? file.active
         let now = context.now
+        do { try file.requireUsable(name) } catch { return .refused(.invalid, "\(error)") }
         guard file.choosing(name) != nil else {
             let choices = file.choices.joined(separator: ", ")
             return .refused(.notFound, "no policy '\(name)'; there are: \(choices)")

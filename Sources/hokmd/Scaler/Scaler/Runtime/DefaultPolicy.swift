@@ -1,4 +1,5 @@
 internal import EmbeddedFiles
+package import Policy
 
 /// The default scaling policy, which is embedded in the program. A scaler uses it if no file is
 /// given.
@@ -7,4 +8,20 @@ package enum DefaultPolicy {
     package static let name = "built-in policy"
 
     package static var bytes: [UInt8] { Embedded.policy }
+
+    /// The digests of the files that were shipped from releases 0.1.0, 0.3.0 and 0.5.0 on. An upgrade leaves
+    /// the file in place, so a change of the shipped settings adds a digest.
+    private static let digests: Set<UInt64> = [
+        0x93bf_b7c8_879a_412c, 0x5100_a25c_002d_0bf5, 0xbbf0_d1ee_d2c6_9d80,
+    ]
+
+    /// Whether a policy file is still as it was shipped, apart from its comments and its provisioner.
+    package static func isShipped(_ policy: ScalingPolicy) -> Bool {
+        digests.contains(policy.digest)
+    }
+}
+
+extension ScalingPolicy {
+    /// Identifies the `sharedText` in a `PolicyStamp`.
+    package var digest: UInt64 { PolicyEdition.digest(of: sharedText) }
 }

@@ -267,6 +267,8 @@ final class ScalerLoop {
             Task { [check = options.ports.checkServer, post] in
                 post(.checked(server, failure: await check(server.name)))
             }
+        // `PolicyFollower` logs why the file is not in force.
+        case .log(.policyLoaded) where policies.sharing.foreign != nil: break
         case .log(let entry):
             if case .rollout(let status) = entry { recorder.record(status, at: .now) }
             ScalerLog(log: log, ports: options.ports).write(entry)
@@ -326,7 +328,9 @@ final class ScalerLoop {
         if status.report.isActing { status.figures = recorder.records.summary(of: node.machine) }
         status.policy.origin = policies.origin
         status.edition = policies.sharing.held?.stamp
-        status.policy.refusal = status.policy.refusal ?? policies.refusal?.reason
+        let ignored = policies.ignoredEdit.map { "\($0). \(policies.advice)" }
+        status.policy.refusal = status.policy.refusal ?? policies.refusal?.reason ?? ignored
+        status.policy.refusals += policies.ignoredCount
         publish(status)
     }
 

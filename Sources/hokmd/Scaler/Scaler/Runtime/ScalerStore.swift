@@ -11,6 +11,7 @@ struct ScalerStore: Sendable {
 
     private static let decisionsFile = "decisions.jsonl"
 
+    var policyCopyPath: String { "\(folder)/cluster-policy.yaml" }
     var history: HistoryStore { HistoryStore(directory: "\(folder)/history") }
 
     /// Creates the folder if it does not exist.
@@ -49,8 +50,14 @@ struct ScalerStore: Sendable {
         return try? JSONValue.parse(File.read(path, bytesMax: ScalerLimits.stateBytesMax))
     }
 
-    func save(policyRecord: JSONValue) throws(SystemError) {
+    /// - Parameter copy: the cluster's policy as a policy file; nil if this scaler's own file has it.
+    func save(policyRecord: JSONValue, copy: String?) throws(SystemError) {
         try replace(ScalerService.policyFile, with: policyRecord.bytes)
+        if let copy {
+            try AtomicFile.write(Array(copy.utf8), to: policyCopyPath)
+        } else if unlink(policyCopyPath) != 0, errno != ENOENT {
+            throw .last
+        }
     }
 
     func replace(_ name: String, with bytes: [UInt8]) throws(SystemError) {

@@ -20,14 +20,10 @@ final class PolicyFollower {
         /// Blocks on the disk.
         init(_ options: ScalerOptions, node: String, store: ScalerStore?) {
             let own = options.policy
-            var isShipped = false
-            if case .loaded(let shipped) = options.ports.parse(DefaultPolicy.bytes, own) {
-                isShipped = shipped.sharedText == own.sharedText
-            }
             let file = PolicySharing.OwnFile(
                 node: node, path: options.policyFile ?? DefaultPolicy.name, text: own.sharedText,
                 since: min(options.policySignature?.milliseconds ?? 0, SystemClock.milliseconds),
-                isShipped: isShipped)
+                isShipped: DefaultPolicy.isShipped(own))
             sharing = PolicySharing(
                 file, stored: store?.policyRecord(), wasMember: options.wasMember)
             policy = own
@@ -47,8 +43,13 @@ final class PolicyFollower {
     private(set) var refusal: (stamp: PolicyStamp, reason: String)?
     /// Whether this scaler has had the cluster's policy at some time since its start.
     private(set) var hasCaughtUp = false
+    /// Why the edit of this scaler's file is not in force; nil without such an edit.
+    private(set) var ignoredEdit: String?
+    private(set) var ignoredCount = 0
     private var own, inForce: ScalingPolicy
-    private var saved: JSONValue?
+    private var saved: (record: JSONValue, copy: String?)?
+    /// Whether the scaler whose file decides is no longer in the cluster.
+    private var isAuthorGone = false
     private var isFetching = false
     private let began = ContinuousClock.now
     private let ports: ScalerPorts
@@ -60,6 +61,10 @@ final class PolicyFollower {
 
     /// After this time a starting scaler no longer waits for scalers that send no reports.
     private static let catchingUpMax = Duration.seconds(10)
+    /// Other nodes get only 400 bytes of an alarm.
+    private static let settingsNamedMax = 3
+    private static let copyHeading =
+        "# The cluster's policy. An edit counts only in a scaler's policy file, so copy this there.\n"
 
     init(
         _ start: Start, _ options: ScalerOptions, reports: ReportStore, store: ScalerStore?,
@@ -77,11 +82,23 @@ final class PolicyFollower {
         save()
     }
 
-    /// The file that decides.
+    /// The file that decides. If no scaler has it any longer, this is the copy in the state directory.
     var origin: PolicyStatus.Origin {
-        let edition = sharing.edition
-        return .init(
-            node: edition?.node ?? sharing.own.node, file: edition?.file ?? sharing.own.path)
+        let own = sharing.own
+        guard let edition = sharing.edition else { return .init(node: own.node, file: own.path) }
+        if edition.node != own.node, !isAuthorGone {
+            return .init(node: edition.node, file: edition.file)
+        }
+        let copy = store?.policyCopyPath ?? "the cluster's policy"
+        return .init(node: own.node, file: sharing.foreign == nil ? own.path : copy)
+    }
+
+    /// What an operator can do about `ignoredEdit`.
+    var advice: String {
+        let copying = store.map { "copy \($0.policyCopyPath) over the file" }
+        let here = "\(copying ?? "add these settings to the file"), and edit it again."
+        return origin.node == sharing.own.node
+            ? "First \(here)" : "Edit \(origin.file) on \(origin.node) instead. Or \(here)"
     }
 
     /// Handles a new content of this scaler's file, which the scaler accepts.
@@ -91,10 +108,14 @@ final class PolicyFollower {
         own = policy
         sharing.fileChanged(to: policy.sharedText, at: .now)
         save()
-        if let foreign = sharing.foreign {
+        if sharing.foreign != nil {
             inForce.provisioner = policy.provisioner
-            log.notice("policy file does not decide", metadata: ["decides": "\(foreign.node)"])
+            log.notice("policy file does not decide", metadata: ["decides": "\(origin.node)"])
         } else {
+            if policy.isIdleEdit(of: inForce) {
+                let reason = "the selected policy, \(policy.active), does not use what has changed"
+                log.warning("policy edit has no effect yet", metadata: ["reason": "\(reason)"])
+            }
             inForce = policy
         }
         return inForce
@@ -102,19 +123,28 @@ final class PolicyFollower {
 
     /// Compares this scaler's edition with those of the others. Call it at least once a second.
     func poll(_ snapshot: ClusterSnapshot, isActing: Bool) {
-        let others = snapshot.participants
-            .filter { $0.metadata.scalerRank != nil && $0.id != snapshot.own.id }
+        let scalers = snapshot.participants.filter { $0.metadata.scalerRank != nil }
+        let others = scalers.filter { $0.id != snapshot.own.id }
             .map { (id: $0.id, status: reports.status(of: $0.id)) }
         let stamps = others.compactMap { $0.status?.figures?.policy }
         let hadForeign = sharing.foreign != nil
         let wanted = sharing.observe(stamps, at: .now)
-        if hadForeign, sharing.foreign == nil { use(own) }
+        if hadForeign, sharing.foreign == nil {
+            save()
+            use(own)
+        }
         if wanted != refusal?.stamp { refusal = nil }
         let isCurrent =
             wanted == nil && snapshot.view != nil && others.allSatisfy { $0.status != nil }
         hasCaughtUp = hasCaughtUp || isCurrent || .now - began > Self.catchingUpMax
         if isActing, isCurrent, sharing.edition == nil {
             sharing.offerOwnFile()
+            save()
+        }
+        let author = sharing.edition?.node ?? sharing.own.node
+        isAuthorGone = author != sharing.own.node && !scalers.contains { $0.name == author }
+        if isAuthorGone, isCurrent, sharing.foreign == nil {
+            sharing.succeedAuthor()
             save()
         }
         guard let wanted, refusal == nil, !isFetching,
@@ -149,6 +179,7 @@ final class PolicyFollower {
             return log.error("policy refused", metadata: ["reason": "\(refusal?.reason ?? "")"])
         }
         sharing.adopt(edition, at: .now)
+        if sharing.edition == edition { isAuthorGone = false }
         save()
         guard sharing.edition == edition, edition.text != inForce.sharedText else { return }
         policy.provisioner = own.provisioner
@@ -164,9 +195,24 @@ final class PolicyFollower {
     }
 
     private func save() {
+        reportIgnoredEdit()
         let record = sharing.record
-        guard let store, exchange(&saved, with: record) != record else { return }
-        disk.runIfActive(eventLoop: loop) { try store.save(policyRecord: record) }
+        let copy = sharing.foreign.map { Self.copyHeading + $0.text + own.provisioner.text }
+        guard let store, saved?.record != record || saved?.copy != copy else { return }
+        saved = (record, copy)
+        disk.runIfActive(eventLoop: loop) { try store.save(policyRecord: record, copy: copy) }
             .whenFailure { [log] in log.error("policy not saved", metadata: ["reason": "\($0)"]) }
+    }
+
+    private func reportIgnoredEdit() {
+        let undone = sharing.undone
+        let named = undone.prefix(Self.settingsNamedMax).joined(separator: ", ")
+        let more = undone.count > Self.settingsNamedMax ? ", and more" : ""
+        let reason = "the edit of \(sharing.own.path) would undo a newer one (\(named)\(more))"
+        let former = exchange(&ignoredEdit, with: undone.isEmpty ? nil : reason)
+        guard let ignoredEdit, ignoredEdit != former else { return }
+        ignoredCount += 1
+        log.error("policy refused", metadata: ["reason": "\(ignoredEdit). \(advice)"])
+        ports.auditEvent("policy refused", [("file", sharing.own.path), ("reason", ignoredEdit)])
     }
 }

@@ -186,7 +186,7 @@ package struct AlarmDefinition: Sendable {
         // MARK: Scaling
         .init(
             .policyRefused, .warning,
-            todo: "Correct that line of the policy file."),
+            todo: "Correct or undo the edit, or make it in the file that decides."),
         .init(
             .scalerBudgetSpent, .warning,
             logged: "the day's budget keeps servers away",

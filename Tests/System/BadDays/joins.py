@@ -1,10 +1,12 @@
 """A joined machine behaves like its cluster: it has the same options, and follows the same policy."""
 
 import os
+import shutil
 import signal
 import time
 
 from configured import ConfiguredNode, join
+from replicas import wait_for_three_voters
 from support.keys import write_secret
 from support.waiting import wait
 from world import DAY
@@ -14,7 +16,7 @@ kind: ScalingPolicy
 policy: {name}
 limits: {{min: 1, max: 3}}
 capacity: {{playersPerInstance: 100, startTime: 1s}}
-policies: {{{name}: {{fixed: 1}}}}
+policies: {{one: {{fixed: 1}}, two: {{fixed: 1}}, three: {{fixed: 1}}, new: {{fixed: 1}}, old: {{fixed: 1}}}}
 provisioner: {provisioner}
 """
 
@@ -23,6 +25,13 @@ def write_policy(path, name, provisioner="{type: process}", age=0):
     path.write_text(POLICY.format(name=name, provisioner=provisioner))
     os.utime(path, (time.time() - age,) * 2)
     return path
+
+
+def edit(path, old, new):
+    assert old in path.read_text()
+    draft = path.with_suffix(".new")
+    draft.write_text(path.read_text().replace(old, new))
+    draft.replace(path)
 
 
 def deciding(node):
@@ -98,6 +107,83 @@ def test_an_edit_on_any_scaler_decides_and_an_older_file_does_not(world):
     write_policy(files[0], "three", "{type: command, command: [/bin/false]}")
     first.run()
     expect_policy([first, nodes[2]], "three", first)
+
+
+def start_with_one_policy(world, *modes):
+    """A first node and one of each mode, which have copies of one file."""
+    files = [write_policy(world.folder / f"policy-{number}.yaml", "one", age=DAY) for number in range(len(modes) + 1)]
+    first = ConfiguredNode(world, policy=files[0]).run()
+    wait("the first scaler acts", lambda: acting(first))
+    nodes = [first, *(join(world, first, mode, policy=file) for mode, file in zip(modes, files[1:], strict=True))]
+    wait("all nodes know the policy", lambda: all(node.get("/v1/scaling")["policy"] for node in nodes))
+    expect_policy(nodes, "one", first)
+    return nodes, files
+
+
+def wait_for_calm(nodes):
+    def alarms():
+        return [each for node in nodes for each in node.get("/v1/status")["alarms"] if each["name"] == "policy_refused"]
+    wait("no alarm about the policy", lambda: not alarms(), details=alarms)
+
+
+def test_an_edit_that_would_undo_a_newer_one_is_refused_and_names_the_way_out(world):
+    nodes, files = start_with_one_policy(world, "all", "all")
+    first, second, third = nodes
+    edit(files[1], "max: 3", "max: 5")
+    expect_policy(nodes, "one", second)
+    edit(files[2], "policy: one", "policy: two")
+    complaint = f"the edit of {files[2]} would undo a newer one (limits.max: 5). Edit {files[1]} on a2 instead."
+    first.wait_for_alarm(complaint)
+    assert complaint in first.command("status") and complaint in third.text()
+    third.stop()
+    third.run().wait_for_alarm(complaint)
+    expect_policy(nodes, "one", second)
+
+    shutil.copy(third.state / "cluster-policy.yaml", files[2])
+    edit(files[2], "policy: one", "policy: two")
+    expect_policy(nodes, "two", third)
+    wait_for_calm(nodes)
+    assert "max: 5" in (first.state / "cluster-policy.yaml").read_text()
+    wait("the copy is gone", lambda: not (third.state / "cluster-policy.yaml").exists())
+
+
+def test_the_file_of_a_machine_that_is_gone_is_not_named(world):
+    nodes, files = start_with_one_policy(world, "all", "all")
+    first, second, third = nodes
+    wait_for_three_voters(nodes)
+    edit(files[2], "policy: one", "policy: two")
+    expect_policy(nodes, "two", third)
+    third.lose()
+    wait("each scaler names its copy", lambda: all(
+        node.get("/v1/scaling")["policy"]["file"].endswith(f"{node.name}/state/cluster-policy.yaml")
+        for node in (first, second)))
+    shutil.copy(second.state / "cluster-policy.yaml", files[1])
+    expect_policy([first, second], "two", second)
+
+
+def test_an_edit_without_a_scaler_is_reported_and_one_file_for_all_machines_is_calm(world):
+    nodes, files = start_with_one_policy(world, "all", "server")
+    first, second, server = nodes
+    for name in "two", "three":
+        for file in reversed(files):
+            write_policy(file, name)
+            time.sleep(1)
+        wait(f"all follow one file with {name}",
+             lambda name=name: deciding(first)[0] == name and len({deciding(node) for node in nodes}) == 1)
+    time.sleep(11)
+    assert not any("policy refused" in node.text() or "no effect" in node.text() for node in nodes)
+
+    edit(files[2], "max: 3", "max: 5")
+    complaint = f"The edit of {files[2]} has no effect, because a3 runs no scaler. The policy file of a"
+    first.wait_for_alarm(complaint)
+    assert complaint in server.text()
+    server.stop()
+    server.run().wait_for_alarm(complaint)
+    edit(files[0], "max: 3", "max: 6")
+    wait_for_calm(nodes)
+    edit(files[0], "old: {fixed: 1}", "old: {fixed: 9}")
+    first.wait_for_log("policy edit has no effect yet")
+    expect_policy([first, second], "three", first)
 
 
 def test_the_scaler_with_launched_servers_stays_and_one_in_a_dry_run_never_acts_beside_it(world):

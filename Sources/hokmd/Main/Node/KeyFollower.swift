@@ -11,16 +11,8 @@ struct KeyFollower: Service {
 
     /// Throws if the server is left in a former cluster, where it can't drain. systemd restarts it.
     func run() async throws {
-        let (ticks, ticker) = AsyncStream.makeStream(
-            of: Void.self, bufferingPolicy: .bufferingNewest(1))
-        let interval = gossip.timeScale.amount(.seconds(1))
-        let timer = gossip.eventLoop.scheduleRepeatedTask(initialDelay: interval, delay: interval) {
-            _ in
-            ticker.yield()
-        }
-        defer { timer.cancel() }
         try await cancelWhenGracefulShutdown {
-            for await _ in ticks where !gossip.snapshot.seesMajority { try readFiles() }
+            for await _ in gossip.seconds() where !gossip.snapshot.seesMajority { try readFiles() }
         }
     }
 
@@ -32,6 +24,20 @@ struct KeyFollower: Service {
         }
         if let path = new.keyFile, let keyring = try? KeyFile.read(path.text) {
             gossip.setKeyring(keyring)
+        }
+    }
+}
+
+extension GossipService {
+    /// Has an element every second, until the task that reads it is cancelled.
+    func seconds() -> AsyncStream<Void> {
+        AsyncStream(bufferingPolicy: .bufferingNewest(1)) { ticker in
+            let interval = timeScale.amount(.seconds(1))
+            let timer = eventLoop.scheduleRepeatedTask(initialDelay: interval, delay: interval) {
+                _ in
+                ticker.yield()
+            }
+            ticker.onTermination = { _ in timer.cancel() }
         }
     }
 }

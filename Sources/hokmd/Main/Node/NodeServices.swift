@@ -108,8 +108,12 @@ struct NodeServices: Sendable {
             siteEvents: siteEvents, succession: succession, log: start.log, storeStart: start.store,
             inheritance: start.inheritance?.players)
         let follower = KeyFollower(settings: settings, gossip: start.gossip, reload: start.reload)
+        let unusedPolicy = UnusedPolicyWatch(
+            settings: settings, gossip: start.gossip, reports: reports, alarms: instruments.alarms,
+            log: start.log)
         let all: [(any Service)?] = [
-            cluster, supervisor, admin, game, MainNode.isBeside ? follower : nil, scaler,
+            cluster, supervisor, admin, game, MainNode.isBeside ? follower : nil,
+            scaler == nil && !MainNode.isBeside ? unusedPolicy : nil, scaler,
         ]
         return all.compactMap { $0 }
     }

@@ -136,11 +136,13 @@ class Year:
             until("the node is back", host.machine, host.is_ready)
 
     def edit_policy(self, host: Host, servers: int) -> None:
-        host.run("sed", "-i", "-e", f"s/min: 2, max: 20/min: {servers}, max: {servers}/",
-                 "-e", f"s/fixed: 18/fixed: {servers}/", "/etc/hokmd/policy.yaml")
+        """An edit must not undo that of another machine, so it begins with the cluster's policy."""
+        if (host.root / "var/lib/hokmd/cluster-policy.yaml").exists():
+            host.follow("scaling.md", "copy")
+        host.run("sed", "-i", "-E", f"s/\\b(min|max): [0-9]+/\\1: {servers}/g", "/etc/hokmd/policy.yaml")
         for each in self.hosts:
             until(f"the file of {host.name} decides", each.machine, lambda each=each: (
-                f"policy   /etc/hokmd/policy.yaml of {host.name} decides" in each.run("hokmd", "status")))
+                f"policy   /etc/hokmd/policy.yaml of {host.name} decides" in each.run("hokmd", "status", "--verbose")))
         self.expect_servers(servers)
 
     def expect_servers(self, count: int) -> None:

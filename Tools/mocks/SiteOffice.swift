@@ -81,8 +81,11 @@ package final class SiteOffice: Sendable {
     {
         let room = try await order(id, target: target)
         try Task.checkCancellation()
-        return try await players.play(
-            OrderedTable(room: room, tokens: Self.users(of: id).map(token), level: level))
+        let table = OrderedTable(room: room, tokens: Self.users(of: id).map(token), level: level)
+        guard let played = try await players.play(table) as? OrderedTable else {
+            preconditionFailure("the players return the order that they got")
+        }
+        return played
     }
 
     /// Repeats a request while the cluster is unavailable, as a site must.

@@ -89,7 +89,7 @@ package final class SimulatedClients: Sendable {
 
     /// Plays an ordered match, and returns when it is over, its room has ended, or `abort` is
     /// called.
-    package func play(_ order: OrderedTable) async throws -> OrderedTable {
+    package func play(_ order: any TableOrder) async throws -> any TableOrder {
         try await loop.flatSubmit { [pool] in pool.value.open(order) }.get()
     }
 

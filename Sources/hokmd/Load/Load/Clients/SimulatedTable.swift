@@ -32,7 +32,7 @@ final class SimulatedTable: CustomStringConvertible {
     /// 3 s, that is 20 minutes.
     static let movesPerVisit = 400
     /// nil if the first player creates the room.
-    private var order: (table: OrderedTable, done: EventLoopPromise<OrderedTable>)?
+    private var order: (table: any TableOrder, done: EventLoopPromise<any TableOrder>)?
     var isOrdered: Bool { order != nil }
 
     private struct SeatMove: Equatable {
@@ -42,7 +42,8 @@ final class SimulatedTable: CustomStringConvertible {
     }
 
     init(
-        _ index: Int, pool: TablePool, order: (OrderedTable, EventLoopPromise<OrderedTable>)? = nil
+        _ index: Int, pool: TablePool,
+        order: (any TableOrder, EventLoopPromise<any TableOrder>)? = nil
     ) {
         self.index = index
         self.pool = pool

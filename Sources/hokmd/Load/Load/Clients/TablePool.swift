@@ -44,8 +44,8 @@ final class TablePool {
         }
     }
 
-    func open(_ order: OrderedTable) -> EventLoopFuture<OrderedTable> {
-        let done = loop.makePromise(of: OrderedTable.self)
+    func open(_ order: any TableOrder) -> EventLoopFuture<any TableOrder> {
+        let done = loop.makePromise(of: (any TableOrder).self)
         let table = SimulatedTable(statistics.tables, pool: self, order: (order, done))
         tables.append(table)
         statistics.tables += 1

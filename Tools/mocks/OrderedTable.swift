@@ -1,14 +1,13 @@
 package import JSON
+import Load
 package import NIOCore
-internal import Referee
+package import Referee
 
 /// A match that a site has ordered, and what its simulated players have seen of it.
-package struct OrderedTable: Sendable {
-    let room: String
-    /// A signed token for each player.
-    let tokens: [String]
-    /// The level of the protocol.
-    let level: Int
+package struct OrderedTable: TableOrder {
+    package let room: String
+    package let tokens: [String]
+    package let level: Int
 
     /// The seat of each player.
     package private(set) var seats: [Int?] = []
@@ -16,19 +15,18 @@ package struct OrderedTable: Sendable {
     package private(set) var score: [Int]?
     /// The hands whose end a player saw, by their number, in the form of a result.
     package private(set) var hands: [Int: JSONValue] = [:]
-    /// When a player sent the last move.
-    package internal(set) var lastMove = NIODeadline.distantPast
+    package var lastMove = NIODeadline.distantPast
     /// The present hand, as each player knows it.
     private var deals: [JSONValue]
 
-    package init(room: String, tokens: [String], level: Int = 1) {
+    init(room: String, tokens: [String], level: Int) {
         self.room = room
         self.tokens = tokens
         self.level = level
         deals = tokens.map { _ in .object([]) }
     }
 
-    mutating func record(_ message: JSONValue, of viewer: Int) {
+    package mutating func record(_ message: JSONValue, of viewer: Int) {
         func copy(_ keys: String..., from source: JSONValue?) {
             for key in keys { deals[viewer][key] = source?[key] }
         }
@@ -48,7 +46,7 @@ package struct OrderedTable: Sendable {
         }
     }
 
-    mutating func conclude(by referee: MatchReferee) {
+    package mutating func conclude(by referee: MatchReferee) {
         seats = tokens.indices.map(referee.seat)
         score = referee.isOver ? referee.score : nil
     }

@@ -26,9 +26,9 @@ import Testing
     }
 
     @Test func `there are enough tables for all players`() throws {
-        #expect(try run(.burst(1)).tables(for: 9) == 3)
-        #expect(try run(.burst(1)).tables(for: 8) == 2)
-        #expect(try run(.burst(1), playersAtATable: 1).tables(for: 9) == 9)
+        #expect(try run(.burst(1)).options.tables(for: 9) == 3)
+        #expect(try run(.burst(1)).options.tables(for: 8) == 2)
+        #expect(try run(.burst(1), playersAtATable: 1).options.tables(for: 9) == 9)
     }
 }
 

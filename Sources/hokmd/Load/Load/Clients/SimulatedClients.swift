@@ -35,6 +35,10 @@ package final class SimulatedClients: Sendable {
 
         package init() {}
 
+        /// The number of tables for this many players. The last table gets its full number of
+        /// players, so that its match can start.
+        package func tables(for count: Int) -> Int { (count + players - 1) / players }
+
         /// Whether the rooms have level 2, and a host who starts the match.
         var isHosted: Bool { page != nil || !houseRules.isEmpty }
     }

@@ -45,12 +45,6 @@ package struct LoadRun: Sendable {
         }
     }
 
-    /// The number of tables for this many players. The last table gets its full number of players,
-    /// so that its match can start.
-    package func tables(for players: Int) -> Int {
-        (players + options.players - 1) / options.players
-    }
-
     /// - Parameters:
     ///   - isStopped: called ten times a second; `true` ends the run early.
     ///   - onSample: called once a second on another thread.
@@ -66,13 +60,13 @@ package struct LoadRun: Sendable {
             let time = NIODeadline.now() - start
             guard time < duration + plateau else { break }
             players = self.players(after: time)
-            try await clients.grow(to: tables(for: players))
+            try await clients.grow(to: options.tables(for: players))
             try await pause(Self.step)
         }
         let (statistics, runError) = try await Self.conclude(clients)
         var report = LoadReport(
             title: title, statistics: statistics,
-            players: options.share.tables(of: tables(for: players)) * options.players,
+            players: options.share.tables(of: options.tables(for: players)) * options.players,
             time: .now() - start, processorTime: TimeAmount(SystemClock.processTime - processor))
         report.runErrors = runError.map { [$0] } ?? []
         return report

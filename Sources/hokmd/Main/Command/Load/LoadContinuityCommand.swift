@@ -44,7 +44,7 @@ struct LoadContinuityCommand: AsyncParsableCommand {
 
     func run() async throws {
         var options = play.options(think: think)
-        options.tables = (players + options.players - 1) / options.players
+        options.tables = options.tables(for: players)
         options.connectTimeMax = .seconds(1)
         // Makes matches longer than the test. A room whose match is over can't show whether it
         // survives a failure.

@@ -83,13 +83,13 @@ struct TriggerRun {
             let now = NIODeadline.now()
             let seconds = Int((now - start).nanoseconds / 1_000_000_000)
             switch step.load {
-            case .players(let count): try await clients?.grow(to: self.tables(for: count))
+            case .players(let count): try await clients?.grow(to: options.tables(for: count))
             case .rooms(let perMinute):
                 // Adds one more room, so that the rate exceeds the threshold instead of only
                 // reaching it.
                 try await clients?.grow(to: before + 1 + perMinute * (seconds + 1) / 60)
-            case .growing where tables < self.tables(for: most):
-                tables = min(self.tables(for: most), max(tables + 1, tables * 6 / 5))
+            case .growing where tables < options.tables(for: most):
+                tables = min(options.tables(for: most), max(tables + 1, tables * 6 / 5))
                 grown = now
                 try await clients?.grow(to: tables)
             case .waiting(let count):
@@ -131,10 +131,6 @@ struct TriggerRun {
         }
         return .silent(
             seconds: seconds, last: report.decisions.first?.reason ?? "none")
-    }
-
-    private func tables(for players: Int) -> Int {
-        (players + options.players - 1) / options.players
     }
 
     private func servers() async throws -> Int { TriggerReading(try await ask()).servers }

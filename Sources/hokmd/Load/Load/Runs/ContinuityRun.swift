@@ -98,20 +98,14 @@ package struct ContinuityRun: Sendable {
 
     /// The interruptions by each kind of fault, in the order in which the kinds appeared.
     private struct DisruptionTally {
-        private var kinds: [(name: String, count: Int, stalls: [TimeAmount])] = []
+        private(set) var reports: [LoadReport.DisruptionReport] = []
 
         mutating func add(_ name: String, _ stalls: [TimeAmount]) {
-            let place = kinds.firstIndex { $0.name == name }
-            guard let place else { return kinds.append((name, 1, stalls)) }
-            kinds[place].count += 1
-            kinds[place].stalls += stalls
-        }
-
-        var reports: [LoadReport.DisruptionReport] {
-            kinds.map {
-                LoadReport.DisruptionReport(
-                    name: $0.name, count: $0.count, stalls: Spread($0.stalls))
+            guard let place = reports.firstIndex(where: { $0.name == name }) else {
+                return reports.append(.init(name: name, count: 1, stalls: Spread(stalls)))
             }
+            reports[place].count += 1
+            reports[place].stalls = Spread(reports[place].stalls.times + stalls)
         }
     }
 }

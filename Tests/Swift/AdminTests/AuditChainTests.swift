@@ -49,7 +49,7 @@ struct FakeStorage: AuditStorage {
     }
 }
 
-let auditKey = AuditKey(bytes: Array(0..<32)).unsafelyUnwrapped
+let auditKey = (try? AuditKey(bytes: Array(0..<32), path: "key")).unsafelyUnwrapped
 
 @Suite struct AuditChainTests {
     private func writer(
@@ -102,7 +102,7 @@ let auditKey = AuditKey(bytes: Array(0..<32)).unsafelyUnwrapped
     }
 
     @Test func `another key finds every line altered`() throws {
-        let other = try #require(AuditKey(bytes: Array(1...32)))
+        let other = try AuditKey(bytes: Array(1...32), path: "other")
         let bytes = try log(["a", "b"]).storage.bytes
         #expect(findings(bytes, key: other).count == 2)
     }

@@ -11,7 +11,8 @@ struct AuditDisk: AuditStorage {
 
     init(path: String) throws(AuditFault) {
         self.path = path
-        headDescriptor = try Self.openHead(path)
+        headDescriptor = Glibc.open("\(path).head", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+        guard headDescriptor >= 0 else { throw Self.fault("\(path).head") }
         do throws(AuditFault) {
             (descriptor, bytesCount) = try Self.openLog(path)
         } catch {
@@ -43,16 +44,9 @@ struct AuditDisk: AuditStorage {
 
     mutating func reopen() throws(AuditFault) -> Int {
         // The head file may have been moved together with the log.
-        let head = try Self.openHead(path)
-        let log: (descriptor: CInt, bytesCount: Int)
-        do throws(AuditFault) { log = try Self.openLog(path) } catch {
-            close(head)
-            throw error
-        }
+        let reopened = try AuditDisk(path: path)
         closeFiles()
-        headDescriptor = head
-        descriptor = log.descriptor
-        bytesCount = log.bytesCount
+        self = reopened
         return unfinishedBytes
     }
 
@@ -145,12 +139,6 @@ struct AuditDisk: AuditStorage {
             throw fault(path)
         }
         return (descriptor, Int(about.st_size))
-    }
-
-    private static func openHead(_ path: String) throws(AuditFault) -> CInt {
-        let descriptor = Glibc.open("\(path).head", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { throw fault("\(path).head") }
-        return descriptor
     }
 
     private static func contents(

@@ -13,10 +13,12 @@ package final class AuditKey: @unchecked Sendable {
     // Never written after `init`, so threads may share it.
     private let storage: UnsafeMutableRawPointer
 
-    package init?(bytes: [UInt8]) {
-        guard bytes.count == Self.bytesCount, sodium_init() >= 0,
-            let storage = sodium_malloc(Self.bytesCount)
-        else { return nil }
+    /// - Parameter path: the key's file, for the error.
+    init(bytes: [UInt8], path: String) throws(SecretFileError) {
+        precondition(bytes.count == Self.bytesCount, "a key has \(Self.bytesCount) bytes")
+        guard sodium_init() >= 0, let storage = sodium_malloc(Self.bytesCount) else {
+            throw .inaccessible(path, errno: ENOMEM)
+        }
         self.storage = storage
         storage.copyMemory(from: bytes, byteCount: Self.bytesCount)
     }
@@ -42,15 +44,7 @@ package final class AuditKey: @unchecked Sendable {
         guard result == 0, count == Self.bytesCount, digits.count == 2 * Self.bytesCount else {
             throw malformed
         }
-        guard sodium_init() >= 0, let storage = sodium_malloc(Self.bytesCount) else {
-            throw .inaccessible(path, errno: ENOMEM)
-        }
-        storage.copyMemory(from: bytes, byteCount: Self.bytesCount)
-        self.init(owning: storage)
-    }
-
-    private init(owning storage: UnsafeMutableRawPointer) {
-        self.storage = storage
+        try self.init(bytes: bytes, path: path)
     }
 
     /// Reads the key from a file. If the file does not exist, creates it with a new key, readable
@@ -69,8 +63,7 @@ package final class AuditKey: @unchecked Sendable {
             guard error.number == EEXIST else { throw .inaccessible(path, errno: error.number) }
             return try AuditKey(file: path)
         }
-        guard let key = AuditKey(bytes: bytes) else { throw .inaccessible(path, errno: ENOMEM) }
-        return key
+        return try AuditKey(bytes: bytes, path: path)
     }
 
     /// Keyed BLAKE2b, 32 bytes.

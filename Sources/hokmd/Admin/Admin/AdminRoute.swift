@@ -257,8 +257,12 @@ enum AdminRoute: Hashable, Sendable {
         case .resumeRollout: return .perform(try body().rollout(.resume))
         case .undoRollout: return .perform(try body().rollout(.undo))
         case .testWebhook: return .perform(.testWebhook)
-        case .resendWebhook: return .perform(try body().resending())
-        case .giveUpWebhook: return .perform(try body().givingUp())
+        case .resendWebhook:
+            let id = try body().line("id", "an ID")
+            return .perform(.resendWebhook(id: id, since: try body().line("since", "a time")))
+        case .giveUpWebhook:
+            let id = try body().line("id", "an ID")
+            return .perform(.giveUpWebhook(id: id, before: try body().line("before", "a time")))
         }
     }
 }

@@ -60,14 +60,10 @@ struct ActionFields {
         return text
     }
 
-    /// A field with names that commas separate.
-    func names(_ key: StaticString) throws(AdminRequestError) -> [String] {
-        let names = try line(key, "the list of names", bytesMax: AdminLimits.announcementBytesMax)
-        return names?.split(separator: ",").map(String.init) ?? []
-    }
-
     func recovery() throws(AdminRequestError) -> AdminAction {
-        let lost = try names("lost")
+        let names = try line(
+            "lost", "the list of names", bytesMax: AdminLimits.announcementBytesMax)
+        let lost = names?.split(separator: ",").map(String.init) ?? []
         guard try flag("database") else { return .recover(lost: lost) }
         guard lost.isEmpty else { throw .invalid("\"lost\" and \"database\" exclude each other") }
         return .recoverDatabase
@@ -96,18 +92,6 @@ struct ActionFields {
         let until = try line("until", "a time")
         guard policy != nil || until == nil else { throw .invalid("\"until\" needs a policy") }
         return .switchPolicy(policy, until: until)
-    }
-
-    func resending() throws(AdminRequestError) -> AdminAction {
-        .resendWebhook(
-            id: try line("id", "an ID"),
-            since: try line("since", "a time"))
-    }
-
-    func givingUp() throws(AdminRequestError) -> AdminAction {
-        .giveUpWebhook(
-            id: try line("id", "an ID"),
-            before: try line("before", "a time"))
     }
 
     func rollout(_ verb: AdminAction.RolloutVerb) throws(AdminRequestError) -> AdminAction {

@@ -1,3 +1,4 @@
+import Core
 import Glibc
 import JSON
 import Logging
@@ -51,7 +52,7 @@ import Testing
             (1_735_689_599_999_999_999, "2024-12-31T23:59:59.999Z"),
         ] as [(Int64, String)])
     func `the calendar is right at its corners`(nanoseconds: Int64, expected: String) {
-        #expect(LogLine.timestamp(nanoseconds) == expected)
+        #expect(RFC3339.text(nanoseconds: nanoseconds) == expected)
     }
 
     @Test(arguments: [0, O_NONBLOCK])

@@ -23,7 +23,7 @@ struct LogLine {
 
     /// `2026-11-24T08:30:00.250Z info listening players=127.0.0.1:43121`, with a line feed.
     var logfmt: [UInt8] {
-        var line = Array("\(Self.timestamp(time)) \(level) ".utf8)
+        var line = Array("\(RFC3339.text(nanoseconds: time)) \(level) ".utf8)
         Self.append(event, to: &line)
         for field in fields {
             line.append(UInt8(ascii: " "))
@@ -47,7 +47,7 @@ struct LogLine {
         var writer = JSONWriter(reserving: 256)
         writer.beginObject()
         writer.key("time")
-        writer.string(Self.timestamp(time))
+        writer.string(RFC3339.text(nanoseconds: time))
         writer.key("level")
         writer.string("\(level)")
         writer.key("event")
@@ -88,9 +88,5 @@ struct LogLine {
 
     private static func isKeyByte(_ byte: UInt8) -> Bool {
         (0x21...0x7E).contains(byte) && !"\"=".utf8.contains(byte)
-    }
-
-    static func timestamp(_ nanoseconds: Int64) -> String {
-        RFC3339.text(nanoseconds: nanoseconds)
     }
 }

@@ -70,31 +70,25 @@ struct Command: Sendable {
         let end = ContinuousClock.now.advanced(by: timeMax)
         // Processes that the program left running may keep the pipes open. So its own end counts,
         // not theirs.
-        let status: CInt
         while true {
             wait(for: [output, errors])
+            // The pipes are read after this check, so they have all output of an ended program.
+            let ended = ChildProcesses.status(of: pid)
             output.read(into: &outputBytes, max: outputBytesMax + 1)
             errors.read(into: &errorBytes, max: errorBytesMax)
-            let ended = ChildProcesses.status(of: pid)
-            if ended != nil {
-                output.read(into: &outputBytes, max: outputBytesMax + 1)
-                errors.read(into: &errorBytes, max: errorBytesMax)
-            }
             guard outputBytes.count <= outputBytesMax else {
                 if ended == nil { Self.end(pid) }
                 throw .invalidOutput("\(what) printed more than \(outputBytesMax) bytes")
             }
             if let ended {
-                status = ended
-                break
+                return Outcome(
+                    ending: ProcessEnding(status: ended), output: outputBytes, errors: errorBytes)
             }
             guard ContinuousClock.now < end else {
                 Self.end(pid)
                 throw .timedOut(what, timeMax)
             }
         }
-        return Outcome(
-            ending: ProcessEnding(status: status), output: outputBytes, errors: errorBytes)
     }
 
     /// Kills the program with its process group, which it leads.

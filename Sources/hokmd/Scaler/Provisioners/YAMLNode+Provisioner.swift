@@ -10,6 +10,13 @@ extension YAMLNode {
         return try elements.map { element throws(YAMLError) in try element.string() }
     }
 
+    func plainName() throws(YAMLError) -> String {
+        guard InstanceID(try string()).isPlain else {
+            throw expected("a name of letters, digits, '-', '_' and '.'")
+        }
+        return try string()
+    }
+
     /// Reads a mapping whose values are texts.
     func stringMap() throws(YAMLError) -> [String: String] {
         var map: [String: String] = [:]

@@ -47,10 +47,7 @@ package struct DockerSettings: Equatable, Sendable {
             }
         }
         registryAuthFile = try node["registryAuthFile"]?.string()
-        scope = try node["scope"]?.string()
-        if let scope, let place = node["scope"], !InstanceID(scope).isPlain {
-            throw place.expected("a name of letters, digits, '-', '_' and '.'")
-        }
+        scope = try node["scope"]?.plainName()
         template = try DockerTemplate(node)
         failedKept = try node["keepFailed"]?.int(in: 0...100) ?? 3
         timeMax = try node["timeout"]?.timeLimit() ?? .seconds(30)

@@ -18,19 +18,11 @@ package struct NomadSettings: Equatable, Sendable {
         _ = try node.mapping(allowedKeys: [
             "type", "job", "endpoint", "namespace", "tokenFile", "spread", "timeout",
         ])
-        job = try node["job"].map(Self.name) ?? job
+        job = try node["job"]?.plainName() ?? job
         endpoint = try node["endpoint"]?.endpoint()
-        namespace = try node["namespace"].map(Self.name)
+        namespace = try node["namespace"]?.plainName()
         tokenFile = try node["tokenFile"]?.string()
         spreads = try node["spread"]?.bool() ?? spreads
         timeMax = try node["timeout"]?.timeLimit() ?? timeMax
-    }
-
-    private static func name(_ node: YAMLNode) throws(YAMLError) -> String {
-        let text = try node.string()
-        guard InstanceID(text).isPlain else {
-            throw node.expected("a name of letters, digits, '-', '_' and '.'")
-        }
-        return text
     }
 }

@@ -121,8 +121,6 @@ public struct StayHistogram: Equatable, Sendable {
 
     public init() {}
 
-    public var count: UInt64 { counts.reduce(0, +) }
-
     public mutating func record(_ stay: Duration) {
         let bucket = Self.boundsSeconds.firstIndex { stay <= .seconds($0) }
         counts[bucket ?? Self.boundsSeconds.count] += 1

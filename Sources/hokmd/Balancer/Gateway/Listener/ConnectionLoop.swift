@@ -48,9 +48,6 @@ public final class ConnectionLoop {
 
     /// The monotonic clock. It is read once for each burst of received bytes.
     public var now: Instant { timeScale.instant(eventLoop.now) }
-
-    /// The number of connections on this loop, including those that still use HTTP.
-    public var count: Int { connections.count }
 }
 
 // MARK: - Deadlines

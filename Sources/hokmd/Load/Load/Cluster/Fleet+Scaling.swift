@@ -1,4 +1,4 @@
-package import NIOCore
+internal import NIOCore
 internal import Platform
 
 /// Runs a scaler in the fleet. It starts and stops servers in addition to those of the fleet.
@@ -32,10 +32,10 @@ extension Fleet {
 
     /// Switches the policy as an operator does, by changing the file, and waits until the cluster
     /// has that many servers.
-    package func scale(_ scale: Scale, within time: TimeAmount = .seconds(60)) async throws {
+    package func scale(_ scale: Scale) async throws {
         try write(scale)
         scaled = scale.servers
-        try await waitForStableView(within: time)
+        try await waitForStableView(within: .seconds(60))
         try await keepScale()
     }
 

@@ -16,8 +16,6 @@ struct RoomCopies {
     subscript(code: RoomCode) -> HeldCopy? { held[code] }
     var count: Int { held.count }
     var isEmpty: Bool { held.isEmpty }
-    /// Sorted, because equal inputs must give equal effects.
-    var sorted: [(key: RoomCode, value: HeldCopy)] { held.sorted { $0.key.number < $1.key.number } }
 
     // MARK: As a successor
 

@@ -178,8 +178,6 @@ final class RoomsLoop {
 
     func setWeightFactor(_ factor: UInt32) { server.reporter.weightFactor = factor }
 
-    func setRole(_ role: ServerRole) { run { $0.setRole(role, now: $1) } }
-
     func hurry() { run { server, _ in server.hurry() } }
 
     /// Completes the promise at the end of the drain, with whether all rooms have left.

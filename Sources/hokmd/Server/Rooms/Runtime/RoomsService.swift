@@ -49,8 +49,6 @@ public final class RoomsService: RoomsPort {
         }
     }
 
-    /// This server, as views name it.
-    public let instance: ServerInstance
     /// The address on which this server accepts links, with the port that the system chose for port
     /// 0.
     public let linkAddress: Address
@@ -70,7 +68,6 @@ public final class RoomsService: RoomsPort {
         self.loop = loop
         let instance = ServerInstance(
             id: NodeID(name: node.identity.name), instance: node.identity.instance)
-        self.instance = instance
         let state = try await loop.submit {
             let hub = try LinkHub(
                 eventLoop: loop, identity: node.identity, keyring: node.keyring,
@@ -90,11 +87,6 @@ public final class RoomsService: RoomsPort {
         reports.onWeight { factor in
             loop.execute { state.value.setWeightFactor(factor) }
         }
-    }
-
-    /// Assigns a role to this node's server.
-    public func setRole(_ role: ServerRole) {
-        loop.execute { [state] in state.value.setRole(role) }
     }
 
     /// Registers a gateway's event loop. Call this before it sends anything.

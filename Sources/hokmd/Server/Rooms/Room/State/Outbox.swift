@@ -28,8 +28,6 @@ struct Outbox {
         held.append(Held(revision: revision, gateway: gateway, frame: frame))
     }
 
-    var isEmpty: Bool { held.isEmpty }
-
     /// Whether a frame with the table's state or events waits for its commit.
     var holdsTableState: Bool {
         held.contains { each in

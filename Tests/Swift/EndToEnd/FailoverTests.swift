@@ -107,8 +107,8 @@ extension EndToEnd {
             }
             // Rendezvous hashing places about one room in three on these two servers.
             #expect(
-                statistics.allowedEndedRooms.count > 0 && statistics.allowedEndedRooms.count < 20)
-            for (table, words) in statistics.allowedEndedRooms {
+                statistics.endedRooms.count > 0 && statistics.endedRooms.count < 20)
+            for (table, words) in statistics.endedRooms {
                 #expect(words.allSatisfy { $0.hasPrefix("close 1013") || $0.hasPrefix("notice") })
                 #expect(!words.isEmpty, "table \(table)")
             }

@@ -98,7 +98,8 @@ struct Party {
 
     /// Sends bytes as a text frame, within the same rate limit.
     mutating func send(_ guest: Int, text: [UInt8]) {
-        referee.sent(text, by: guest)
+        // Without valid JSON and an id, no reply is expected.
+        if let message = try? JSONValue.parse(text) { referee.sent(message, by: guest) }
         let time = guests[guest].pace.next(now: .now())
         guests[guest].client.send(text: text, at: time)
     }

@@ -29,11 +29,11 @@ func withStorm(
         try await clients.setEndpoints(of: fleet.balancers)
         try await clients.startPlaying()
         try await body(Storm(fleet, clients, seed: seed))
-        var statistics = try await clients.finish()
-        if roomsMayEnd { statistics.allowEndedRooms() }
+        let statistics = try await clients.finish()
+        let problems = statistics.problems.filter { !(roomsMayEnd && $0.hasPrefix("ended: ")) }
         #expect(
-            statistics.problems.isEmpty,
-            "SEED=\(seed)\n\(statistics.problems.prefix(20).joined(separator: "\n"))\n\(fleet.tail(30))",
+            problems.isEmpty,
+            "SEED=\(seed)\n\(problems.prefix(20).joined(separator: "\n"))\n\(fleet.tail(30))",
             sourceLocation: sourceLocation)
         #expect(statistics.moves > 0, sourceLocation: sourceLocation)
         #expect(fleet.loggedErrors == [], sourceLocation: sourceLocation)

@@ -72,12 +72,6 @@ public struct MatchReferee: Sendable {
         viewers[viewer].view.place.forgetCards()
     }
 
-    /// The viewer sent a text frame. Without valid JSON and an id, no reply is expected.
-    public mutating func sent(_ bytes: [UInt8], by viewer: Int) {
-        guard let message = try? JSONValue.parse(bytes) else { return }
-        sent(message, by: viewer)
-    }
-
     /// The viewer received a text frame.
     public mutating func received(_ bytes: [UInt8], by viewer: Int) {
         guard let message = try? JSONValue.parse(bytes) else {

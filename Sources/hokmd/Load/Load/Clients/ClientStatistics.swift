@@ -19,8 +19,6 @@ package struct ClientStatistics: Sendable {
     package internal(set) var endedRooms: [Int: [String]] = [:]
     /// The acknowledged moves of the matches in rooms that ended too early.
     package internal(set) var movesOfEndedRooms = 0
-    /// Ended rooms that the caller expected; they are no problems.
-    package private(set) var allowedEndedRooms: [Int: [String]] = [:]
     /// Hands that a restored room dealt anew. Their moves are void, and do not count as lost.
     package internal(set) var newDeals = 0
     package private(set) var newDealNotices = 0
@@ -93,13 +91,6 @@ extension ClientStatistics {
         uncheckedStates += referee.uncheckedStatesTotal
         newDeals += referee.newDeals
         newDealNotices += referee.newDealNotices
-    }
-
-    /// Call this if the test made rooms end on purpose, so that they are no problems.
-    package mutating func allowEndedRooms() {
-        allowedEndedRooms = endedRooms
-        endedRooms = [:]
-        movesOfEndedRooms = 0
     }
 }
 

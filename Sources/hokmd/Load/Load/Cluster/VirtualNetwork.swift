@@ -11,7 +11,7 @@ package final class VirtualNetwork {
         /// The IP address of the node.
         let host: String
         /// The words before a command that make it run in the namespace.
-        let commandPrefix: [String]
+        package let commandPrefix: [String]
     }
 
     /// A prefix for the names of interfaces and namespaces, so that several runs do not collide.
@@ -81,13 +81,6 @@ package final class VirtualNetwork {
         ]
     }
 
-    /// Runs a shell command in the namespace of a node, which need not have started yet.
-    ///
-    /// - Throws: `ConditionNotMet` if the command fails.
-    package func shell(_ command: String, at node: String) async throws {
-        try await run(namespace(of: node).commandPrefix + ["sh", "-c", command])
-    }
-
     /// Deletes the namespaces and the bridge. Some may not exist, if the setup has failed.
     package func end() async throws {
         for name in namespaces.keys {
@@ -100,7 +93,7 @@ package final class VirtualNetwork {
 
     private func run(_ words: String...) async throws { try await run(words) }
 
-    private func run(_ words: [String]) async throws {
+    package func run(_ words: [String]) async throws {
         let child = try ChildProcess.start(words)
         try await until("the end of \(words)") { child.ending != nil }
         guard child.ending == .exit(0) else {

@@ -7,7 +7,6 @@ internal import Logging
 internal import Monitoring
 internal import NIOCore
 internal import NIOPosix
-internal import Rooms
 internal import ServiceLifecycle
 
 /// Runs a node's admin port, metrics and audit log. It starts before the game does and stops after

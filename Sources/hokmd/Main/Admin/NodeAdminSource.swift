@@ -1,18 +1,14 @@
 internal import Admin
 internal import Core
-internal import Game
 internal import Gateway
 internal import Gossip
 internal import Link
 internal import Monitoring
-internal import NIOCore
 internal import Platform
-internal import Policy
 internal import Rooms
 internal import Scaler
 internal import StoreRuntime
 internal import Synchronization
-internal import YAML
 
 /// Provides the reports of the admin port about this node and its cluster.
 final class NodeAdminSource: AdminSource {

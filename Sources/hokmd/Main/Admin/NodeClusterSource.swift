@@ -1,5 +1,4 @@
 import Admin
-import Game
 import Gossip
 import Link
 import RoomMessages

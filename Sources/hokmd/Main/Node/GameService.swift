@@ -4,7 +4,6 @@ import Keys
 import Link
 import Logging
 import Monitoring
-import NIOCore
 import NIOPosix
 import PlayerProtocol
 import Rooms

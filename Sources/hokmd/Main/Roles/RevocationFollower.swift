@@ -1,4 +1,3 @@
-import Admin
 import Gateway
 import Gossip
 import JSON

@@ -1,4 +1,3 @@
-internal import Core
 internal import DequeModule
 package import NIOCore
 internal import NIOHTTP1

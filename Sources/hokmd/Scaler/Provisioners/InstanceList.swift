@@ -1,5 +1,4 @@
 internal import Core
-internal import Policy
 
 /// Parses the output of an operator's `list` command: one server per line, as `NAME [SECONDS
 /// [VERSION]]`. Empty lines and lines that begin with `#` are ignored.

@@ -1,5 +1,4 @@
 internal import HTTPClient
-internal import Policy
 internal import YAML
 
 // Values that the settings of several provisioners have.

@@ -1,5 +1,3 @@
-internal import Keys
-
 /// A message between a primary and another node with a disk. It may be lost, late or repeated.
 package enum ReplicaMessage: Equatable, Sendable {
     case call(ReplicaCall)

@@ -1,5 +1,4 @@
 internal import Core
-internal import Keys
 package import StoreMessages
 
 /// Answers the queries of the site and the operator from PostgreSQL. It needs no claim.

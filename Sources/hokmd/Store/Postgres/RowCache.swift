@@ -1,4 +1,3 @@
-internal import Keys
 internal import StoreMessages
 
 /// The rows that a primary has lately read or written under one claim. No other process writes meanwhile.

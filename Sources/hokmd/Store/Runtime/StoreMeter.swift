@@ -2,10 +2,8 @@ internal import Core
 package import Link
 internal import Logging
 internal import Platform
-internal import Sockets
 internal import StoreMessages
 internal import StoreReplication
-internal import StoreSQLite
 internal import Synchronization
 
 /// Collects the metrics and the problems of a node's store from its threads, and logs their changes.

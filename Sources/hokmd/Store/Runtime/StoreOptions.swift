@@ -1,5 +1,4 @@
 package import Gossip
-internal import Keys
 package import StoreMessages
 package import StorePostgres
 

@@ -1,5 +1,4 @@
 internal import Core
-internal import Gateway
 internal import NIOCore
 internal import NIOHTTP1
 internal import Platform

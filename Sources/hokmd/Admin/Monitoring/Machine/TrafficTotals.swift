@@ -1,5 +1,3 @@
-internal import Core
-internal import Link
 internal import Platform
 
 /// The bytes that this process has transferred since its start.

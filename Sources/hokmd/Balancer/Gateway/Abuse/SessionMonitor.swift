@@ -1,5 +1,4 @@
 internal import Core
-internal import Logging
 internal import PlayerProtocol
 internal import Synchronization
 

@@ -1,6 +1,4 @@
 internal import Core
-internal import Gossip
-internal import Link
 internal import Logging
 internal import NIOCore
 internal import NIOHTTP1

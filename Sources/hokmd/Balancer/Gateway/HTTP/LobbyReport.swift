@@ -1,4 +1,3 @@
-internal import Game
 internal import JSON
 internal import Link
 internal import NIOCore

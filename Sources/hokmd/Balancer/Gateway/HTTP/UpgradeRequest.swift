@@ -1,5 +1,4 @@
 internal import COpenSSL
-internal import Keys
 internal import NIOHTTP1
 
 /// The checked opening handshake of a WebSocket client (RFC 6455 section 4.2.1).

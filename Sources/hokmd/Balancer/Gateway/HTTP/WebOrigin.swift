@@ -1,5 +1,4 @@
 internal import Core
-internal import Gossip
 
 /// The origin of a web page: scheme, host and port, in the normalised form that browsers compare
 /// (WHATWG URL standard, sections 3.5 "Host parsing" and 4.7 "Origin").

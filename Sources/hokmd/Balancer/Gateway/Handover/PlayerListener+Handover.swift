@@ -1,4 +1,3 @@
-internal import Link
 package import Logging
 internal import NIOCore
 

@@ -1,6 +1,5 @@
 package import Core
 internal import Game
-internal import Link
 internal import Sockets
 
 /// A WebSocket connection as another process of the same machine continues it.

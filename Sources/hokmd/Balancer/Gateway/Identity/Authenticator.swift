@@ -1,4 +1,3 @@
-internal import Game
 package import JSON
 public import PlayerProtocol
 internal import Synchronization

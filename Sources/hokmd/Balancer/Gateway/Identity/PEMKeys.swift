@@ -1,7 +1,6 @@
 internal import COpenSSL
 internal import Core
 internal import JSON
-internal import PlayerProtocol
 
 /// Translates the public keys and certificates of a PEM file (RFC 7468) into a JWKS.
 enum PEMKeys {

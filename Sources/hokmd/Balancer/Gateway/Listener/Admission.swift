@@ -1,6 +1,4 @@
 internal import Core
-internal import Gossip
-internal import NIOCore
 internal import Synchronization
 
 /// Limits the number of open connections, in total and per address.

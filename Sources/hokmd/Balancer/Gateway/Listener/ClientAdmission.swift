@@ -1,5 +1,4 @@
 internal import Core
-internal import Gossip
 internal import Logging
 internal import NIOCore
 internal import NIOHTTP1

@@ -1,6 +1,5 @@
 public import Core
 internal import Gossip
-internal import Link
 internal import NIOCore
 public import Sockets
 

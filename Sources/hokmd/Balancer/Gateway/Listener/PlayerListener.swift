@@ -1,5 +1,4 @@
 public import Gossip
-internal import Link
 public import Logging
 public import NIOCore
 internal import NIOHTTP1

@@ -1,8 +1,5 @@
 internal import Core
-internal import Gossip
-internal import Link
 internal import Logging
-internal import Sockets
 internal import Synchronization
 
 /// Logs what the player port refuses.

@@ -1,5 +1,4 @@
 public import Core
-internal import Gossip
 
 /// A range of IP addresses with a common prefix, written in CIDR notation (RFC 4632): `10.0.0.0/8`,
 /// `2001:db8::/32`, or a single address.

@@ -1,5 +1,4 @@
 internal import Core
-internal import Gossip
 
 /// The PROXY protocol header with which a proxy names the client, before the client's own bytes.
 /// Supports versions 1 and 2 (HAProxy's specification, sections 2.1 and 2.2).

@@ -1,4 +1,3 @@
-internal import Gossip
 internal import NIOCore
 
 /// Handles the PROXY protocol header at the start of a connection.

@@ -1,5 +1,4 @@
 public import Core
-internal import Gossip
 internal import PlayerProtocol
 internal import RoomMessages
 

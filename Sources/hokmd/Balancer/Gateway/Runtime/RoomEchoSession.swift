@@ -1,6 +1,5 @@
 public import Core
 internal import Game
-internal import Gossip
 internal import Link
 internal import PlayerProtocol
 internal import RoomMessages

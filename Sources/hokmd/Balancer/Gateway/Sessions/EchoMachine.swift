@@ -1,6 +1,5 @@
 internal import Core
 internal import Game
-internal import Gossip
 internal import PlayerProtocol
 internal import RoomMessages
 

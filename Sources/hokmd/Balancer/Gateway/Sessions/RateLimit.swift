@@ -1,5 +1,4 @@
 public import Core
-internal import Gossip
 
 /// Limits how many messages a player may send: 20 a second, with bursts of 40.
 ///

@@ -1,6 +1,5 @@
 public import Core
 public import Game
-internal import Gossip
 public import PlayerProtocol
 public import RoomMessages
 

@@ -1,6 +1,5 @@
 public import Core
 internal import Game
-internal import Gossip
 public import PlayerProtocol
 internal import Requests
 public import RoomMessages

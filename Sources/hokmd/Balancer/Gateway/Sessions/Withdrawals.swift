@@ -1,6 +1,5 @@
 internal import Core
 internal import Game
-internal import Gossip
 internal import RoomMessages
 
 /// Seats that a room may have given to a session that no longer wants them. The room's owner must

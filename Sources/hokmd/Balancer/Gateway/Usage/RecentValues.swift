@@ -1,5 +1,4 @@
 internal import Core
-internal import Keys
 
 /// A dictionary of limited size that forgets the entries which were not written for a while.
 ///

@@ -1,5 +1,4 @@
 public import Core
-internal import Gossip
 
 /// Sends every message back as one frame, even if it arrived in fragments. Used by conformance
 /// suites, and by load generators that measure the transport without the game.

@@ -1,7 +1,5 @@
 public import Core
 internal import Gossip
-internal import Link
-internal import Logging
 internal import NIOCore
 internal import Sockets
 

@@ -1,7 +1,4 @@
 internal import Core
-internal import Gossip
-internal import Link
-internal import NIOCore
 internal import Sockets
 
 /// Reads a player's socket after the upgrade: parses frames and forwards messages to the session.

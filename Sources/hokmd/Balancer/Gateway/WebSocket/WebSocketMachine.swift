@@ -1,5 +1,4 @@
 public import Core
-internal import Gossip
 
 /// The state of one WebSocket connection after its handshake. It decides how to respond to each
 /// frame, when to ping, and how to close (RFC 6455 sections 5.5 and 7). It does no I/O.

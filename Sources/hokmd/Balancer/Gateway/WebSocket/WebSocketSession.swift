@@ -1,6 +1,5 @@
 public import Core
 public import Game
-internal import Gossip
 public import NIOCore
 
 /// The application behind a WebSocket connection: the game or an echo. All calls are made on the

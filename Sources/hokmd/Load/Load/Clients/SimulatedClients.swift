@@ -1,6 +1,5 @@
 internal import JSON
 package import NIOCore
-internal import Referee
 internal import Sockets
 
 /// Simulated players who play whole matches against a cluster, and check what they receive.

@@ -1,5 +1,4 @@
 internal import Glibc
-internal import NIOCore
 internal import Synchronization
 
 /// A virtual network on this machine: one network namespace for each node, connected by a bridge.

@@ -1,4 +1,3 @@
-internal import Keys
 internal import NIOCore
 internal import Referee
 

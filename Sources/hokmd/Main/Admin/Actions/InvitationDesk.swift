@@ -6,7 +6,6 @@ internal import Link
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
-internal import Rooms
 internal import Scaler
 internal import Synchronization
 internal import YAML

@@ -1,4 +1,3 @@
-internal import Admin
 internal import Core
 internal import Gossip
 internal import Keys

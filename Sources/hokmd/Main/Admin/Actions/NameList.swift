@@ -1,4 +1,3 @@
-import Admin
 import Core
 import Gossip
 import Link

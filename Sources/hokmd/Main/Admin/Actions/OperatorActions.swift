@@ -2,10 +2,8 @@ import Admin
 import Core
 import Gossip
 import Link
-import NIOCore
 import Policy
 import Rooms
-import Scaler
 import StoreRuntime
 import Synchronization
 import YAML

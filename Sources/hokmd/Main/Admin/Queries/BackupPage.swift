@@ -1,8 +1,5 @@
-internal import Admin
 internal import Core
-internal import Keys
 internal import Link
-internal import PlayerProtocol
 internal import StoreMessages
 internal import StoreRuntime
 

@@ -1,4 +1,3 @@
-internal import Core
 internal import Gossip
 internal import Link
 internal import Monitoring

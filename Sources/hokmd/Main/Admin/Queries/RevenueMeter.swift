@@ -1,11 +1,7 @@
-import Gossip
 import JSON
-import Link
-import Platform
 import Scaler
 import StoreMessages
 import StoreRuntime
-import Synchronization
 
 /// Sums an amount in the `ref` of the store's results of the last seven days.
 ///

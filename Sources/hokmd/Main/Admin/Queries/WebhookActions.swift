@@ -1,11 +1,9 @@
-import Admin
 import Core
 import JSON
 import Link
 import NIOCore
 import Platform
 import StoreMessages
-import StoreReplication
 import StoreRuntime
 import Text
 import YAML

@@ -1,4 +1,3 @@
-import Admin
 import Gossip
 import JSON
 import Link

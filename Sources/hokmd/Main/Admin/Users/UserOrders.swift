@@ -1,14 +1,9 @@
-import Admin
 import Gateway
-import JSON
 import Link
 import Platform
 import PlayerProtocol
-import Policy
-import Rooms
 import StoreMessages
 import Text
-import YAML
 
 /// Carries out a site's orders about a user, from the node whose admin port has received them.
 struct UserOrders {

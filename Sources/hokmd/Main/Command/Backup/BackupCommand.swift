@@ -6,7 +6,6 @@ internal import Gossip
 internal import JSON
 internal import Keys
 internal import Platform
-internal import PlayerProtocol
 internal import StoreRuntime
 internal import Text
 

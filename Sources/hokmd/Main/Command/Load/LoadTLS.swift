@@ -1,4 +1,3 @@
-import Link
 import Load
 import Logging
 import NIOCore

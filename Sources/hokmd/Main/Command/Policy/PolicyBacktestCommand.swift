@@ -5,7 +5,6 @@ import Glibc
 import JSON
 import Policy
 import Scaler
-import YAML
 
 /// `hokmd policy backtest`: replays recorded load to scaling policies, and shows what each would
 /// have decided and how well that would have worked.

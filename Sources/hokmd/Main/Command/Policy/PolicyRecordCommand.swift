@@ -1,5 +1,4 @@
 import ArgumentParser
-import Policy
 import Scaler
 
 /// `hokmd policy record`: saves the load that a scaler has measured as a trace for `hokmd policy

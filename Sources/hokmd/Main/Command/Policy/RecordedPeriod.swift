@@ -1,6 +1,5 @@
 import Backtest
 import Core
-import JSON
 import Scaler
 
 /// The part of a scaler's history that `hokmd policy backtest` replays.

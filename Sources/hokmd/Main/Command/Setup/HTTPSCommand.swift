@@ -1,8 +1,6 @@
 import Admin
 import ArgumentParser
-import Gateway
 import Glibc
-import NIOCore
 import Platform
 import YAML
 

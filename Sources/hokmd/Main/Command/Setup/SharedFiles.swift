@@ -2,7 +2,6 @@ import Core
 import Glibc
 import Gossip
 import Platform
-import PlayerProtocol
 
 /// The options of an invitation, with the files that they name. These go into the folder `shared` beside the
 /// configuration, under the names of their options.

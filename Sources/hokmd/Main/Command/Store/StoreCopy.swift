@@ -1,4 +1,3 @@
-import Keys
 import StoreMessages
 import Text
 

@@ -1,6 +1,4 @@
 import ArgumentParser
-import Game
-import JSON
 import Platform
 import Text
 

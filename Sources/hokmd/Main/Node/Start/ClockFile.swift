@@ -3,7 +3,6 @@ internal import Dispatch
 internal import Glibc
 internal import Logging
 internal import Platform
-internal import Policy
 internal import Scaler
 
 /// The file `clock` in a state directory, which carries `NodeClock` over a restart. It has the

@@ -1,5 +1,4 @@
 internal import Core
-internal import Gossip
 
 /// Decides which status messages the service manager receives, and when. It does no I/O.
 ///

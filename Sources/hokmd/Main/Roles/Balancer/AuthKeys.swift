@@ -1,4 +1,3 @@
-import Core
 import Gateway
 import Gossip
 import Logging

@@ -1,7 +1,6 @@
 import Gateway
 import Gossip
 import Keys
-import Link
 import Logging
 import Monitoring
 import NIOCore

@@ -4,8 +4,6 @@ import Gossip
 import Link
 import Logging
 import NIOCore
-import NIOPosix
-import PlayerProtocol
 import Sockets
 import Synchronization
 

@@ -5,7 +5,6 @@ internal import Keys
 internal import Link
 internal import Logging
 internal import Monitoring
-internal import NIOCore
 internal import NIOPosix
 internal import Platform
 internal import Policy

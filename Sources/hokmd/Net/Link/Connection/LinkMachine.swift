@@ -1,5 +1,4 @@
 public import Core
-internal import Gossip
 
 /// The state of one link between two nodes, from the end of its TLS handshake until it closes.
 ///

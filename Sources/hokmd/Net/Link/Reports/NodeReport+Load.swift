@@ -1,5 +1,4 @@
 public import Core
-internal import Gossip
 
 extension NodeReport {
     /// A server's load report, which determines where new rooms are placed. Each server sends it once a

@@ -1,6 +1,5 @@
 internal import Core
 internal import Logging
-internal import Sockets
 
 /// Writes the log lines about a hub's links.
 struct LinkLog {

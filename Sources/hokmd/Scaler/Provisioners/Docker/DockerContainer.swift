@@ -1,6 +1,5 @@
 internal import Core
 internal import JSON
-internal import Policy
 
 /// A server's container, as a row of `GET /containers/json`.
 struct DockerContainer: Sendable {

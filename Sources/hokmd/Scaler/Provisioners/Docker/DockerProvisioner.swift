@@ -1,7 +1,5 @@
 internal import Core
-internal import JSON
 internal import NIOCore
-internal import Policy
 
 /// Runs each server in a container of one Docker or podman engine.
 ///

@@ -1,7 +1,6 @@
 internal import HTTPClient
 internal import JSON
 internal import NIOCore
-internal import Policy
 
 /// Sends signed requests about one cluster to the ECS API.
 struct ECSClient: Sendable {

@@ -1,6 +1,5 @@
 internal import Core
 internal import JSON
-internal import Policy
 
 /// What the provisioner needs to know of an ECS task.
 struct ECSTask: Equatable, Sendable {

@@ -1,6 +1,5 @@
 internal import Core
 internal import JSON
-internal import Policy
 
 /// The fields of a server's pod that the `kubernetes` provisioner uses.
 struct KubernetesPod: Sendable {

@@ -1,7 +1,6 @@
 internal import Core
 internal import JSON
 internal import NIOCore
-internal import Policy
 internal import Synchronization
 
 /// Runs each server as a job of its own, which is dispatched or copied from a parameterized Nomad job.

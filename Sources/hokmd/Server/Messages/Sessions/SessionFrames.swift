@@ -1,6 +1,5 @@
 internal import Core
 public import Game
-internal import Gossip
 public import Link
 public import PlayerProtocol
 public import Requests

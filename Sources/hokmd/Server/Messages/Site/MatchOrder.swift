@@ -1,6 +1,5 @@
 public import Core
 public import Game
-internal import Link
 internal import PlayerProtocol
 
 /// A match that a site has ordered. The caller has checked that the seats fit the options, and that

@@ -1,4 +1,3 @@
-internal import Game
 internal import Link
 internal import RoomMessages
 

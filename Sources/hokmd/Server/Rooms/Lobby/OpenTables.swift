@@ -1,6 +1,5 @@
 internal import Core
 internal import Game
-internal import Gossip
 internal import Link
 
 /// The lobby's list of the public tables that take newcomers, as their servers reported them.

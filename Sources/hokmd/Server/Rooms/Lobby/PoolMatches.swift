@@ -1,6 +1,5 @@
 internal import Core
 internal import Game
-internal import Gossip
 
 /// The running matches of pools, as their servers have reported them to the matchmaker.
 struct PoolMatches {

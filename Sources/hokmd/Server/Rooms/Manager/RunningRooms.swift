@@ -1,7 +1,6 @@
 internal import Core
 internal import Game
 internal import Link
-internal import PlayerProtocol
 internal import RoomMessages
 
 /// The rooms that run on this server: changes them, runs their timers and replicates their changes.

@@ -1,5 +1,4 @@
 internal import Game
-internal import Link
 
 /// What holds for a room after each change. These rules are checked in production too, so they must
 /// be cheap. A room that breaks one ends alone, and that change reaches no player, copy or disk.

@@ -1,7 +1,5 @@
 internal import Core
-internal import Game
 internal import Gossip
-internal import NIOCore
 internal import Platform
 
 /// The clocks that `RoomsLoop` passes to its state machine.

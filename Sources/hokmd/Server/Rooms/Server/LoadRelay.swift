@@ -1,5 +1,4 @@
 internal import Core
-internal import Game
 internal import Link
 
 /// Spares the servers of a large cluster from sending each load report to all others.

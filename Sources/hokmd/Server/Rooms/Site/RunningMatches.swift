@@ -1,5 +1,3 @@
-internal import Game
-
 /// A page of the matches on one server that have no result yet, in the order of their IDs.
 package struct RunningMatches: Codable, Sendable {
     package struct Match: Codable, Sendable {

@@ -1,5 +1,4 @@
 internal import Core
-internal import Game
 internal import Gossip
 
 /// Tracks the servers that have stayed away beyond their lease, and are not known to have ended. They

@@ -1,7 +1,5 @@
 internal import Core
 internal import DequeModule
-internal import Game
-internal import Gossip
 internal import Link
 internal import StoreMessages
 

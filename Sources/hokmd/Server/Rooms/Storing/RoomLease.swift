@@ -1,5 +1,4 @@
 internal import Core
-internal import Game
 
 /// The time for which a server may run rooms without seeing a majority of the voters. After it,
 /// servers on the majority's side restore its rooms from their records.

@@ -1,5 +1,4 @@
 public import Core
-internal import Game
 
 /// How the rooms of a server are stored, for alarms.
 public struct StorageStatus: Equatable, Sendable {

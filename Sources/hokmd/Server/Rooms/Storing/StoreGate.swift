@@ -1,5 +1,4 @@
 internal import Core
-internal import Game
 
 /// Decides which revisions of one room the store must have, and so whether players may see them.
 ///

@@ -1,6 +1,4 @@
 package import Core
-internal import Keys
-internal import Link
 
 extension StoreRow: WireValue {
     package func write(to writer: inout WireWriter) {

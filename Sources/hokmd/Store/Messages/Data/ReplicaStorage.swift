@@ -1,6 +1,5 @@
 public import Core
 package import Gossip
-internal import Keys
 
 /// What the state machine reads: the rows after the latest batch. Every method may block.
 public protocol StoreContents: AnyObject {

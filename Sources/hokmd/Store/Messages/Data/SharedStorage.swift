@@ -1,5 +1,4 @@
 public import Core
-internal import Keys
 
 /// A database that all nodes of the store share. Every method may block.
 ///

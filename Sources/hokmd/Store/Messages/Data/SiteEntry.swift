@@ -1,7 +1,6 @@
 internal import CSodium
 public import Core
 internal import JSON
-internal import Link
 
 /// The `type` of a webhook. The order of the cases is part of the link protocol.
 public enum WebhookEvent: String, CaseIterable, Sendable {

@@ -1,5 +1,3 @@
-internal import Gossip
-internal import Keys
 internal import Platform
 
 /// A place in the order of events. It is valid on every replica.

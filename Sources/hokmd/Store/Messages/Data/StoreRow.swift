@@ -1,5 +1,4 @@
 public import Core
-internal import Keys
 public import Link
 
 /// One row of the store with its new contents. Nil deletes it.

@@ -1,5 +1,4 @@
 public import Core
-internal import Keys
 public import StoreMessages
 
 /// Work that a `StoreNode` has for its `DatabaseWorker`, besides preparing batches.

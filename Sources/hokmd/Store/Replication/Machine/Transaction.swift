@@ -1,6 +1,5 @@
 internal import Core
 internal import Gossip
-internal import Keys
 internal import Link
 package import StoreMessages
 

@@ -1,5 +1,4 @@
 internal import Core
-internal import Gossip
 internal import Link
 internal import StoreMessages
 

@@ -1,5 +1,4 @@
 public import Core
-internal import Gossip
 public import StoreMessages
 
 /// Work that a `StoreNode` has for its `StoreDisk` or `DatabaseWorker`.

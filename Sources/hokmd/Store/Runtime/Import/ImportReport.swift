@@ -1,4 +1,3 @@
-internal import Core
 package import Gossip
 package import Monitoring
 

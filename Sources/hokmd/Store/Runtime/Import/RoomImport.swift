@@ -1,6 +1,5 @@
 internal import Core
 internal import Gossip
-internal import Keys
 internal import Link
 internal import Logging
 internal import StoreMessages

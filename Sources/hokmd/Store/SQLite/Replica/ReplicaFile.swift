@@ -1,6 +1,5 @@
 package import Core
 package import Keys
-internal import Platform
 package import StoreMessages
 
 /// A replica's disk: `store.db` in the state directory. Every method blocks, opens the file if

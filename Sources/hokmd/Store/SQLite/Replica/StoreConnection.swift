@@ -1,5 +1,4 @@
 internal import Glibc
-internal import Keys
 internal import Platform
 internal import StoreMessages
 

@@ -1,6 +1,5 @@
 internal import EmbeddedFiles
 internal import JSON
-internal import NIOCore
 internal import Synchronization
 
 /// The files that the player port serves: the web client and the SDK, adapted to an operator's

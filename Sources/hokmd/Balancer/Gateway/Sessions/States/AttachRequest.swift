@@ -1,7 +1,6 @@
 internal import Core
 internal import Game
 internal import Link
-internal import PlayerProtocol
 internal import RoomMessages
 
 /// A session's request for a place in a room, until the room answers.

@@ -1,5 +1,4 @@
 internal import Core
-internal import Gossip
 
 /// Tracks a session's attempts to get an answer from the server that it needs.
 ///

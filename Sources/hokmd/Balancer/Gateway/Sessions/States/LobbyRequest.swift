@@ -1,5 +1,4 @@
 internal import Core
-internal import Game
 internal import PlayerProtocol
 internal import RoomMessages
 

@@ -1,5 +1,3 @@
-internal import Link
-internal import PlayerProtocol
 internal import Requests
 
 /// The inputs that a player sent and the room has not acknowledged, in order. If the room's server

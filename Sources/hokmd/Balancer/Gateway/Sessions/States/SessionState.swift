@@ -1,8 +1,4 @@
 internal import Core
-internal import Game
-internal import Gossip
-internal import Link
-internal import PlayerProtocol
 
 /// The state of a player's session, from the WebSocket handshake to a seat in a room.
 enum SessionState {

@@ -1,5 +1,4 @@
 internal import Core
-internal import Gateway
 internal import Gossip
 
 /// The ports and the identity that a balancer's new process continues with.

@@ -1,4 +1,3 @@
-internal import Core
 internal import Gateway
 internal import Glibc
 internal import Gossip

@@ -1,5 +1,4 @@
 internal import Core
-internal import Game
 internal import PlayerProtocol
 
 /// The link of a table whose first room has ended, in the record of a later one.

@@ -1,5 +1,4 @@
 internal import Core
-internal import Game
 
 /// An optional part of a room's record. CONTRIBUTING.md explains how to add one.
 protocol RecordPart: SendableMetatype {

@@ -1,6 +1,5 @@
 internal import Core
 internal import Game
-internal import PlayerProtocol
 internal import RoomMessages
 
 /// The `SiteState` in a room's record.

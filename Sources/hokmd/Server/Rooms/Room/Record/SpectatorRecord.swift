@@ -1,6 +1,5 @@
 internal import Core
 internal import Game
-internal import Link
 
 /// The spectators' names in the record of a room that was ever watched.
 enum SpectatorRecord: RecordPart {

@@ -1,6 +1,5 @@
 internal import Core
 internal import Game
-internal import Link
 internal import PlayerProtocol
 
 /// Runs the chess clocks of a match with a stake: an order's, or the first at a pool's table.

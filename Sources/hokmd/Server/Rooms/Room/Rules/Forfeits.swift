@@ -1,6 +1,5 @@
 internal import Core
 internal import Game
-internal import Link
 internal import PlayerProtocol
 
 /// What follows if a user leaves a match with a stake, or has used up the reserve of `Clocks`.

@@ -1,5 +1,4 @@
 internal import Game
-internal import Link
 internal import PlayerProtocol
 internal import Requests
 

@@ -1,7 +1,4 @@
-internal import Core
 internal import Game
-internal import Link
-internal import PlayerProtocol
 
 /// The rules of a match that a site has ordered: who sits where, and when it starts. `Clocks` and
 /// `Forfeits` have the rules of absence from then on.

@@ -1,5 +1,3 @@
-internal import Game
-internal import Link
 package import PlayerProtocol
 
 /// Takes the users whom their site has removed out of a room. Their seat tokens end with their seats.

@@ -1,5 +1,4 @@
 internal import Game
-internal import Link
 internal import PlayerProtocol
 
 /// How a room that was restored from a record continues when its players return.

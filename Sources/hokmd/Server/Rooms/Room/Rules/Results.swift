@@ -1,6 +1,5 @@
 internal import Core
 internal import Game
-internal import Link
 internal import PlayerProtocol
 
 /// Keeps the sheet of a match for the site, and turns it into the match's only result.

@@ -1,4 +1,3 @@
-internal import Game
 internal import PlayerProtocol
 internal import RoomMessages
 

@@ -1,5 +1,4 @@
 internal import Core
-internal import Game
 internal import RoomMessages
 
 /// The frames that a room has for gateways, until they may be sent.

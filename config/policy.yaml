@@ -9,6 +9,7 @@ kind: ScalingPolicy
 policy: predictive
 
 # act: carry out the decisions. dry-run: only record them. off: keep the number of servers.
+# While a scaler has the option dry-run, as the package's has at first, it carries out nothing.
 mode: act
 
 # The fewest and the most servers, and how many one decision may add or remove.
@@ -40,11 +41,12 @@ policies:
     targets: [{metric: players / instances / capacity, value: 0.75}, {metric: avg(cpu), value: 75%}]
 
   # These rules for emergencies act under every policy. Do not select them: they remove no server.
-  thresholds:
-    rules:
-    - {name: cpu-emergency, when: max(cpu) > 90%, for: 1m, do: up 3, ignoreCooldown: true}
-    - {name: memory-emergency, when: max(memory) > 85%, for: 1m, do: up 3, ignoreCooldown: true}
-    - {name: errors, when: rate(errors) > 5%, for: 2m, do: up 2, ignoreCooldown: true}
+  emergencies:
+    thresholds:
+      rules:
+      - {name: cpu-emergency, when: max(cpu) > 90%, for: 1m, do: up 3, ignoreCooldown: true}
+      - {name: memory-emergency, when: max(memory) > 85%, for: 1m, do: up 3, ignoreCooldown: true}
+      - {name: errors, when: rate(errors) > 5%, for: 2m, do: up 2, ignoreCooldown: true}
 
 # The scaler keeps servers after a sudden drop in players, calms a number that swings, and stops a bad release.
 guards:

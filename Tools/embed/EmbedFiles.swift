@@ -8,7 +8,7 @@ import PackagePlugin
 /// command when one of its inputs changes.
 @main struct EmbedFiles: BuildToolPlugin {
     private static let folders = ["Sources/hokmd/WebClient", "Sources/hokmd/Dashboard"]
-    private static let files = ["config/policy.yaml"]
+    private static let files = ["packaging/examples/policies.yaml"]
 
     func createBuildCommands(context: PluginContext, target: any Target) throws -> [Command] {
         let root = context.package.directoryURL

@@ -5,8 +5,10 @@ package enum Embedded {
     package static var webClient: [String: [UInt8]] { files(in: "Sources/hokmd/WebClient") }
     /// The files of the dashboard, by their paths in its folder.
     package static var dashboard: [String: [UInt8]] { files(in: "Sources/hokmd/Dashboard") }
-    /// The default scaling policy.
-    package static var policy: [UInt8] { files(in: "config")["/policy.yaml", default: []] }
+    /// The default scaling policy. It has the examples, since `hokmd policy switch` may name each.
+    package static var policy: [UInt8] {
+        files(in: "packaging/examples")["/policies.yaml", default: []]
+    }
 
     private static func files(in folder: String) -> [String: [UInt8]] {
         var files: [String: [UInt8]] = [:]

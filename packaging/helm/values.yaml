@@ -100,7 +100,7 @@ policy:
       floor: {buffer: {of: players, free: "max(2%, 20)"}}
       fallback: buffer
 
-# The requests cover 1,000 players on a node (docs/benchmarks.md, "A whole cluster").
+# The requests cover 1,000 players on a node (docs/benchmarks.md).
 server:
   resources:
     requests: {cpu: 50m, memory: 64Mi}

@@ -40,7 +40,7 @@ import Text
                     quorum   yes
                     rooms    120
                     players  431 of 600 seats, 440 connections
-                    scaler   acts on b1, policy predictive, mode dry-run, 2 launched servers
+                    scaler   acts on b1, policy predictive, mode dry-run, 2 instances
                     """)
         status.nodes[1].machine = "y"
         let lines = StatusScreen(status: try value(status), style: plain).lines
@@ -50,7 +50,7 @@ import Text
     @Test func `the verbose status fits on one screen`() throws {
         var status = Sample.status
         status.seats = 600
-        let lines = StatusScreen(status: try value(status), style: plain, isVerbose: true).lines
+        let lines = StatusScreen(status: try value(status), style: plain, detail: .reasons).lines
         #expect(
             lines.joined(separator: "\n") == """
                 node     b1, mode balancer, version 0.4.0, up 3h 12m
@@ -61,7 +61,7 @@ import Text
                 rooms    120, 118 with a copy, 2 without, 1 paused
                 players  431 of 600 seats (the servers take up to 10000 players), 440 connections
                 queue    3 waiting for a table
-                scaler   acts on b1, policy predictive, 2 launched servers
+                scaler   acts on b1, policy predictive, 2 instances
                 decided  add 1 by busy-servers 12s ago (players 431 above 400)
                 listens  players 0.0.0.0:8080, gossip 0.0.0.0:7946, link 0.0.0.0:7947, admin 127.0.0.1:7801
 

@@ -60,6 +60,11 @@ extension EndToEnd {
                 let status = try await hokmd(["status"], environment: admin)
                 #expect(status.ending == .exit(0) && status.output.hasPrefix("node     "))
                 #expect(!status.output.contains("\u{1B}"))
+                // Scripts read these lines from a pipe.
+                for key in ["ready", "view", "queue", "listens"] {
+                    #expect(status.output.contains("\n\(key) "))
+                }
+                #expect(!status.output.contains("\nneeds "))
                 let live = try await hokmd(["top", "--count", "1"], environment: admin)
                 #expect(live.ending == .exit(0) && live.output.hasPrefix("node     "))
                 for command in [["status"], ["members"], ["rooms"], ["keys"], ["log-level"]] {

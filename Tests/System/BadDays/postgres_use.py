@@ -187,8 +187,7 @@ def test_tls_is_verified_and_shown_and_a_prepared_schema_is_enough(world: World)
     node.run().finish("paid", 2)
     shown = rf"in PostgreSQL, .* p99 [\d.]+ ms.*\ndatabase 127.0.0.1:{database.port}/shared, with TLS, connected: a1\n"
     # The status has only the commits of the last seconds.
-    wait("the status shows it",
-         lambda: node.order(time.time_ns()) and re.search(shown, command(node, "status", "--verbose")))
+    wait("the status shows it", lambda: node.order(time.time_ns()) and re.search(shown, command(node, "status")))
     assert node.metric("hokmd_store_database_up ") == 1 and node.metric("hokmd_store_write_seconds_count") >= 4
 
 

@@ -19,11 +19,9 @@ struct ScalingTable {
     private static let seeds: [UInt64] = [1, 2, 3]
     private static let policies = ["thresholds", "target", "buffer", "predictive"]
     private static let runs = [
-        Run("osrs_players_5min_2021", "osrs", 45), Run("osrs_players_5min_2021", "osrs", 300),
+        Run("osrs_players_5min_2021", "osrs", 45),
         Run("worldcup98_requests_1min", "worldcup98", 45),
         Run("worldcup98_requests_1min", "worldcup98", 300),
-        Run("nyc_taxi_30min", "nyc_taxi", 45), Run("nyc_taxi_30min", "nyc_taxi", 300),
-        Run("nab_twitter_aapl_5min", "nab_twitter", 45),
         Run("nab_elb_requests_5min", "nab_elb", 45),
     ]
     private static let marks = ("<!-- table begins -->\n", "<!-- table ends -->\n")

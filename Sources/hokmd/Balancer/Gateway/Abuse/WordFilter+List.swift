@@ -1,4 +1,4 @@
-// Parses the operator's list. docs/operating.md describes its format.
+// Parses the operator's list. docs/security.md describes its format.
 extension WordFilter {
     public struct ListError: Error, Equatable {
         /// Counted from 1.

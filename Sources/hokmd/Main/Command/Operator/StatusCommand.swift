@@ -1,4 +1,5 @@
 import ArgumentParser
+import Glibc
 import JSON
 
 /// `hokmd status`: shows a node and its cluster on one screen.
@@ -18,7 +19,9 @@ struct StatusCommand: ParsableCommand {
 
     func run() throws {
         guard !ready else { return try checkReadiness() }
-        try options.show(.status) { StatusScreen(status: $0, style: $1, isVerbose: verbose).lines }
+        let detail: StatusScreen.Detail =
+            verbose ? .reasons : isatty(STDOUT_FILENO) == 1 ? .brief : .figures
+        try options.show(.status) { StatusScreen(status: $0, style: $1, detail: detail).lines }
     }
 
     /// A node that does not answer also gives exit code 1: Docker defines no other code for a

@@ -5,8 +5,16 @@ import Text
 struct StatusScreen {
     let status: StatusReport
     let style: TerminalStyle
-    /// Without it, a detail is shown only while it needs attention.
-    var isVerbose = false
+    var detail = Detail.brief
+
+    /// How much is shown. A line that needs attention is always shown.
+    enum Detail: Comparable {
+        case brief
+        /// Also the lines with plain figures, which scripts read from a pipe.
+        case figures
+        /// Also the sentences that explain them.
+        case reasons
+    }
 
     /// Scripts match lines such as `ready    yes`, so a longer key must not widen the column.
     private static let keyWidth = 9
@@ -19,19 +27,21 @@ struct StatusScreen {
         let table: KeyValuePairs<String, String?> = [
             "node": plain(node), "cluster": plain(status.cluster), "ready": readiness,
             "quorum": quorum,
-            "survives": detail(survived, or: hasSeveralMachines),
-            "needs": detail(needed, or: hasSeveralMachines),
-            "view": detail(view.map(plain)), "rooms": rooms,
-            "stored": detail(stored, or: status.storage?.lostToday != 0),
+            "survives": shown(survived, from: hasSeveralMachines ? .brief : .reasons),
+            "needs": shown(needed, from: hasSeveralMachines ? .brief : .reasons),
+            "view": shown(view.map(plain), from: .figures), "rooms": rooms,
+            "stored": shown(stored, from: status.storage?.lostToday == 0 ? .figures : .brief),
             "database": database, "backup": backup,
             "format": status.migration.map { style.text($0.text, .warning) },
-            "players": plain(players), "seats": detail(seats.map(plain)),
+            "players": plain(players), "seats": shown(seats.map(plain), from: .reasons),
             "limit": status.balancers?.text.map { style.text($0, .warning) },
-            "queue": detail(plain("\(status.queue) waiting for a table"), or: status.queue > 0),
-            "answers": detail(availability.map(plain)), "scaler": plain(scaler),
-            "policy": policyFile.map(plain), "fallback": detail(fallback.map(plain)),
-            "decided": detail(decision.map(plain)), "changed": detail(change.map(plain)),
-            "listens": detail(plain(addresses)),
+            "queue": shown(plain(queue), from: status.queue == 0 ? .figures : .brief),
+            "answers": shown(availability.map(plain), from: .figures),
+            "scaler": plain(scaler), "policy": policyFile.map(plain),
+            "fallback": shown(fallback.map(plain), from: .reasons),
+            "decided": shown(decision.map(plain), from: .reasons),
+            "changed": shown(change.map(plain), from: .reasons),
+            "listens": shown(plain(addresses), from: .figures),
         ]
         return table.compactMap { key, value in
             let gap = String(repeating: " ", count: Self.keyWidth - key.count)
@@ -39,8 +49,8 @@ struct StatusScreen {
         }
     }
 
-    private func detail(_ line: String?, or needsAttention: Bool = false) -> String? {
-        isVerbose || needsAttention ? line : nil
+    private func shown(_ line: String?, from least: Detail) -> String? {
+        detail >= least ? line : nil
     }
 
     private func plain(_ text: String) -> String { style.text(text, .plain) }
@@ -81,7 +91,7 @@ struct StatusScreen {
 
     private var rooms: String {
         let rooms = status.rooms
-        guard isVerbose || has(.roomsUnreplicated) || rooms.paused > 0 else {
+        guard detail > .brief || has(.roomsUnreplicated) || rooms.paused > 0 else {
             return plain("\(rooms.total)")
         }
         return [
@@ -123,10 +133,12 @@ struct StatusScreen {
     private var players: String {
         let seats = status.seats ?? status.capacity
         return "\(status.players) of \(seats) seats"
-            + (isVerbose && seats < status.capacity
+            + (detail == .reasons && seats < status.capacity
                 ? " (the servers take up to \(status.capacity) players), " : ", ")
             + Quantities.counted(status.connections, "connection")
     }
+
+    private var queue: String { "\(status.queue) waiting for a table" }
 
     private var seats: String? {
         guard let seats = status.seatsPerServer, let reason = status.seatsReason else { return nil }
@@ -158,7 +170,7 @@ struct StatusScreen {
         var parts = [scaler.acting.map { "acts on \($0)" } ?? "does not act"]
         if let policy = scaler.policy?.name { parts.append("policy \(policy)") }
         if let mode = status.scalerMode, mode != "act" { parts.append("mode \(mode)") }
-        parts.append(Quantities.counted(scaler.instances, "launched server"))
+        parts.append(Quantities.counted(scaler.instances, "instance"))
         return parts.joined(separator: ", ")
     }
 

@@ -1,5 +1,3 @@
-internal import Core
-
 // An incompatible node of release 0.3.0 or earlier still gossips. It forwards a member's record without its
 // capabilities, its machine and its scaler's rank, and one of release 0.4.0 without its `rampSteps`. The table's hash
 // does not show that, and SWIM ignores a second record with the same incarnation.

@@ -1,5 +1,3 @@
-import Admin
-import Core
 import Keys
 import Logging
 import StorePostgres

@@ -1,5 +1,4 @@
 import Gossip
-import Rooms
 
 /// Options for tests of whole clusters. They appear in no documentation and can't be set in the
 /// configuration file. hokmd refuses them unless an environment variable states that this is a

@@ -4,7 +4,6 @@ import Glibc
 import Gossip
 import Monitoring
 import Platform
-import PlayerProtocol
 import Synchronization
 import Text
 

@@ -1,6 +1,5 @@
 import Gateway
 import StoreMessages
-import YAML
 
 /// The options that connect a node to a game site.
 struct SiteOptions: Sendable {

@@ -1,5 +1,3 @@
-internal import Core
-
 /// Decides which zone each server has in a view, so that a room's copies are on different machines
 /// (docs/decisions/rooms.md#copies).
 ///

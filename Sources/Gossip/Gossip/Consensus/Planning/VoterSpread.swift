@@ -1,5 +1,3 @@
-internal import Core
-
 /// Chooses voters so that of three or more machines, zones or regions, none has half of the votes
 /// (docs/decisions/membership.md#spread-of-the-votes).
 ///

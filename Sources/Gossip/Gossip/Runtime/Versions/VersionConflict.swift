@@ -1,5 +1,3 @@
-internal import Core
-
 /// A node with which this node has no version of a protocol in common.
 public struct VersionConflict: Equatable, Sendable, CustomStringConvertible {
     enum Layer: String, Sendable {

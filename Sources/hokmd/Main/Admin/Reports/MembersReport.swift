@@ -1,6 +1,5 @@
 import Core
 import Gossip
-import Link
 import Monitoring
 
 /// The answer to `/v1/members`: the members of the cluster as gossip knows them.

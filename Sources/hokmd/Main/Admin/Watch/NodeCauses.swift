@@ -2,11 +2,9 @@ import Core
 import Gossip
 import Monitoring
 import Platform
-import Policy
 import Rooms
 import Scaler
 import Sockets
-import Synchronization
 import Text
 
 /// Finds the problems of this node outside of its game and its store. If its scaler is the active one, it also

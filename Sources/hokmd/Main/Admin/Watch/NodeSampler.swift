@@ -1,16 +1,12 @@
-internal import Core
 internal import Gateway
 internal import Gossip
 internal import Link
 internal import Monitoring
 internal import NIOCore
-internal import NIOPosix
-internal import Platform
 internal import Policy
 internal import Rooms
 internal import Scaler
 internal import StoreRuntime
-internal import Synchronization
 
 /// Measures this node's load once a second and publishes it for the scalers. Must be used on its
 /// event loop only.

@@ -1,4 +1,3 @@
-import Gossip
 import StoreMessages
 import StorePostgres
 import StoreRuntime

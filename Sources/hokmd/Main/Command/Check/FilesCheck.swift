@@ -3,7 +3,6 @@ import Core
 import Glibc
 import Gossip
 import Keys
-import Link
 import Platform
 import Policy
 import Sockets

@@ -1,6 +1,5 @@
 import ArgumentParser
 import Core
-import Policy
 import Scaler
 
 /// `hokmd cost`: shows what the servers cost, and what other policies would have cost.

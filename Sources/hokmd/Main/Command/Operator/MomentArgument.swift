@@ -1,7 +1,6 @@
 import ArgumentParser
 import Core
 import Policy
-import Scaler
 import YAML
 
 /// A time on the command line: a date in UTC, a date with a time, or a distance from now.

@@ -1,4 +1,3 @@
-internal import Policy
 internal import Provisioners
 
 /// Determines from the cluster and the provisioner's lists whether an action took effect. The

@@ -1,5 +1,4 @@
 internal import Core
-internal import Policy
 internal import Provisioners
 
 /// Moves each action of the active scaler through its stages: audit log, call, retries, outcome.

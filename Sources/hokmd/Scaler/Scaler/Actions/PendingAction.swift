@@ -1,5 +1,4 @@
 internal import Core
-internal import Policy
 
 /// The progress of an action of the active scaler. A scaler that takes over starts its actions
 /// anew, with the same ids.

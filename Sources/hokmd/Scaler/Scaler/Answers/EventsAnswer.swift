@@ -1,7 +1,6 @@
 internal import Core
 internal import JSON
 internal import Link
-internal import Policy
 
 /// The answer to `/v1/events`.
 struct EventsAnswer {

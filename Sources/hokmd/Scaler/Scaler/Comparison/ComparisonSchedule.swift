@@ -1,5 +1,4 @@
 internal import Core
-internal import Policy
 
 /// Decides when policies are compared, and holds the latest result.
 struct ComparisonSchedule: Sendable {

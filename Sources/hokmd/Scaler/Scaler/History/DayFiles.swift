@@ -1,7 +1,6 @@
 internal import Core
 internal import Glibc
 internal import Platform
-internal import Policy
 
 /// A series of files with a record for each minute, one file a day, for five weeks. Every call blocks
 /// on the disk.

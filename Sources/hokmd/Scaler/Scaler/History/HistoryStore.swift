@@ -1,5 +1,4 @@
 package import Core
-internal import Policy
 
 /// Stores the load metrics of each minute for five weeks, in one file a day. Every call blocks on
 /// the disk, and calls MUST NOT overlap. Errors are reported to the caller and are harmless: the

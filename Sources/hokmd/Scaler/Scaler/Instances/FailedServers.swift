@@ -1,5 +1,4 @@
 internal import Core
-internal import Policy
 internal import Provisioners
 
 /// Remembers failed servers that the scaler launched and that the provisioner no longer has.

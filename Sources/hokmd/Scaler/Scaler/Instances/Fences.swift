@@ -1,6 +1,5 @@
 internal import Core
 internal import Gossip
-internal import Policy
 internal import Provisioners
 
 /// Has the voters fence each server before the scaler ends it, and lift the fence afterwards.

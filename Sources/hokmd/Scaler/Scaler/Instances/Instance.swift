@@ -1,5 +1,4 @@
 package import Core
-internal import Policy
 package import Provisioners
 
 /// A server that a scaler of this cluster launched, or that the provisioner listed. The scaler

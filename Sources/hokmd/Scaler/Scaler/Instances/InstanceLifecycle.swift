@@ -1,5 +1,4 @@
 internal import Core
-internal import Policy
 
 /// Decides the next phase of one launched server, from what the cluster and the provisioner's
 /// lists show. `Roster.update` applies the result.

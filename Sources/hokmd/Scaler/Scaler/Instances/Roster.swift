@@ -1,5 +1,4 @@
 internal import Core
-internal import Link
 internal import Policy
 internal import Provisioners
 

@@ -1,5 +1,4 @@
 internal import Core
-internal import Gossip
 internal import Provisioners
 
 /// Finds servers that no longer run although the view still contains them: gossip does not see

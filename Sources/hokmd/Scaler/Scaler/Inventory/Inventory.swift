@@ -1,5 +1,4 @@
 internal import Core
-internal import Policy
 internal import Provisioners
 
 /// Tracks which instances exist at the provisioner: requests its list regularly, and counts how

@@ -1,5 +1,4 @@
 internal import Core
-internal import Policy
 
 /// Whether this scaler is the active one, which launches and ends servers.
 ///

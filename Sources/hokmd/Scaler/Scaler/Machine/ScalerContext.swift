@@ -1,5 +1,4 @@
 internal import Core
-internal import Policy
 
 /// The time and the settings that all parts of `ScalerMachine` read, and the output that they write.
 struct ScalerContext: Sendable {

@@ -1,5 +1,4 @@
 package import Core
-internal import Gossip
 internal import JSON
 internal import Link
 package import Policy

@@ -1,5 +1,4 @@
 package import Core
-internal import Gossip
 package import Link
 internal import Policy
 internal import Provisioners

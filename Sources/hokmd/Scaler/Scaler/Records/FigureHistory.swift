@@ -1,7 +1,6 @@
 internal import Core
 internal import JSON
 internal import Link
-internal import Policy
 
 /// The recorded figures in memory, at each resolution that the reports need.
 struct FigureHistory: Sendable {

@@ -1,7 +1,6 @@
 internal import Core
 internal import JSON
 internal import Link
-internal import Policy
 
 /// Decides when a scaler stores the number of rooms of each server. With these numbers it counts the
 /// rooms that were lost in a restart of the whole cluster.

@@ -1,5 +1,4 @@
 internal import Core
-internal import Policy
 internal import Provisioners
 
 /// Tracks the synthetic matches on the new servers of a blue-green release.

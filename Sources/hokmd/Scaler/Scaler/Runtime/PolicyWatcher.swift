@@ -1,5 +1,4 @@
 internal import Glibc
-internal import Link
 package import Logging
 package import NIOCore
 package import NIOPosix

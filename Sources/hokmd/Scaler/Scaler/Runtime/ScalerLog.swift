@@ -1,4 +1,3 @@
-internal import Core
 internal import Logging
 internal import Monitoring
 internal import Policy

@@ -4,7 +4,6 @@ package import Logging
 internal import NIOCore
 package import NIOPosix
 internal import Platform
-internal import Policy
 package import Sockets
 internal import Synchronization
 

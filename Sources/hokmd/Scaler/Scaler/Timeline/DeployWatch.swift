@@ -1,6 +1,5 @@
 internal import Core
 internal import JSON
-internal import Policy
 
 /// Finds the nodes whose start is part of a deploy, from the versions that gossip shows.
 ///

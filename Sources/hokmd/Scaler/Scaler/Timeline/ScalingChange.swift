@@ -1,6 +1,5 @@
 internal import Core
 package import JSON
-internal import Policy
 internal import Text
 
 /// A change of the number of servers, with its evidence and its result.

@@ -1,6 +1,5 @@
 internal import Core
 internal import JSON
-internal import Policy
 
 /// Joins the events of several nodes that belong to one deploy or one failure.
 enum TimelineFolding {

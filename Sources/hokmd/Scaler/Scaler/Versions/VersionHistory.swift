@@ -1,5 +1,4 @@
 internal import Core
-internal import Policy
 
 /// The versions that launched servers ran. The first version ever seen is trusted, because there
 /// is none to go back to.

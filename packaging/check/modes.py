@@ -1,0 +1,81 @@
+"""Follows the guides to three machines in three modes, switches the policy, and loses and restores each machine.
+
+    unshare --net packaging/check/modes.py ROOT HOKMD.deb
+"""
+
+import contextlib
+import re
+import sys
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System"))
+from hosts import Host
+from network import launched, make_bridge, until
+
+BACKUP = "hokmd.backup"
+
+
+class Guided:
+    def __init__(self, cleanup: contextlib.ExitStack, template: str, package: str) -> None:
+        self.cleanup, self.template, self.package = cleanup, template, package
+        self.hosts = [self.new_host(f"n{number}", f"10.77.0.{number + 1}") for number in (1, 2, 3)]
+
+    def new_host(self, name: str, address: str) -> Host:
+        host = Host(self.cleanup, self.template, name, address, self.package)
+        host.follow("installing.md", "install")
+        return host
+
+    def expect_calm(self, line: str) -> None:
+        """Each machine shows this line, all nodes as alive and ready, and no alarm that needs an action."""
+        def is_calm(host: Host) -> bool:
+            text = host.run("hokmd", "status")
+            present = all(re.search(rf"(?m)^{each.name} +alive +ready", text) for each in self.hosts)
+            return present and bool(re.search(line, text)) and not re.search(r"(?m)^(warning|critical):", text)
+        for host in self.hosts:
+            until(f"{host.name} is calm", host.machine, lambda host=host: is_calm(host))
+
+    def join(self) -> None:
+        balancer, server, scaler = self.hosts
+        for host, mode in (server, "server"), (scaler, "scaler"):
+            line = balancer.follow("clusters.md", "invite").splitlines()[-1]
+            host.run("sh", "-c", line.replace("--mode server", f"--mode {mode}"))
+        balancer.follow("clusters.md", "balancer")
+        scaler.follow("clusters.md", "act")
+        until("the scaler starts a server", scaler.machine, lambda: len(launched(scaler.machine)) == 1)
+        self.expect_calm(r"\nneeds +machine n1 \(for all balancers\)\n")
+
+    def replace(self, index: int) -> None:
+        lost = self.hosts[index]
+        lost.follow("operating.md", "backup")
+        backup = (lost.root / BACKUP).read_bytes()
+        lost.lose()
+        witness = self.hosts[index - 1]
+        until("the loss is reported", witness.machine,
+              lambda: f"node failed: {lost.name}" in witness.run("hokmd", "status"))
+        host = self.hosts[index] = self.new_host(f"new{index}", lost.host)
+        (host.root / BACKUP).write_bytes(backup)
+        assert f"{lost.name} has rejoined" in (text := host.follow("operating.md", "restore")), text
+        host.name = lost.name
+        self.expect_calm("policy buffer")
+        assert host.run("hokmd", "rooms").strip() == "no rooms"
+
+    def run(self) -> None:
+        self.join()
+        self.hosts[2].follow("scaling.md", "switch")
+        self.expect_calm("policy buffer")
+        for index in range(3):
+            self.replace(index)
+        print(self.hosts[0].run("hokmd", "status"))
+        print("modes: the guides lead to three modes, another policy, and back from each loss", flush=True)
+        # This is faster than a shutdown.
+        for host in self.hosts:
+            host.lose()
+
+
+def main() -> None:
+    make_bridge()
+    with contextlib.ExitStack() as cleanup:
+        Guided(cleanup, *sys.argv[1:3]).run()
+
+
+main()

@@ -135,8 +135,7 @@ actor AdminService: Service {
         log.info("listening", metadata: ["admin": "\(address.text)"])
         audit?.note(AuditEvent("started", [("version", Hokmd.version)]))
         let delivering = Task { await courier.run() }
-        let auditor = audit.map { ClusterAuditor(audit: $0) }
-        let subscription = gossip.subscribe { auditor?.record($0) }
+        let subscription = gossip.subscribe { audit?.noteChanges(of: $0) }
         let measuring = try await NodeSampler.start(sampling, on: group.next())
         stopServing = { [trail] grace in
             await server.stop(grace: grace)
@@ -152,27 +151,23 @@ actor AdminService: Service {
     }
 }
 
-/// Records changes of the cluster in the audit log.
-private struct ClusterAuditor: Sendable {
-    let audit: AuditLog
-
-    func record(_ update: ClusterUpdate) {
+extension AuditLog {
+    /// Records changes of the cluster.
+    fileprivate func noteChanges(of update: ClusterUpdate) {
         for event in update.events {
             switch event {
             case .member(let member, let was) where was != member.status:
-                note("member \(member.status)", [("member", member.name)])
+                note(AuditEvent("member \(member.status)", [("member", member.name)]))
             case .member, .dismissed, .announcement: break
             case .forgotten(let id):
-                note("member forgotten", [("member", update.snapshot.name(of: id))])
+                note(AuditEvent("member forgotten", [("member", update.snapshot.name(of: id))]))
             case .installed(let view):
-                note("view", [("number", "\(view.number)"), ("servers", "\(view.servers.count)")])
-            case .majority(let isThere): note(isThere ? "quorum" : "quorum lost", [])
-            case .isolated(let isIsolated): note(isIsolated ? "isolated" : "heard again", [])
+                let servers = "\(view.servers.count)"
+                note(AuditEvent("view", [("number", "\(view.number)"), ("servers", servers)]))
+            case .majority(let isThere): note(AuditEvent(isThere ? "quorum" : "quorum lost"))
+            case .isolated(let isIsolated):
+                note(AuditEvent(isIsolated ? "isolated" : "heard again"))
             }
         }
-    }
-
-    private func note(_ name: String, _ fields: [(key: String, value: String)]) {
-        audit.note(AuditEvent(name, fields))
     }
 }

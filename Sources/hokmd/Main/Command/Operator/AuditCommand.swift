@@ -76,10 +76,7 @@ struct AuditPart {
     let bytes: [UInt8]
 
     init(file: String) throws(Failure) {
-        let bytes: [UInt8]
-        do { bytes = try File.read(file, bytesMax: .max) } catch {
-            throw Failure(.failed, "\(file): \(error)")
-        }
+        let bytes = try failing(as: .failed, about: file) { try File.read(file, bytesMax: .max) }
         guard !AuditFiles.isCompressed(bytes) else {
             throw Failure(.failed, "\(file) is compressed: name it as <(zcat \(file))")
         }

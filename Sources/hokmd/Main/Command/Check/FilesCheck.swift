@@ -120,15 +120,11 @@ struct FilesCheck {
 
     private var certificate: [CheckFinding] {
         let subject = "certificate"
-        let files: CertificateFiles
-        do throws(Failure) {
-            guard let named = try settings.certificate() else {
+        do {
+            guard let files = try settings.certificate() else {
                 return settings.playersAddress.map { Loopback.includes($0.host) } ?? true
                     ? [] : [CheckFinding(subject, .warning, "none: players connect without TLS")]
             }
-            files = named
-        } catch { return [CheckFinding(subject, .error, error.reason)] }
-        do throws(TLSError) {
             guard let validity = try files.validity() else {
                 return [
                     CheckFinding(subject, .error, "\(files.certificate): its dates are invalid")
@@ -138,7 +134,7 @@ struct FilesCheck {
                 + (files.warning.map {
                     [CheckFinding(subject, .warning, "\(files.certificate): \($0)")]
                 } ?? []) + exposed(files.key, subject)
-        } catch { return [CheckFinding(subject, .error, error.description)] }
+        } catch { return [CheckFinding(subject, .error, Failure.reason(of: error))] }
     }
 
     private func exposed(_ path: String, _ subject: String) -> [CheckFinding] {

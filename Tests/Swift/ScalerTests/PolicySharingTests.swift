@@ -119,6 +119,15 @@ import Testing
         #expect(sharing.undone == [] && sharing.held?.text == "max: 5\npolicy: c")
     }
 
+    @Test func `an ignored edit stays reported when the same policy gets a new stamp`() {
+        var sharing = outdated()
+        sharing.fileChanged(to: "max: 20\npolicy: b", at: monday + .seconds(1))
+        sharing.adopt(edition("max: 5\npolicy: a", after: 2), at: monday)
+        #expect(sharing.undone == ["max: 5"])
+        sharing.fileChanged(to: "max: 5\npolicy: b", at: monday + .seconds(3))
+        #expect(sharing.held?.text == "max: 5\npolicy: b" && sharing.undone == [])
+    }
+
     @Test func `a copy of the cluster's policy is no new edition`() {
         var sharing = outdated()
         let stamp = sharing.held?.stamp

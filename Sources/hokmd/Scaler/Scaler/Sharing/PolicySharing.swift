@@ -162,12 +162,15 @@ struct PolicySharing: Sendable {
     mutating func adopt(_ other: PolicyEdition, at now: Moment) {
         guard isNewer(other.stamp) else { return }
         let isDeployed = own.since > other.stamp.time && !own.isShipped && own.text != other.text
-        if let edition {
-            let isOwnEdit = edition.node == own.node && edition.follows != nil
-            isIgnored = isOwnEdit && (other.follows ?? .max) < edition.stamp.time
+        // The same policy under a new stamp, as from a successor, does not answer an ignored edit.
+        if other.text != edition?.text {
+            if let edition {
+                let isOwnEdit = edition.node == own.node && edition.follows != nil
+                isIgnored = isOwnEdit && (other.follows ?? .max) < edition.stamp.time
+            }
+            base = own.text
         }
         if other.text == own.text { isIgnored = false }
-        base = own.text
         edition = other
         tenure = isDeployed ? .borrowing(now) : .holding
     }

@@ -1,6 +1,7 @@
 import Game
 import Gateway
 import Gossip
+import Logging
 import Rooms
 import YAML
 
@@ -21,10 +22,7 @@ enum LogFormat: String, SettingValue, CaseIterable {
     case logfmt, json
 }
 
-/// The importance of log lines, ascending.
-enum LogLevel: String, SettingValue, CaseIterable {
-    case trace, debug, info, notice, warning, error, critical
-}
+extension Logger.Level: SettingValue {}
 
 extension BotStrength: SettingValue {}
 

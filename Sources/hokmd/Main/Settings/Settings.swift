@@ -1,6 +1,7 @@
 import Game
 import Gateway
 import Gossip
+import Logging
 import Rooms
 
 /// The configuration of a node: every option with its default value. `Settings.table` contains the
@@ -47,7 +48,7 @@ struct Settings: Sendable {
     var origins: [Origin] = []
     var drainSpread = Duration.seconds(10)
     var echo = false
-    var logLevel = LogLevel.info
+    var logLevel = Logger.Level.info
     var logFormat = LogFormat.logfmt
     var timeScale = TimeScale.real
     /// Variables that are set but ignored, because the configuration file takes precedence.

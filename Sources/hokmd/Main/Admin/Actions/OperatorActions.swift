@@ -2,6 +2,7 @@ import Admin
 import Core
 import Gossip
 import Link
+import Logging
 import Policy
 import Rooms
 import StoreRuntime
@@ -72,9 +73,10 @@ final class OperatorActions: Sendable {
         case .removeUser(let user): return try await users.remove(user)
         case .eraseUser(let user): return try await users.erase(user)
         case .setLogLevel(let text):
-            guard let level = LogLevel(rawValue: text) else {
+            guard let level = Logger.Level(rawValue: text) else {
                 throw AdminRefusal(
-                    .invalid, "\(quoted(text)) where one of \(LogLevel.placeholder) is expected")
+                    .invalid, "\(quoted(text)) where one of \(Logger.Level.placeholder) is expected"
+                )
             }
             output.level = level
             return "log level is \(level.text)"

@@ -1,5 +1,6 @@
 import Admin
 import ArgumentParser
+import Logging
 
 /// `hokmd drain`: moves all rooms away from a server.
 struct DrainCommand: ParsableCommand {
@@ -52,13 +53,13 @@ struct LogLevelCommand: ParsableCommand {
         commandName: "log-level",
         abstract: "Shows a node's log level, or changes it until its next reload.")
 
-    @Argument(help: "\(LogLevel.placeholder)")
+    @Argument(help: "\(Logger.Level.placeholder)")
     var level: String?
     @OptionGroup var options: OperatorOptions
 
     func validate() throws {
-        guard let level, (try? LogLevel(text: level)) == nil else { return }
-        throw ValidationError("'\(level)' is not one of \(LogLevel.placeholder)")
+        guard let level, (try? Logger.Level(text: level)) == nil else { return }
+        throw ValidationError("'\(level)' is not one of \(Logger.Level.placeholder)")
     }
 
     func run() throws {

@@ -12,7 +12,7 @@ final class LogOutput: Sendable {
     private let rank: Atomic<Int>
 
     /// Writes to `descriptor`, which the caller must close.
-    init(descriptor: CInt = STDERR_FILENO, format: LogFormat, level: LogLevel) {
+    init(descriptor: CInt = STDERR_FILENO, format: LogFormat, level: Logger.Level) {
         writer = LogWriter(descriptor: descriptor) { count in
             LogLine(
                 time: SystemClock.nanoseconds, level: .warning, event: "log lines dropped",
@@ -23,8 +23,8 @@ final class LogOutput: Sendable {
         rank = Atomic(level.rank)
     }
 
-    var level: LogLevel {
-        get { LogLevel.allCases[rank.load(ordering: .relaxed)] }
+    var level: Logger.Level {
+        get { Logger.Level.allCases[rank.load(ordering: .relaxed)] }
         set { rank.store(newValue.rank, ordering: .relaxed) }
     }
 
@@ -55,7 +55,7 @@ final class LogOutput: Sendable {
         }
 
         var logLevel: Logger.Level {
-            get { ownLevel ?? output.level.level }
+            get { ownLevel ?? output.level }
             set { ownLevel = newValue }
         }
 
@@ -77,19 +77,6 @@ final class LogOutput: Sendable {
     }
 }
 
-extension LogLevel {
+extension Logger.Level {
     fileprivate var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
-
-    /// The swift-log level with the same name.
-    var level: Logger.Level {
-        switch self {
-        case .trace: .trace
-        case .debug: .debug
-        case .info: .info
-        case .notice: .notice
-        case .warning: .warning
-        case .error: .error
-        case .critical: .critical
-        }
-    }
 }

@@ -1,5 +1,4 @@
 import ArgumentParser
-import Glibc
 
 /// The flags of a node, for the commands that accept them.
 struct SettingsArguments: ParsableArguments {
@@ -39,8 +38,6 @@ struct SettingsArguments: ParsableArguments {
 
     /// Reads the settings again for a reload.
     func read() throws(SettingsError) -> Settings {
-        try Settings(
-            flags: flags, variable: { name in getenv(name).map { String(cString: $0) } },
-            read: TextFile.read)
+        try Settings(flags: flags, variable: EnvironmentVariables.value, read: TextFile.read)
     }
 }

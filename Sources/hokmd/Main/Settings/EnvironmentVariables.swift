@@ -19,6 +19,11 @@ enum EnvironmentVariables {
         }.sorted()
     }
 
+    /// An empty variable counts as unset, because compose files and unit files often can't leave it out.
+    static func value(_ name: String) -> String? {
+        getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
+    }
+
     /// The names of this process's environment variables.
     static var names: [String] { assignments.map { String($0.prefix { $0 != "=" }) } }
 

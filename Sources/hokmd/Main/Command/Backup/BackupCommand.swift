@@ -36,7 +36,7 @@ struct BackupCommand: ParsableCommand {
 
     func run() throws {
         let place = try BackupTarget.Place(file)
-        let named = config ?? getenv("HOKMD_CONFIG").map { String(cString: $0) }
+        let named = config ?? EnvironmentVariables.value("HOKMD_CONFIG")
         let isService =
             PackageService.isInstalled && [nil, PackageService.configuration].contains(named)
         if isService { _ = try PackageService.open(alternative: "") }

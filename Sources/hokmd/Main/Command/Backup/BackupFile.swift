@@ -109,7 +109,7 @@ enum BackupFile {
         private static func seekable(_ path: String) throws(SystemError) -> File {
             let source = path == standardStream ? File(descriptor: STDIN_FILENO) : try File(path)
             guard lseek(source.descriptor, 0, SEEK_CUR) < 0 else { return source }
-            let folder = getenv("TMPDIR").map { String(cString: $0) } ?? "/var/tmp"
+            let folder = EnvironmentVariables.value("TMPDIR") ?? "/var/tmp"
             let name = "\(folder)/hokmd.\(UInt64.random(in: 0 ... .max))"
             let copy = try File(name, .readWrite, [.create, .exclusiveCreate])
             unlink(name)

@@ -27,7 +27,7 @@ struct AdminClient {
     /// A client for the user who may read the node's token file, with a token for operators if there is one.
     static func owner(of settings: Settings) -> AdminClient {
         let tokens = settings.adminTokenFile.flatMap { try? TokenFile(path: $0.text) }
-        let caller = getenv("SUDO_USER").map { String(cString: $0) }
+        let caller = EnvironmentVariables.value("SUDO_USER")
         let line = tokens.map { tokens in
             let lines = tokens.lines.filter { $0.owner.role == .operate }
             return lines.first { $0.owner.name == caller } ?? lines.first ?? tokens.lineForReading

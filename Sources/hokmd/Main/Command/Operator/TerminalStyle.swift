@@ -24,8 +24,8 @@ struct TerminalStyle {
     /// The style for standard output: colours only on a terminal, and not if `NO_COLOR` is set
     /// (no-color.org).
     static var standardOutput: TerminalStyle {
-        let isDumb = [nil, "dumb"].contains(getenv("TERM").map { String(cString: $0) })
-        let isUnwanted = getenv("NO_COLOR").map { String(cString: $0) }.map { !$0.isEmpty } ?? false
+        let isDumb = [nil, "dumb"].contains(EnvironmentVariables.value("TERM"))
+        let isUnwanted = EnvironmentVariables.value("NO_COLOR") != nil
         return TerminalStyle(hasColour: isatty(STDOUT_FILENO) == 1 && !isDumb && !isUnwanted)
     }
 

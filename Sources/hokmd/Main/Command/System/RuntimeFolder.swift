@@ -4,8 +4,7 @@ import Glibc
 enum RuntimeFolder {
     /// A container with a read-only root has no writable `/tmp`, but engines mount `/dev/shm`.
     static var path: String {
-        let configured = getenv("XDG_RUNTIME_DIR").map { String(cString: $0) } ?? ""
-        guard configured.isEmpty else { return configured }
+        if let configured = EnvironmentVariables.value("XDG_RUNTIME_DIR") { return configured }
         return ["/tmp", "/dev/shm"].first { access($0, W_OK) == 0 } ?? "/tmp"
     }
 }

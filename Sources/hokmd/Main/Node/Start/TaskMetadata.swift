@@ -1,4 +1,3 @@
-import Glibc
 import HTTPClient
 import JSON
 import Monitoring
@@ -16,9 +15,7 @@ enum TaskMetadata {
 
     /// Outside ECS, this sends no request and returns no limits.
     static func fetchLimits() async -> Result<TaskLimits, Failure> {
-        guard let url = getenv(variable).map({ String(cString: $0) }), !url.isEmpty else {
-            return .success(TaskLimits())
-        }
+        guard let url = EnvironmentVariables.value(variable) else { return .success(TaskLimits()) }
         guard let endpoint = HTTPEndpoint(url) else { return failure("\(variable) is not a URL") }
         let client = HTTPClient(endpoint, on: NIOSingletons.posixEventLoopGroup.next())
         let request = HTTPClient.Request("GET", "/task", responseBytesMax: bytesMax)

@@ -14,11 +14,11 @@ struct ServiceManager: Sendable {
     /// process's name.
     static func fromEnvironment() -> ServiceManager? {
         defer { for name in ["NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID"] { unsetenv(name) } }
-        guard let address = variable("NOTIFY_SOCKET"),
+        guard let address = EnvironmentVariables.value("NOTIFY_SOCKET"),
             address.hasPrefix("/") || address.first == "@"
         else { return nil }
-        let isOurs = variable("WATCHDOG_PID").map { $0 == "\(getpid())" } ?? true
-        let watchdog = variable("WATCHDOG_USEC").flatMap { Int64($0) }
+        let isOurs = EnvironmentVariables.value("WATCHDOG_PID").map { $0 == "\(getpid())" } ?? true
+        let watchdog = EnvironmentVariables.value("WATCHDOG_USEC").flatMap { Int64($0) }
             .flatMap { $0 > 0 && isOurs ? Duration.microseconds($0) : nil }
         return ServiceManager(address: address, watchdog: watchdog)
     }
@@ -27,10 +27,6 @@ struct ServiceManager: Sendable {
     var environment: [String] {
         ["NOTIFY_SOCKET=\(address)"]
             + (watchdog.map { ["WATCHDOG_USEC=\(Int64(($0 / .microseconds(1)).rounded()))"] } ?? [])
-    }
-
-    private static func variable(_ name: String) -> String? {
-        getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
     }
 
     /// Sends a message without blocking, because event loops call this.

@@ -1,6 +1,4 @@
 import Gateway
-import Link
-import Rooms
 import Sockets
 
 extension Settings {

@@ -1,4 +1,3 @@
-import Game
 import Gateway
 import Gossip
 import Logging

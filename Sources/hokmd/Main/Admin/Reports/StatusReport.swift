@@ -1,7 +1,6 @@
 import Link
 import Monitoring
 import StoreRuntime
-import StoreSQLite
 
 /// The answer to `/v1/status`: a node and its cluster as this node sees them.
 ///

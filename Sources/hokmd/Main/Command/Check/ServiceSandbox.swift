@@ -1,5 +1,3 @@
-import Gossip
-
 /// Finds the paths of a configuration that the package's service can't use, although its user could.
 struct ServiceSandbox {
     /// The unit's properties, with the operator's overrides; none if systemd does not answer.

@@ -46,30 +46,6 @@ struct KeysCommand: ParsableCommand {
         func run() throws { try options.perform(.useKey, [("id", id)]) }
     }
 
-    static func lines(_ report: KeysReport, _ style: TerminalStyle) -> [String] {
-        guard !report.keys.isEmpty else { return ["no keys"] }
-        var table = TextTable(["KEY", "USE"])
-        for key in report.keys {
-            table.rows.append([
-                .init(key.id), key.primary ? .init("seals", .good) : .init("accepted"),
-            ])
-        }
-        for key in report.retired ?? [] {
-            table.rows.append([
-                .init(key.id), .init("removed; opens seat tokens until \(key.expires)"),
-            ])
-        }
-        return table.lines(style)
-    }
-
-    /// The first line that is neither empty nor a comment.
-    static func firstKey(in file: [UInt8]) -> String? {
-        String(decoding: file, as: UTF8.self).split(whereSeparator: \.isNewline)
-            .map { $0.filter { !$0.isWhitespace } }.first { !$0.isEmpty && !$0.hasPrefix("#") }
-    }
-}
-
-extension KeysCommand {
     struct Remove: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "remove", abstract: "Stops accepting a key.",
@@ -115,5 +91,27 @@ extension KeysCommand {
                 throw Failure(.failed, "nothing was done")
             }
         }
+    }
+
+    static func lines(_ report: KeysReport, _ style: TerminalStyle) -> [String] {
+        guard !report.keys.isEmpty else { return ["no keys"] }
+        var table = TextTable(["KEY", "USE"])
+        for key in report.keys {
+            table.rows.append([
+                .init(key.id), key.primary ? .init("seals", .good) : .init("accepted"),
+            ])
+        }
+        for key in report.retired ?? [] {
+            table.rows.append([
+                .init(key.id), .init("removed; opens seat tokens until \(key.expires)"),
+            ])
+        }
+        return table.lines(style)
+    }
+
+    /// The first line that is neither empty nor a comment.
+    static func firstKey(in file: [UInt8]) -> String? {
+        String(decoding: file, as: UTF8.self).split(whereSeparator: \.isNewline)
+            .map { $0.filter { !$0.isWhitespace } }.first { !$0.isEmpty && !$0.hasPrefix("#") }
     }
 }

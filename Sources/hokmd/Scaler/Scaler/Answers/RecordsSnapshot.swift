@@ -1,7 +1,6 @@
 internal import Core
 internal import JSON
 internal import Link
-internal import Policy
 
 /// A copy of a scaler's records, from which a query is answered outside of the scaler's event loop.
 struct RecordsSnapshot: Sendable {

@@ -60,9 +60,7 @@ extension Settings {
     /// servers. It is unique to a state directory or, without one, to this process.
     private var serverScope: String {
         guard let folder = stateDirectory?.text else { return "\(cluster.text) of \(processName)" }
-        guard let path = realpath(folder, nil) else { return "\(cluster.text) in \(folder)" }
-        defer { free(path) }
-        return "\(cluster.text) in \(String(cString: path))"
+        return "\(cluster.text) in \(OwnedFile.absolute(folder))"
     }
 
     private var serverLogFolder: String {

@@ -10,6 +10,10 @@ import Testing
 @testable import Rooms
 
 @Suite struct StoredRoomTests {
+    @Test func `a lease ends well before the others restore its rooms`() {
+        #expect(RoomLease.duration + .seconds(30) <= ViewTiming().departure)
+    }
+
     private let stage = DiskStage()
     private var store: StageStore { stage.store }
 
@@ -282,7 +286,7 @@ import Testing
         stage.isolated = Set(servers.map(\.id))
         let third = stage.add(hasDisk: false)
         stage.agree(on: [third])
-        stage.wait(RoomLease.awaited)
+        stage.wait(ViewTiming().departure)
         store.endsLeases = true
         stage.agree(on: [third])
         stage.preferredOwner = third
@@ -360,7 +364,7 @@ import Testing
         for player in 0..<4 where hasEnded { stage.input(player, .leave) }
         stage.kill(disks[1], disks[2])
         stage.restart(disks[0], servers[0])
-        stage.wait(RoomLease.awaited)
+        stage.wait(ViewTiming().departure)
         #expect(stage.table == nil && store.disks[disks[0].id]!.contents.rooms.count == 1)
         stage.restart(disks[1], disks[2])
         if hasEnded { expectEnded() } else { expect(before, isExact: true) }

@@ -58,8 +58,7 @@ struct OperatorOptions: ParsableArguments {
 
     /// Whether an option or a variable names a node.
     var selectsNode: Bool {
-        (admin ?? EnvironmentVariables.value("HOKMD_ADMIN")
-            ?? EnvironmentVariables.value("HOKMD_CONFIG")) != nil
+        (admin ?? Self.variable("HOKMD_ADMIN") ?? Self.variable("HOKMD_CONFIG")) != nil
     }
 
     /// The address of the selected admin port.
@@ -70,7 +69,7 @@ struct OperatorOptions: ParsableArguments {
             if let admin {
                 ("--admin", admin)
             } else {
-                ("HOKMD_ADMIN", EnvironmentVariables.value("HOKMD_ADMIN") ?? node.admin.text)
+                ("HOKMD_ADMIN", Self.variable("HOKMD_ADMIN") ?? node.admin.text)
             }
         let address: HostPort
         do throws(InvalidValue) {
@@ -86,7 +85,7 @@ struct OperatorOptions: ParsableArguments {
     /// package. They are the defaults if another node is selected or the file is unusable.
     private func nodeSettings() -> Settings {
         guard admin == nil, let settings = Self.configured(),
-            [nil, settings.admin.text].contains(EnvironmentVariables.value("HOKMD_ADMIN"))
+            [nil, settings.admin.text].contains(Self.variable("HOKMD_ADMIN"))
         else {
             return Settings()
         }
@@ -94,14 +93,10 @@ struct OperatorOptions: ParsableArguments {
     }
 
     private func token(of node: Settings, isAction: Bool) throws(Failure) -> String? {
-        let file =
-            tokenFile ?? EnvironmentVariables.value("HOKMD_ADMIN_TOKEN_FILE")
-            ?? node.adminTokenFile?.text
+        let file = tokenFile ?? Self.variable("HOKMD_ADMIN_TOKEN_FILE") ?? node.adminTokenFile?.text
         guard let file else { return nil }
         let tokens = try failing(as: .badUsage) { try TokenFile(path: file) }
-        let name =
-            operatorName ?? EnvironmentVariables.value("SUDO_USER")
-            ?? EnvironmentVariables.value("USER")
+        let name = operatorName ?? Self.variable("SUDO_USER") ?? Self.variable("USER")
         if let line = tokens.line(of: name) ?? tokens.line(of: nil) { return line.bearer }
         if let operatorName { throw Failure(.badUsage, "\(file) has no token of \(operatorName)") }
         guard !isAction || tokens.operatorLines.count <= 1 else {
@@ -115,16 +110,16 @@ struct OperatorOptions: ParsableArguments {
     /// are unusable.
     static func configured() -> Settings? {
         let isService =
-            (EnvironmentVariables.value("HOKMD_CONFIG") ?? EnvironmentVariables.value("HOKMD_ADMIN"))
-            == nil
+            (variable("HOKMD_CONFIG") ?? variable("HOKMD_ADMIN")) == nil
             && PackageService.isInstalled
         let flags = isService ? ["--config", PackageService.configuration] : []
-        var settings = try? Settings(
-            flags: flags, variable: EnvironmentVariables.value, read: TextFile.read)
+        var settings = try? Settings(flags: flags, variable: variable, read: TextFile.read)
         // A user who may not read the service's tokens can still ask for its readiness.
         if isService, let file = settings?.adminTokenFile, access(file.text, R_OK) != 0 {
             settings?.adminTokenFile = nil
         }
         return settings
     }
+
+    private static let variable = EnvironmentVariables.value
 }

@@ -17,10 +17,8 @@ struct SystemName {
 
     /// The names on this machine.
     static var current: SystemName {
-        var buffer = [CChar](repeating: 0, count: 256)
+        var buffer = [UInt8](repeating: 0, count: 256)
         guard gethostname(&buffer, buffer.count - 1) == 0 else { return SystemName(host: "") }
-        return SystemName(
-            host: String(
-                decoding: buffer.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self))
+        return SystemName(host: String(decoding: buffer.prefix { $0 != 0 }, as: UTF8.self))
     }
 }

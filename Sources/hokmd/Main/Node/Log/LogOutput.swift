@@ -48,11 +48,7 @@ final class LogOutput: Sendable {
         let output: LogOutput
         var metadata: Logger.Metadata = [:]
         /// The level of this logger, if one was set for it alone.
-        private var ownLevel: Logger.Level?
-
-        init(output: LogOutput) {
-            self.output = output
-        }
+        var ownLevel: Logger.Level?
 
         var logLevel: Logger.Level {
             get { ownLevel ?? output.level }

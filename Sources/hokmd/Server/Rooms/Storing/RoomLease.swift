@@ -9,9 +9,8 @@ struct RoomLease {
     /// Whether a majority was seen without a gap since the previous renewal.
     private var isSteady = false
 
+    /// The others wait for `ViewTiming.departure`, whose margin covers the time to notice a cut.
     static let duration = Duration.seconds(120)
-    /// How long the others wait. The margin covers the time that a server takes to notice a cut.
-    static let awaited = duration + .seconds(30)
     private static let renewalInterval = Duration.seconds(5)
 
     func isOver(at now: Instant) -> Bool { end <= now }

@@ -128,7 +128,7 @@ audit-files: 64
 
 # The scaling policy in the modes `scaler` and `all`: a file like `config/policy.yaml`. A valid edit
 # takes effect within a second. An invalid one changes nothing and is logged with its line and
-# column. Default: the shipped policy.
+# column. Default: the built-in policy, with all examples.
 # --policy FILE, HOKMD_POLICY
 # policy: FILE
 

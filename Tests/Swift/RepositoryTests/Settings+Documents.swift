@@ -11,7 +11,7 @@ extension Settings {
         for setting in table where setting.inFile {
             text += "\n"
             let absent = setting.absent.flatMap { $0 == "none" ? nil : " Default: \($0)." } ?? ""
-            for line in wrapped(setting.help + absent, width: 98) { text += "# \(line)\n" }
+            for line in Help.wrapped(setting.help + absent, width: 98) { text += "# \(line)\n" }
             text += "# \(setting.flag) \(setting.placeholder), \(setting.variable)\n"
             switch (setting.defaultText, setting.arity) {
             case (let value?, _): text += "\(setting.name): \(value)\n"

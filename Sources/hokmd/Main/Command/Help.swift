@@ -52,7 +52,7 @@ enum Help {
             let usage =
                 setting.arity == .boolean ? setting.flag : "\(setting.flag) \(setting.placeholder)"
             let value = setting.defaultText ?? setting.absent ?? ""
-            let lines = Settings.wrapped("\(setting.help) (default: \(value))", width: 72)
+            let lines = wrapped("\(setting.help) (default: \(value))", width: 72)
             return "\n  \(usage)" + lines.map { "\n      \($0)" }.joined()
         }
         return """
@@ -62,5 +62,18 @@ enum Help {
               --version
                   Prints the program's version.
             """
+    }
+
+    /// Breaks text into lines at spaces. A word that is longer than a line gets a line of its own.
+    static func wrapped(_ text: String, width: Int) -> [String] {
+        var lines: [String] = []
+        for word in text.split(separator: " ") {
+            if let last = lines.last, last.count + 1 + word.count <= width {
+                lines[lines.count - 1] = "\(last) \(word)"
+            } else {
+                lines.append(String(word))
+            }
+        }
+        return lines
     }
 }

@@ -152,18 +152,3 @@ extension Setting {
         return values[0]
     }
 }
-
-extension Settings {
-    /// Breaks text into lines at spaces. A word that is longer than a line gets a line of its own.
-    static func wrapped(_ text: String, width: Int) -> [String] {
-        var lines: [String] = []
-        for word in text.split(separator: " ") {
-            if let last = lines.last, last.count + 1 + word.count <= width {
-                lines[lines.count - 1] = "\(last) \(word)"
-            } else {
-                lines.append(String(word))
-            }
-        }
-        return lines
-    }
-}

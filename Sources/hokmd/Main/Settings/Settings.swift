@@ -173,7 +173,8 @@ struct Settings: Sendable {
             "How many older files of the audit log are kept, 16 MiB each. Beyond that the oldest is deleted, and the log records this."
         ),
         Setting(
-            "policy", optional: \.policy, absent: "the shipped policy", inherited: .never,
+            "policy", optional: \.policy, absent: "the built-in policy, with all examples",
+            inherited: .never,
             "The scaling policy in the modes `scaler` and `all`: a file like `config/policy.yaml`. A valid edit takes effect within a second. An invalid one changes nothing and is logged with its line and column."
         ),
         Setting(

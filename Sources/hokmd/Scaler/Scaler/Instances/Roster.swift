@@ -49,8 +49,7 @@ struct Roster: Sendable {
     var lines: [ScalerReport.InstanceLine] {
         instances.map {
             ScalerReport.InstanceLine(
-                id: $0.id, state: $0.phase, hasJoined: $0.hasJoined, version: $0.version,
-                since: $0.since, rooms: members[$0.id.name]?.rooms, reason: $0.reason)
+                id: $0.id, state: $0.phase, hasJoined: $0.hasJoined, since: $0.since)
         }
     }
 

@@ -10,11 +10,7 @@ package struct ScalerReport: Equatable, Sendable {
         package var state: Instance.Phase
         /// Whether a member of this name was ever seen.
         package var hasJoined: Bool
-        package var version: String?
         package var since: Moment
-        package var rooms: Int?
-        /// Why it is in this state.
-        package var reason: String
     }
 
     /// Whether this node's scaler acts.

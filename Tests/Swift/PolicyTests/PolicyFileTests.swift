@@ -23,7 +23,9 @@ import YAML
     }
 
     @Test func `the short file has the settings of the examples`() throws {
-        let short = try edited("config/policy.yaml")
+        // A rule's ID begins with the name of its policy.
+        let short = try edited(
+            "config/policy.yaml", ["emergencies:\n    thresholds:": "thresholds:"])
         let long = try shipped(players: nil)
         #expect(short.active == long.active && short.limits == long.limits)
         #expect(short.capacity == long.capacity && short.cost == long.cost)

@@ -26,11 +26,13 @@ class Guided:
         return host
 
     def expect_calm(self, line: str) -> None:
-        """Each machine shows this line, all nodes as alive and ready, and no alarm that needs an action."""
+        """Each machine shows this line and all nodes, needs only the balancer, and reports no problem."""
+        wanted = [line, r"(?m)^needs +machine \S+ \(for all balancers\)$",
+                  *(rf"(?m)^{each.name} +alive +ready" for each in self.hosts)]
+
         def is_calm(host: Host) -> bool:
             text = host.run("hokmd", "status")
-            present = all(re.search(rf"(?m)^{each.name} +alive +ready", text) for each in self.hosts)
-            return present and bool(re.search(line, text)) and not re.search(r"(?m)^(warning|critical):", text)
+            return all(re.search(each, text) for each in wanted) and not re.search(r"(?m)^(warning|critical):", text)
         for host in self.hosts:
             until(f"{host.name} is calm", host.machine, lambda host=host: is_calm(host))
 
@@ -42,7 +44,7 @@ class Guided:
         balancer.follow("clusters.md", "balancer")
         scaler.follow("clusters.md", "act")
         until("the scaler starts a server", scaler.machine, lambda: len(launched(scaler.machine)) == 1)
-        self.expect_calm(r"\nneeds +machine n1 \(for all balancers\)\n")
+        self.expect_calm("policy predictive")
 
     def replace(self, index: int) -> None:
         lost = self.hosts[index]

@@ -5,13 +5,15 @@ import Testing
 @testable import hokmd
 
 @Suite struct SurvivalTests {
-    /// All nodes have mode `all`. The first three vote and store.
+    /// The first `balancers` nodes have mode `all`, and the others are servers. The first three vote and store.
     private func line(
-        machines: [String], zones: [String] = [], copyZones: [String]? = nil, failed: Int? = nil
+        machines: [String], zones: [String] = [], copyZones: [String]? = nil, failed: Int? = nil,
+        balancers: Int = .max
     ) -> String? {
         let members = machines.indices.map { index in
             var metadata = Metadata(
-                modes: .all, state: .ready, zone: zones.isEmpty ? "" : zones[index], disk: 1)
+                modes: index < balancers ? .all : .server, state: .ready, playerPort: 8080,
+                zone: zones.isEmpty ? "" : zones[index], disk: 1)
             metadata.machine = machines[index]
             return ClusterMember(
                 Member(
@@ -56,6 +58,12 @@ import Testing
         #expect(
             line(machines: ["x", "y", "z", "x"], copyZones: ["", "", "", ""])
                 == "the loss of any one node; needs machine x (for owner and successor of rooms)")
+    }
+
+    /// The package's further servers have one on loopback.
+    @Test func `a server's player port is no balancer`() {
+        #expect(
+            line(machines: ["x", "y", "z"], balancers: 1) == "needs machine x (for all balancers)")
     }
 
     @Test func `a failed voter does not count`() {

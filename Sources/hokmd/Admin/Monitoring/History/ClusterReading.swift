@@ -29,7 +29,8 @@ package struct ClusterReading {
 
     /// The players' connections that all balancers together accept; nil until one has reported.
     package var connectionsMax: Int? {
-        let total = figures.reduce(0) { $0 + $1.connectionsMax }
+        let balancers = statuses.filter { $0.member.modes.contains(.balancer) }
+        let total = balancers.reduce(0) { $0 + ($1.status.figures?.connectionsMax ?? 0) }
         return total > 0 ? total : nil
     }
 

@@ -105,8 +105,7 @@ private struct Dependencies {
             .filter(view.voters.contains)
         let staying = nodes.filter { $0.state != .draining }
         servers = staying.map(\.id).filter { view.server($0) != nil }
-        balancers = staying.filter { $0.modes.contains(.balancer) || $0.playerAddress != nil }
-            .map(\.id)
+        balancers = staying.filter { $0.modes.contains(.balancer) }.map(\.id)
         disks = view.store?.replicas.map(\.node).filter(nodes.map(\.id).contains) ?? []
     }
 

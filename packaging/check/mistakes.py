@@ -40,7 +40,7 @@ def check_without_sudo(host: Host) -> None:
     assert "did you mean log-level" in (text := host.run(*check, fails=True)), text
     host.machine.write(CONFIGURATION, kept)
     host.run("chmod", "700", "/etc/hokmd")
-    assert "Permission denied" in (text := host.run(*check, fails=True)), text
+    assert "permission denied" in (text := host.run(*check, fails=True)), text
     host.run("chmod", "755", "/etc/hokmd")
 
 

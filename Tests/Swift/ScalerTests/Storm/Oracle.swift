@@ -131,9 +131,16 @@ struct Oracle {
     }
 
     mutating func note(_ decision: Decision, by node: Stage.Node, at stage: Stage) {
+        // The limits count all servers, also one that another scaler has launched and no list has shown yet.
+        let others = decision.input.metrics.external.withinLimits
+        let known = node.machine.roster.instances.map(\.id.name)
+        let unknown = stage.fakeCluster.sorted.count {
+            $0.isManaged && $0.phase != .left && !known.contains($0.name)
+        }
+        expect(others <= unknown, "\(others) other servers are counted", stage.now)
         expect(
-            (policy.limits.min...policy.limits.max).contains(decision.target),
-            "a target of \(decision.target)", stage.now)
+            (policy.limits.min...policy.limits.max).contains(decision.target + others),
+            "a target of \(decision.target) beside \(others)", stage.now)
         guard node.machine.isActing, decision.target != decision.current else { return }
         if decision.target > decision.current { lastOut = stage.now }
         if decision.target < decision.current {

@@ -50,6 +50,13 @@ import Testing
         #expect(storm.stage.oracle.faults == [])
     }
 
+    @Test(.tier(.check))
+    func `a server that is ready before a list shows it counts towards the minimum`() throws {
+        var storm = try Storm(seed: 79_191, seconds: 600, rollsOut: true)
+        storm.execute()
+        #expect(storm.stage.oracle.faults == [])
+    }
+
     private static let counts = Mutex<[String: Int]>([:])
 
     @Test(.tier(.check), arguments: Rounds.share(of: InjectedBug.allCases))

@@ -40,7 +40,7 @@ import Text
                     quorum   yes
                     rooms    120
                     players  431 of 600 seats, 440 connections
-                    scaler   acts on b1, policy predictive, mode dry-run, 2 instances
+                    scaler   acts on b1, policy predictive (mode dry-run), 2 instances
                     """)
         status.nodes[1].machine = "y"
         let lines = StatusScreen(status: try value(status), style: plain).lines

@@ -168,8 +168,8 @@ struct StatusScreen {
     private var scaler: String {
         guard let scaler = status.scaler else { return "none" }
         var parts = [scaler.acting.map { "acts on \($0)" } ?? "does not act"]
-        if let policy = scaler.policy?.name { parts.append("policy \(policy)") }
-        if let mode = status.scalerMode, mode != "act" { parts.append("mode \(mode)") }
+        let mode = status.scalerMode.flatMap { $0 == "act" ? nil : " (mode \($0))" } ?? ""
+        if let policy = scaler.policy?.name { parts.append("policy \(policy)\(mode)") }
         parts.append(Quantities.counted(scaler.instances, "instance"))
         return parts.joined(separator: ", ")
     }

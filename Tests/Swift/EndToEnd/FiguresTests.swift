@@ -187,10 +187,10 @@ extension EndToEnd {
                         .contains(24) == true
                 }
                 let screen = try await ServerProcess.spawn([
-                    "status", "--admin", "127.0.0.1:\(try await node.waitForPort("admin"))",
+                    "status", "-v", "--admin", "127.0.0.1:\(try await node.waitForPort("admin"))",
                 ]).allOutput()
                 #expect(screen.contains("24 of 400 seats (the servers take up to 50000"))
-                #expect(screen.contains("predictive (buffer decides: the forecast has too little"))
+                #expect(screen.contains("fallback buffer decides: the forecast has too little"))
 
                 #expect(try await load.end(by: SIGINT) == .exit(0))
                 try await node.wait(until: "the collapse guard") {

@@ -54,6 +54,7 @@ def a_fresh_node_lacks_nothing_and_offers_only_the_seats_that_it_can_connect(_: 
         node = world.node({"dry-run": "true", "connections-max": "2000"}).run()
         with Tab(driver, f"http://{node.admin_address}") as tab:
             tab.shows("#players-number", "of 2,000 seats")
+            tab.shows("#nodes", "Players, of 2,000")
             tab.shows("#servers-number", "scaler in mode dry-run")
             assert "wanted" not in tab.text("#servers-number")
             tab.has("#plot .now")

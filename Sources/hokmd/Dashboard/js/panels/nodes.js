@@ -24,10 +24,16 @@ function stateCell(node) {
   return [node.state === "ready" ? icon("good") : icon("ring", "info"), clipped(node.state)];
 }
 
+/// No server can have more players than the cluster.
+function seatsOfOne() {
+  const { seats, seats_per_server: each } = state.status ?? {};
+  return seats > 0 && seats < each ? seats : each;
+}
+
 function loadCell(node) {
-  const { scaler, quorum, seats_per_server: seats } = state.status;
+  const { scaler, quorum } = state.status;
   const mode = mainMode(node);
-  const [name, limit] = mode === "server" ? ["players", seats] : ["connections", node.connections_max];
+  const [name, limit] = mode === "server" ? ["players", seatsOfOne()] : ["connections", node.connections_max];
   if (node.isLaunching) return soft("has not joined yet");
   if (isSilent(node)) return soft(node.before && mode !== "scaler" ? `${count(node.before[name])} before` : DASH);
   if (mode === "scaler") return soft(!quorum ? "cannot act" : scaler?.acting === node.node ? "acts" : "stands by");
@@ -35,7 +41,7 @@ function loadCell(node) {
 }
 
 function nodeColumns() {
-  const seats = state.status?.seats_per_server;
+  const seats = seatsOfOne();
   const unlessEqual = (title, name) => distinct(name).length > 1 && [title, "wide soft", (node) => clipped(node[name] || DASH)];
   const gauge = (title, content, kind = "number") => [title, `wide ${kind}`, (node) => isSilent(node) ? DASH : content(node)];
   return [

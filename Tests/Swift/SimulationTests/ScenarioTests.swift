@@ -4,7 +4,7 @@ import Testing
 
 @testable import Simulation
 
-/// Small versions of the scenarios whose full results are in docs/benchmarks.md.
+/// Small versions of the scenarios that `hokmd-simulate --scenario` runs in full.
 @Suite struct ScenarioTests {
     @Test func `the last survivor knows of a killed node within 3 s`() {
         let kill = Kill(nodes: 12, trials: 4, seed: 1)

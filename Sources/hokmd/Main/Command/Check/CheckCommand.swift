@@ -36,7 +36,7 @@ struct CheckCommand: AsyncParsableCommand {
         let file = settings.config?.text
         let source = file ?? "no file was read; --config names one"
         var findings = [CheckFinding("configuration", .ok, source)]
-        if file == PackageService.configuration, PackageService.needsSudo {
+        if isService, PackageService.needsSudo {
             let text = "its keys, folders and ports were not checked; run sudo hokmd check"
             findings.append(CheckFinding("service", .warning, text))
         } else {

@@ -105,7 +105,7 @@ let sources: [Target] = [
     .module("PlayerProtocol", "Sources/Game/PlayerProtocol", ["CSodium", "JSON", "Requests"]),
 
     .module("Keys", "Sources/Gossip/Keys", ["CSodium", "Core"]),
-    .module("Gossip", "Sources/Gossip/Gossip", ["CKernel", "CSodium", "Keys", "Platform"] + io),
+    .module("Gossip", "Sources/Gossip/Cluster", ["CKernel", "CSodium", "Keys", "Platform"] + io),
 
     .module("Policy", "Sources/Policy/Policy", ["Core", "JSON", "YAML"]),
     .module("Backtest", "Sources/Policy/Backtest", ["Policy", "SVG"]),
@@ -148,14 +148,14 @@ let sources: [Target] = [
         "Provisioners", "Sources/hokmd/Scaler/Provisioners",
         ["CSodium", "HTTPClient", "Policy"] + io),
     .module(
-        "Scaler", "Sources/hokmd/Scaler/Scaler",
+        "Scaler", "Sources/hokmd/Scaler/Controller",
         ["Backtest", "CZlib", "EmbeddedFiles", "Monitoring", "Provisioners"] + io),
 
-    .module("Admin", "Sources/hokmd/Admin/Admin", ["Gateway", "Monitoring", "YAML"] + io),
+    .module("Admin", "Sources/hokmd/Admin/Port", ["Gateway", "Monitoring", "YAML"] + io),
 
     .module("Referee", "Sources/hokmd/Load/Referee", ["JSON"]),
     .module(
-        "Load", "Sources/hokmd/Load/Load",
+        "Load", "Sources/hokmd/Load/Generator",
         ["CSodium", "HTTPClient", "Referee", "SVG", "Histogram"] + io),
 
     .program(

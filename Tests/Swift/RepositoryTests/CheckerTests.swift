@@ -66,7 +66,7 @@ import Testing
         ("Sources/Game/Game/A.swift", "internal import NIOCore"),
         ("Sources/Game/Game/A.swift", "import Glibc"),
         ("Sources/Base/JSON/A.swift", "import Synchronization"),
-        ("Sources/Gossip/Gossip/A.swift", "@testable import Game"),
+        ("Sources/Gossip/Cluster/A.swift", "@testable import Game"),
         ("Sources/Base/YAML/A.swift", "import CSodium"),
         ("Sources/hokmd/Server/Rooms/A.swift", "import struct Gateway.Session"),
         ("Sources/hokmd/Balancer/Gateway/A.swift", "import Rooms"),
@@ -77,7 +77,7 @@ import Testing
 
     @Test(arguments: [
         ("Sources/Game/Game/A.swift", "internal import CSodium"),
-        ("Sources/Gossip/Gossip/A.swift", "package import NIOCore"),
+        ("Sources/Gossip/Cluster/A.swift", "package import NIOCore"),
         ("Sources/hokmd/Main/Command/A.swift", "import Gateway"),
         ("Sources/Base/Core/Wire/A.swift", "// import Game"),
         ("Sources/Base/Core/Wire/A.swift", "let x = \"import Game\""),

@@ -36,7 +36,7 @@ enum Tidy {
             "fatalError(", "use a precondition with a message, or a typed error", where: isProduct),
         Rule("PacketSum", "packets are sealed with the cipher, but in simulations") {
             !$0.hasPrefix("Sources/Gossip/") && !$0.hasPrefix("Tools/simulate/Simulation/")
-                || $0.hasPrefix("Sources/Gossip/Gossip/Runtime/")
+                || $0.hasPrefix("Sources/Gossip/Cluster/Runtime/")
         },
         Rule("Milliseconds", "only Game's API has it; use Instant, Duration or a stored time") {
             $0.hasPrefix("Sources/") && !$0.hasPrefix("Sources/Game/")

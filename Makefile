@@ -258,7 +258,7 @@ check-package: package-dependencies deb
 
 # The same on Debian 12, with the long form of a cluster's first year.
 check-year: package-dependencies released-packages deb
-	EARLIER=$$(tail -n 1 .build/released/list) packaging/check/installation bookworm $(ARTIFACT).deb
+	EARLIER=$$(tail -n 1 .build/released/list) Tests/System/Package/installation bookworm $(ARTIFACT).deb
 
 lint: check-dependencies
 	swift format lint --strict --parallel --recursive $(SOURCES)

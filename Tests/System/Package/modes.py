@@ -1,6 +1,6 @@
 """Follows the guides to three machines in three modes, switches the policy, and loses and restores each machine.
 
-    unshare --net packaging/check/modes.py ROOT HOKMD.deb
+    unshare --net Tests/System/Package/modes.py ROOT HOKMD.deb
 """
 
 import contextlib
@@ -8,7 +8,7 @@ import re
 import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 from hosts import Host
 from network import launched, make_bridge, until
 

@@ -15,7 +15,7 @@ import sys
 import time
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 from support.admin import Admin
 from support.keys import certify, write_secret
 from support.player import connect_to_package

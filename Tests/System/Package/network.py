@@ -14,7 +14,7 @@ from machine import Machine
 from support.admin import ready_members
 from support.waiting import PATIENCE, Value, wait
 
-DOCS = Path(__file__).resolve().parents[2] / "docs"
+DOCS = Path(__file__).resolve().parents[3] / "docs"
 BRIDGE = "10.77.0.1"
 DOMAIN = "play.example.org"
 

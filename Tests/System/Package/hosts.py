@@ -13,7 +13,7 @@ from machine import CLONE_NEWNET
 from network import boot, follow, ip
 from support.admin import Admin
 
-RULES = Path(__file__).resolve().parents[1] / "examples/hokmd.nft"
+RULES = Path(__file__).resolve().parents[3] / "packaging/examples/hokmd.nft"
 TOKEN = "token-of-the-site-and-its-operator"
 
 

@@ -1,6 +1,6 @@
 """Runs the manual's commands, as they stand, on two booted Debians: a table, scaling, a second machine and HTTPS.
 
-    unshare --net packaging/check/first_hour.py ROOT ROOT HOKMD.deb [--load-tests]
+    unshare --net Tests/System/Package/first_hour.py ROOT ROOT HOKMD.deb [--load-tests]
 
 The examples of load tests need idle cores, so they run only with that option.
 """
@@ -14,7 +14,7 @@ import sys
 import time
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 from authority import Authority
 from network import BRIDGE, DOCS, DOMAIN, blocks, boot, follow, launched, make_bridge, status, until
 from support.load import Players, summary

@@ -1,6 +1,6 @@
 """Two booted Debians install the package, invite, join and play, behind the shipped firewall, in three networks.
 
-    unshare --net packaging/check/addresses.py TEMPLATE HOKMD.deb
+    unshare --net Tests/System/Package/addresses.py TEMPLATE HOKMD.deb
 """
 
 import asyncio
@@ -10,7 +10,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 from hosts import RULES
 from network import boot, follow, ip, make_bridge, members, until
 from support.player import Player

@@ -1,6 +1,6 @@
 """A booted Debian with the package and Debian's PostgreSQL reboots, and its running hands continue.
 
-    unshare --net packaging/check/database.py ROOT HOKMD.deb
+    unshare --net Tests/System/Package/database.py ROOT HOKMD.deb
 """
 
 import asyncio
@@ -8,7 +8,7 @@ import contextlib
 import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 from network import boot, make_bridge, status, until
 from support.player import Player
 

@@ -4,7 +4,7 @@ The Debian is booted as a container: systemd is process 1 there, with its own na
 groups and network. Every unit runs with SystemCallErrorNumber=kill here, so that a system call that
 the sandbox refuses ends the node instead of returning EPERM.
 
-    packaging/check/service.py ROOT HOKMD.deb NEXT.deb
+    Tests/System/Package/service.py ROOT HOKMD.deb NEXT.deb
 
 The exit status is 0 for success, 1 for a fault, and 77 if this machine can't boot a container.
 """
@@ -21,7 +21,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System"))
+sys.path.append(str(Path(__file__).resolve().parents[1]))
 import interruptions
 from machine import Machine
 from support import waiting

@@ -1,6 +1,6 @@
 """Lives through a cluster's first year on booted Debians, with the shipped firewall rules and the manual's commands.
 
-    unshare --net packaging/check/year.py ROOT HOKMD.deb [EARLIER.deb]
+    unshare --net Tests/System/Package/year.py ROOT HOKMD.deb [EARLIER.deb]
 
 A site orders matches all the time, and must get exactly one result of each. Refereed players sit through each step.
 After each step, no alarm may stand. With the package of the release before, the cluster begins on that release, loses
@@ -20,7 +20,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-sys.path += [str(Path(__file__).resolve().parents[2] / folder) for folder in ("Tests/System", "Tests/System/BadDays")]
+sys.path += [str(Path(__file__).resolve().parents[3] / folder) for folder in ("Tests/System", "Tests/System/BadDays")]
 import mistakes
 from authority import Authority
 from hosts import TOKEN, Host

@@ -106,7 +106,7 @@ import Testing
         #expect(!one.isUp && other.isUp)
         output = [receive(&one, .hello, bytes(b), at: 2), one.accept(now: at(2))]
         #expect(output == [.helloReceived(b), .up(b, sendHello: false)])
-        #expect(one.version == 4)
+        #expect(one.version == ProtocolRange.ours.newest)
         #expect(receive(&one, .firstFree, at: 3) == .deliver)
     }
 

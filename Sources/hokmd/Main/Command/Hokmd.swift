@@ -28,7 +28,7 @@ struct Hokmd: AsyncParsableCommand {
         ],
         defaultSubcommand: RunCommand.self)
 
-    static let version = "0.5.0"
+    static let version = "0.6.0"
 
     static var commandNames: [String] {
         configuration.groupedSubcommands.flatMap(\.subcommands)

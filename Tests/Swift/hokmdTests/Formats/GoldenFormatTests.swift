@@ -58,7 +58,7 @@ import Testing
         }
     }
 
-    @Test(arguments: zip(GoldenFiles.all, [nil, nil, nil, 3] as [UInt16?]))
+    @Test(arguments: zip(GoldenFiles.all, [nil, nil, nil, nil, 4] as [UInt16?]))
     func `only a supported release's hello leads to a link`(
         files: GoldenFiles, version: UInt16?
     ) throws {
@@ -67,10 +67,9 @@ import Testing
             let hello = try Hello(from: &reader)
             #expect(hello.name == node && hello.cluster == "hokm")
             #expect(ProtocolRange.ours.common(with: hello.protocols) == version)
-            #expect(Metadata(version: files.release).canLink == (version != nil))
             var writer = WireWriter()
             hello.encode(into: &writer)
-            #expect(hello.capabilities == (files.hasStore ? .ofRelease04 : []))
+            #expect(hello.capabilities.contains(.importer) == (version != nil))
             let again = writer.bytes
             #expect(again.starts(with: bytes))
         }

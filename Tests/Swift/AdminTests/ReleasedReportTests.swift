@@ -30,7 +30,7 @@ import Testing
             ? [] : [path]
     }
 
-    @Test(arguments: [("0.1.0", 8), ("0.2.0", 11), ("0.3.0", 12), ("0.4.0", 12)])
+    @Test(arguments: [("0.1.0", 8), ("0.2.0", 11), ("0.3.0", 12), ("0.4.0", 12), ("0.5.0", 12)])
     func `each released field is read, and written again with its name and value`(
         release: String, count: Int
     ) throws {

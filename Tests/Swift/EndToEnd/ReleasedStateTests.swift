@@ -14,6 +14,7 @@ extension EndToEnd {
             ("0.1.0", []), ("0.2.0", ["--region", "eu", "--zone", "z1"]),
             ("0.3.0", ["--region", "eu", "--zone", "z1"]),
             ("0.4.0", ["--region", "eu", "--zone", "z1"]),
+            ("0.5.0", ["--region", "eu", "--zone", "z1"]),
         ]
         private static let stored =
             Checkout.fixtures + "/Released"
@@ -64,7 +65,10 @@ extension EndToEnd {
         }
 
         /// Rooms and results expire, so the node's clock is set to `stoppedAt`, in Unix seconds.
-        @Test(arguments: [("0.3.0", 1_798_515_830, "C35R7F"), ("0.4.0", 1_798_917_301, "B9K1T5")])
+        @Test(arguments: [
+            ("0.3.0", 1_798_515_830, "C35R7F"), ("0.4.0", 1_798_917_301, "B9K1T5"),
+            ("0.5.0", 1_799_100_341, "CW2K2M"),
+        ])
         func `a node keeps a release's orders and undelivered results`(
             release: String, stoppedAt: Int, room: String
         ) async throws {
@@ -108,7 +112,7 @@ extension EndToEnd {
                 }
                 #expect(order["room"]?.string == room && order["ref"]?["stake"] == 50)
                 #expect(try await ask("/v1/matches")["matches"]?.array == results)
-                #expect(try await ask("/v1/webhooks")["undelivered"] == 19)
+                #expect(try await ask("/v1/webhooks")["undelivered"]?.int == results.count)
             }
         }
 

@@ -10,7 +10,7 @@ import Testing
 
 /// What the nodes of one release sent and stored, as `Tests/System/Upgrade/record` wrote it.
 struct GoldenFiles: Sendable, CustomTestStringConvertible {
-    static let all = ["0.1.0", "0.2.0", "0.3.0", "0.4.0"].map(GoldenFiles.init)
+    static let all = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"].map(GoldenFiles.init)
 
     let release: String
 

@@ -34,7 +34,7 @@ class BusyCluster:
         self.servers = [self.cluster.add_server(CAPACITY) for _ in range(2)]
         self.cluster.add_balancer("wss")
         self.cluster.wait_until_ready()
-        self.visitors = Visitors(workspace, tool, program)
+        self.visitors = Visitors(workspace, tool)
         step = FIRST_PLAYERS
         while step > 0:
             if not self.visitors.add(step, self.cluster.balancers, per_second=ARRIVALS_PER_SECOND):

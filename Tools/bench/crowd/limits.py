@@ -43,7 +43,7 @@ def store(workspace: Workspace, program: Path, tool: Path) -> Figures:
     """Three replicas store each move of pages that do not think."""
     flags = ["--state-dir", "{name}", "--durability", "move", "--overload-delay", 0, *start_site(workspace)]
     cluster = start_cluster(workspace, program, 3, 1, "wss", flags)
-    visitors = Visitors(workspace, tool, program, think="1ms")
+    visitors = Visitors(workspace, tool, think="1ms")
     visitors.add(STORING_PLAYERS, cluster.balancers, patience=MEASURED_SECONDS)
     time.sleep(MEASURED_SECONDS)
     if problems := visitors.total("problems"):

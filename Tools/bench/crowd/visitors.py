@@ -11,12 +11,13 @@ from pathlib import Path
 from cluster.processes import Failure, Process, Workspace
 from crowd.players import SOURCES
 from support.nodes import BareNode
-from support.releases import release
 from support.tokens import Signer, write_keys
 from support.webhook import Site, make_webhook_secret
 
 SECONDS_PER_MOVE = 3
 SEATS = 4
+# With these flags, the players of `hokmd load` act like the page on the site of `start_site`.
+PAGE_FLAGS = ["--page", "--auth-keys-file", "keys.json"]
 # Both sides of each TLS handshake run on the cores of the nodes.
 ARRIVALS_PER_SECOND = 400
 
@@ -29,12 +30,6 @@ def start_site(workspace: Workspace) -> list[object]:
     write_keys(workspace.folder / "keys.json", [Signer("HS256")])
     return ["--auth", "required", "--auth-keys-file", "keys.json", "--webhook-secret-file", "webhook.secret",
             "--webhook-url", f"http://127.0.0.1:{site.server_port}/"]
-
-
-def page_flags(program: Path) -> list[object]:
-    """The flags of `hokmd load` for the page that this program serves."""
-    older = ["--page-release", "0.3.0"] if release(str(program)).startswith("0.3.") else []
-    return ["--page", *older, "--auth-keys-file", "keys.json"]
 
 
 @dataclass
@@ -50,8 +45,8 @@ class Period:
 class Visitors:
     """A crowd that grows in steps. Each step is a worker of `hokmd load`, since a worker reports each second."""
 
-    def __init__(self, workspace: Workspace, tool: Path, program: Path, think: str = f"{SECONDS_PER_MOVE}s") -> None:
-        self.workspace, self.flags = workspace, ["--think", think, *page_flags(program)]
+    def __init__(self, workspace: Workspace, tool: Path, think: str = f"{SECONDS_PER_MOVE}s") -> None:
+        self.workspace, self.flags = workspace, ["--think", think, *PAGE_FLAGS]
         # Nodes that ran from the same file would find their code in the processor's caches, and a baseline would not.
         self.tool = shutil.copy(tool, workspace.folder / "visitors")
         self.workers: list[Process] = []

@@ -45,7 +45,7 @@ def longest_pause(cluster: Cluster, visitors: Visitors) -> float:
 def growth(workspace: Workspace, program: Path, tool: Path) -> Figures:
     """Adds players to four servers, and kills one at each step, until two steps in a row miss a limit."""
     cluster = start_site_cluster(workspace, program)
-    visitors, figures, largest = Visitors(workspace, tool, program), {}, 0
+    visitors, figures, largest = Visitors(workspace, tool), {}, 0
     while visitors.players < min(max(COMPARED_PLAYERS, largest + 2 * STEP), PLAYERS_MAX):
         if visitors.players >= PLAYERS_PER_PAIR * len(cluster.balancers) / 2:
             cluster.add_balancer("wss")
@@ -81,7 +81,7 @@ def paired(workspace: Workspace, program: Path, tool: Path) -> Figures:
     The tool's own column thus shows the error of this method.
     """
     with Workspace() as second, ThreadPoolExecutor() as pool:
-        sides = [(start_site_cluster(place, each), Visitors(place, tool, each))
+        sides = [(start_site_cluster(place, each), Visitors(place, tool))
                  for place, each in [(workspace, program), (second, tool)]]
         ramps = [pool.submit(visitors.add, PAIRED_PLAYERS, cluster.balancers, per_second=150)
                  for cluster, visitors in sides]
@@ -131,7 +131,7 @@ def single_node(workspace: Workspace, program: Path, tool: Path, seconds: int = 
     node = Node(cluster, "single", "all", ["--capacity", CAPACITY, "--dry-run", "--tls-cert", workspace.certificate,
                                            "--tls-key", f"{workspace.certificate}.key"])
     node.process.wait_until("it was ready", node.is_ready)
-    visitors = Visitors(workspace, tool, program)
+    visitors = Visitors(workspace, tool)
     if not visitors.add(SINGLE_NODE_PLAYERS, [node], patience=60):
         raise Failure(f"only {visitors.total('seated'):,} players got a seat")
     before = written_bytes(workspace.folder)

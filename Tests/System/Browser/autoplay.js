@@ -10,7 +10,7 @@ setInterval(() => {
   if (pending || state.turn?.seat !== state.seat || !autoplay.wanted(state)) return;
   // The page lets a player who chooses with the keys move without a pause.
   document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "Home", bubbles: true }));
-  if (hokm.isSteady?.() === false) return;
+  if (!hokm.isSteady()) return;
   const buttons = document.querySelectorAll(".held.legal, .trumps button, .trump-card button, .draws button:not([aria-disabled])");
   seed = (seed * 48271) % 2147483647;
   buttons[seed % buttons.length]?.click();

@@ -21,7 +21,7 @@ PATIENCE = float(os.environ.get("PATIENCE", "60"))
 DESKTOP = (1280, 800, False)
 PHONE = (360, 640, True)
 # A document of the same origin that runs no code. A tab prepares its storage there.
-BLANK = "/js/rules.js"
+BLANK = "/worker.js"
 # Tabs share their storage. An invited tab stands for another browser, so it must not find the host's seat.
 OTHER_BROWSER = """{ const { getItem } = Storage.prototype;
     Storage.prototype.getItem = function (key) {
@@ -163,7 +163,7 @@ class Page:
         script = """
             const element = document.querySelector(arguments[0]);
             if (!element) return "is not there";
-            if (element.closest(arguments[1]) && globalThis.hokm?.isSteady?.() === false) return "takes no tap";
+            if (element.closest(arguments[1]) && globalThis.hokm?.isSteady() === false) return "takes no tap";
             element.scrollIntoView({ block: "nearest" });
             const box = element.getBoundingClientRect();
             // A point at the very edge could go to the neighbour, so its surroundings must hit too.
@@ -201,8 +201,8 @@ class Page:
                 self.cdp("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1)
 
     def steady(self) -> None:
-        """Waits until the page takes a tap or a key as the choice of a move. Older pages always do."""
-        self.until("hokm.isSteady?.() ?? true")
+        """Waits until the page takes a tap or a key as the choice of a move."""
+        self.until("hokm.isSteady()")
 
     def keys(self, *keys):
         actions = ActionChains(self.driver)

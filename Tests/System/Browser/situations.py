@@ -27,7 +27,7 @@ def situations(names: tuple[str, ...] = NAMES) -> dict[str, list[Frame]]:
 
     def table(*events: Frame, seat: int | None = 0, late: Frame = NO_LATECOMERS, **changes: object) -> list[Frame]:
         state = {"seats": people, "host": 0, "options": OPTIONS, "hands": HANDS[:4], "match": next(matches), **changes}
-        return [{**joined(1, **state), "level": 2, "seat": seat}, {"type": "events", "version": 2, "events": events},
+        return [{**joined(1, **state), "seat": seat}, {"type": "events", "version": 2, "events": events},
                 late]
 
     last = [{"seat": seat, "card": card} for seat, card in enumerate(("QH", "AH", "TH", "4H"))]

@@ -8,7 +8,7 @@ import { Company } from "./company.js";
 import { pictureOf } from "./faces/portraits.js";
 import { TabHistory } from "./history.js";
 import { errorText, t } from "./i18n.js";
-import { addressOf, isSeatAt, isTableLink, linkTo, optionsInText, placeFields } from "./links.js";
+import { addressOf, isSeatAt, isTableLink, optionsInText, placeFields } from "./links.js";
 import { Moves } from "./moves.js";
 import { Pacer } from "./pacer.js";
 import { Recorder } from "./recorder.js";
@@ -38,7 +38,6 @@ export class App {
   #render;
   #toastTimer = null;
   #wasLost = false;
-  #options = null;
   #client = null;
   #history = new TabHistory(() => this.#wentBack());
   moves = new Moves(this);
@@ -70,7 +69,7 @@ export class App {
   /// Starts for a user or a guest: at this tab's table, at the table `code` or with its invitation, or in the lobby.
   start({ user, code, joins }) {
     storage.selectUser(user);
-    this.#client = { level: 2, extras: true, key: storage.personKey() };
+    this.#client = { key: storage.personKey() };
     this.model = { ...this.model, user, name: user?.name ?? storage.savedName(), refusal: null, tables: ownTables() };
     const seat = storage.seatOfTab();
     const gone = storage.goneTable();
@@ -146,7 +145,6 @@ export class App {
   showGone() { this.#refusals.showGone(this.model.invitation); }
 
   create(name, options, { bots = false, hosted = true } = {}) {
-    this.#options = options;
     const first = { type: "create", ...this.person(name), options: { ...options, hosted, stand_in: true } };
     this.#enter(first, () => (bots ? this.company.start() : this.recorder.listTable()));
   }
@@ -229,26 +227,11 @@ export class App {
     if (this.#way === way) then();
   }
 
-  /// Creates a new table with the same options. If all other players were bots, adds bots and
-  /// returns true.
+  /// Creates a new table with the same options. If all other players were bots, adds bots.
   another() {
     const { seat, seats, target, options } = this.model.state;
     const alone = seats.every((player, i) => i === seat || player?.bot);
-    this.create(seats[seat]?.name ?? this.model.name, { ...this.#options, ...options, target }, { bots: alone });
-    return alone;
-  }
-
-  /// Creates a new table and sends its link to the players of the old one.
-  rematch() {
-    const old = this.#connection;
-    this.#connection = null;
-    const alone = this.another();
-    const then = this.onJoined;
-    this.onJoined = () => {
-      if (!alone) old?.send({ type: "say", text: t("rematch.said", { link: linkTo(this.model.state) }) });
-      old?.send({ type: "leave" }).then(() => old.close());
-      then?.();
-    };
+    this.create(seats[seat]?.name ?? this.model.name, { ...options, target }, { bots: alone });
   }
 
   /// Breaks the connection in the way a network failure would. For tests.

@@ -153,7 +153,6 @@ export class Company {
   /// Restores what a lost connection has ended: the player's own play, or a watcher's place in line.
   connected(isResume) {
     const state = this.#state;
-    if (state.level < 2) return;
     // The news of a stand-in may still be among the missed events.
     if (!state.spectator && isResume && !document.hidden) this.#app.send({ type: "back" });
     const asks = state.spectator && !this.#isQueuedByLobby && (state.seatRequest || this.#app.model.wantsSeat);

@@ -19,6 +19,9 @@ const PASSING = { unavailable: PUT_OFF, overloaded: OVERLOADED, too_many_tries: 
 // Browsers delay a new socket after many have failed: Chromium by up to 5 s, Firefox by up to 60 s
 // (RFC 6455, 7.2.3). So after this many failures in a row, HTTP requests wait for the server.
 const FAILED_SOCKETS_MOST = 3;
+/// During an upgrade, a socket may reach a balancer of release 0.5.0. That release sends the whole protocol only
+/// if the request for a place has these fields. Later ones ignore them.
+export const WHOLE_PROTOCOL = { level: 2, extras: true };
 
 export class Connection {
   #socket = null;
@@ -150,7 +153,7 @@ export class Connection {
     const message = this.#token
       ? { type: "resume", token: this.#token, version: this.#needsState ? 0 : this.#version }
       : { ...this.#first, auth: this.#auth() ?? undefined };
-    this.#greeting = this.#write({ ...message, ...this.#client });
+    this.#greeting = this.#write({ ...message, ...WHOLE_PROTOCOL, ...this.#client });
   }
 
   #received(data) {

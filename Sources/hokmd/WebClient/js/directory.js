@@ -1,5 +1,6 @@
 // What the front page can find out without a seat: the open public tables, and the people at a friends' table.
 
+import { WHOLE_PROTOCOL } from "./connection.js";
 import { placeFields } from "./links.js";
 import { base } from "./site.js";
 import { tryWithin } from "./timelimit.js";
@@ -16,7 +17,7 @@ import { tryWithin } from "./timelimit.js";
 /** @typedef {{online: number, tables: ListedTable[]}} Directory */
 /** @typedef {{table: ?Pick<import("../sdk/hokm.js").State, "seats" | "host">}} Peek `table` is null if there is no room. */
 
-// In milliseconds. A server that is in trouble, or too old for the list, gets fewer requests.
+// In milliseconds. A server that is in trouble gets fewer requests.
 const DIRECTORY_EVERY = 4000, DIRECTORY_RETRY_AFTER = 30_000, DIRECTORY_WITHIN = 8000;
 
 /** @returns {Promise<?Directory>} null after any failure */
@@ -70,7 +71,7 @@ export async function peekAtTables(places, auth, show) {
     if (socket.readyState === WebSocket.CONNECTING) await nextEvent(socket, "open");
     let frame = null;
     if (socket.readyState === WebSocket.OPEN) {
-      socket.send(JSON.stringify({ type: "watch", id: ++id, level: 2, ...placeFields(place), auth: auth ?? undefined }));
+      socket.send(JSON.stringify({ type: "watch", id: ++id, ...WHOLE_PROTOCOL, ...placeFields(place), auth: auth ?? undefined }));
       frame = JSON.parse((await nextEvent(socket, "message"))?.data ?? "null");
     }
     if (frame?.type !== "error") {

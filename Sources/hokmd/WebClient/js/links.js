@@ -19,7 +19,7 @@ const OPTIONS = {
 
 export const isTableLink = (place) => typeof place === "string" && LINK.test(place);
 export const codeOf = (place) => place.slice(0, CODE_LENGTH);
-/// Returns the fields of a `join` or a `watch`. An older server reads only the code.
+/// Returns the fields of a `join` or a `watch`.
 export const placeFields = (place) => ({ room: codeOf(place), ...(isTableLink(place) && { table: place }) });
 /// Whether a stored seat is at that place.
 export const isSeatAt = (seat, place) => Boolean(seat && place) && [seat.room, seat.kept?.table].includes(place);

@@ -7,7 +7,7 @@ import { TurnCall } from "./call.js";
 import { h } from "./dom.js";
 import { installDeck } from "./faces/deck.js";
 import { installPersianZero } from "./faces/zero.js";
-import { setLanguage } from "./i18n.js";
+import { setLanguage, t } from "./i18n.js";
 import { listen } from "./keys.js";
 import { withPendingMove } from "./moves.js";
 import { TableNews } from "./news.js";
@@ -62,5 +62,5 @@ app.account.start();
 // Browsers allow a service worker only over HTTPS and on localhost. The game works without it.
 navigator.serviceWorker?.register("worker.js").catch(() => {});
 
-// For tests: gives access to the page's model.
-globalThis.hokm = { get model() { return app.model; }, drop: () => app.drop(), isSteady: () => taps.isSteady() };
+// For tests: gives access to the page's model and its texts.
+globalThis.hokm = { get model() { return app.model; }, t, drop: () => app.drop(), isSteady: () => taps.isSteady() };

@@ -35,7 +35,6 @@ function nextTry(code, way) {
   // The connection then repeats the request until the failover is over.
   if (code === "unavailable") return { ...way, isReturning: true };
   if (first.options) return null;
-  if (code === "not_supported" && first.table) return { ...way, first: { ...first, table: undefined } };
   return code === "no_such_room" && options ? { ...way, first: { ...first, table: place, options } } : null;
 }
 
@@ -139,9 +138,7 @@ export class Refusals {
     this.#parts.pacer.finish();
     // The room is null for a code that the player has typed.
     const room = app.model.state.table ?? app.model.state.room ?? app.model.invitation ?? this.#linkOf(place) ?? null;
-    // An older balancer can't open the table.
-    const error = frame.code === "no_such_room" && first?.options ? { code: "not_supported" } : frame;
-    if (error.code === "no_such_room" && room) return this.showGone(room);
+    if (frame.code === "no_such_room" && room && !first?.options) return this.showGone(room);
     if (frame.code === "bad_token" && room) {
       // The seat or the whole table is gone.
       forgetSeat(app.token);
@@ -152,6 +149,6 @@ export class Refusals {
       return app.keep();
     }
     app.home();
-    app.set(frame.code === "not_allowed" ? { refusal: t("error.not_invited") } : { invitation: room, refusal: errorText(error) });
+    app.set(frame.code === "not_allowed" ? { refusal: t("error.not_invited") } : { invitation: room, refusal: errorText(frame) });
   }
 }

@@ -68,6 +68,3 @@ function permutations(items) {
   return items.flatMap((item, i) =>
     permutations([...items.slice(0, i), ...items.slice(i + 1)]).map((rest) => [item, ...rest]));
 }
-
-/// The number of cards played in this hand, 0–51. It is the `ply` of the next card.
-export const plyOf = (state) => (state.tricks[0] + state.tricks[1]) * 4 + state.trick.length;

@@ -2,7 +2,7 @@
 // state. A frame is a message from the server. `now` is the time in milliseconds, used only for
 // deadlines.
 
-import { handSize, legalCards, plyOf } from "./rules.js";
+import { handSize, legalCards } from "./rules.js";
 
 export const CHAT_KEPT = 100;
 // The server takes reports of as many watchers who have gone.
@@ -28,7 +28,7 @@ function newMatch(players) {
 
 export const initial = Object.freeze({
   notes: { bots: "normal", tally: [], conceding: [], conceded: false },
-  room: null, table: null, seat: null, spectator: false, version: 0, level: 1, host: null, options: {}, matchNumber: 1,
+  room: null, table: null, seat: null, spectator: false, version: 0, host: null, options: {}, matchNumber: 1,
   phase: null, seats: [null, null, null, null], target: 7, ...newMatch(4),
   chat: [], said: [null, null, null, null], muted: [], paused: null, notice: null, queued: null,
   latecomers: { waiting: [], seated: [] }, ordered: null, ending: null,
@@ -63,13 +63,12 @@ export function reduce(state, frame, now) {
     case "forfeit": return { ...state, forfeits: frame.seats.map(({ seat, in_ms }) => ({ seat, at: now + in_ms })) };
     case "people": return { ...state, people: frame.seats };
     case "spectators": {
-      const here = frame.named.map((one) => ({ ...one, person: personOf(one) }));
-      const gone = state.visitors.filter(({ person }) => !here.some((one) => one.person === person));
-      const visitors = [...here, ...gone].slice(0, VISITORS_KEPT);
+      const gone = state.visitors.filter(({ person }) => !frame.named.some((one) => one.person === person));
+      const visitors = [...frame.named, ...gone].slice(0, VISITORS_KEPT);
       return { ...state, visitors, spectators: { count: frame.count, named: frame.named, chat: frame.chat } };
     }
     case "spectator_said": {
-      const { name, ticket, text, emote } = frame, person = personOf(frame);
+      const { name, ticket, person, text, emote } = frame;
       if (state.muted.includes(person)) return state;
       return { ...state, chat: [...state.chat, { seat: null, name, ticket, person, text, emote, at: now }].slice(-CHAT_KEPT) };
     }
@@ -97,20 +96,18 @@ function continued(turn, left, now) {
 
 function joined(state, frame, now) {
   const seat = frame.seat ?? null;
-  const level = frame.level ?? 1;
   const here = {
-    // A server of an older release may have taken the room over.
-    table: frame.table ?? (state.room === frame.room ? state.table : null),
-    room: frame.room, seat, spectator: seat === null, queued: null, paused: null, level, ordered: frame.ordered ?? null,
+    room: frame.room, table: frame.table ?? null,
+    seat, spectator: seat === null, queued: null, paused: null, ordered: frame.ordered ?? null,
     // A watcher's `sit` is answered on the same connection, whose list stays valid.
     spectators: state.spectator && seat !== null ? state.spectators : initial.spectators,
     botsAt: null, forfeits: [], seatRequest: seat === null ? state.seatRequest : null,
-    ...(level < 2 && { host: null, options: {} }),
   };
   // The seat was resumed without a gap: the missed events follow.
   if (frame.resumed && !frame.state) return { ...state, ...here, turn: continued(state.turn, frame.deadline_ms, now) };
-  const table = frame.state;
-  const matchNumber = table.match ?? 1;
+  // A server of release 0.5.0 omits these fields and `hands` in a room that a bot has opened.
+  const table = { match: 1, host: null, ready: [], options: {}, ...frame.state };
+  const matchNumber = table.match;
   // What the page knows of this room and of this match, and the new state does not contain.
   const { chat, muted, latecomers, people, visitors } = state.room === frame.room ? state : initial;
   const known = state.room === frame.room && state.matchNumber === matchNumber ? state : initial;
@@ -121,8 +118,8 @@ function joined(state, frame, now) {
     counts: table.counts, trick: table.trick ?? [], tricks: table.tricks,
     commitment: table.commitment ?? null, notes: (state.room === frame.room ? state : initial).notes,
     stock: table.stock ?? 0, offer: table.offer ?? null, redealt: Boolean(table.redealt),
-    host: table.host ?? null, options: table.options ?? {}, deserted: Boolean(table.paused),
-    ready: table.ready ?? [], startsAt: clock(table.starts_ms, now).endsAt,
+    host: table.host, options: table.options, deserted: Boolean(table.paused),
+    ready: table.ready, startsAt: clock(table.starts_ms, now).endsAt,
     hands: table.hands?.map((row) => handOf(row, known.hands)) ?? known.hands, began: known.began,
     lastTrick: known.hand === table.hand ? known.lastTrick : null, dealt: { seat, cards: table.cards ?? [] },
     seen: known.hand === table.hand ? known.seen : [],
@@ -146,7 +143,7 @@ function turnOf(state, table, now) {
   return {
     seat: table.turn,
     action: table.action ?? (state.phase === "choosing_trump" ? "trump" : "play"),
-    hand: state.hand, ply: table.ply ?? plyOf(state), ...clock(table.deadline_ms, now),
+    hand: state.hand, ply: table.ply, ...clock(table.deadline_ms, now),
   };
 }
 
@@ -200,12 +197,8 @@ const EVENTS = {
   }),
 
   // Before the match, the seat becomes free. During the match, a `seated` event follows for the bot
-  // that takes over. After a match of level 1, no other player can take the seat, and the name stays.
-  left: (state, { seat }) => {
-    const gone = state.level < 2 && state.phase === "over" && state.seats[seat]
-      ? { ...state.seats[seat], online: false } : null;
-    return { ...state, seats: replaced(state.seats, seat, gone) };
-  },
+  // that takes over.
+  left: (state, { seat }) => ({ ...state, seats: replaced(state.seats, seat, null) }),
 
   // These two come as frames, and the pacer shows them like events.
   partners: (state, { draw }) => ({ ...state, phase: "choosing_hakem", draw, isDrawingPartners: true }),
@@ -278,7 +271,7 @@ function speak(state, line) {
   const { name = "", bot = false } = state.seats[line.seat] ?? {};
   return {
     ...state,
-    chat: [...state.chat, { ...line, name, bot, person: personAt(state, line.seat), own: line.seat === state.seat }].slice(-CHAT_KEPT),
+    chat: [...state.chat, { ...line, name, bot, person: state.people[line.seat], own: line.seat === state.seat }].slice(-CHAT_KEPT),
     said: replaced(state.said, line.seat, line),
   };
 }
@@ -305,7 +298,7 @@ export const isTurnNear = (state) => state.seat !== null && [state.seat, seatAt(
 export const canClaim = (state) => isMyTurn(state) && state.claimable?.hand === state.turn.hand && state.claimable?.ply === state.turn.ply;
 
 /** Returns the number by which players count a hand. The server's numbers skip a hand that was dealt anew. */
-export const ordinalOf = ({ level, hands }, hand) => (level < 2 ? hand : hands.filter((row) => row.hand < hand).length + 1);
+export const ordinalOf = ({ hands }, hand) => hands.filter((row) => row.hand < hand).length + 1;
 
 export const isBetweenMatches = ({ phase }) => phase === "waiting" || phase === "over";
 export const isHosted = (state) => Boolean(state.options.hosted);
@@ -315,17 +308,14 @@ export const admitsLatecomers = (state) => isHosted(state) && !state.options.pub
 export const awaitsPeople = ({ phase, options }) => phase === "waiting" && options.public === true && options.bots_after === null;
 export const personCount = ({ seats }) => seats.filter((player) => player && !player.bot).length;
 export const isOtherPerson = (state, seat) => seat !== state.seat && state.seats[seat]?.bot === false;
-/** These identify a person at the table. An older server sends no numbers, so the seat and the name must do. */
-export const personAt = ({ people, seats }, seat) => people[seat] ?? `${seat} ${seats[seat]?.name}`;
-export const personOf = ({ person, name }) => person ?? `watcher ${name}`;
-export const isMuted = (state, seat) => isOtherPerson(state, seat) && state.muted.includes(personAt(state, seat));
+export const isMuted = (state, seat) => isOtherPerson(state, seat) && state.muted.includes(state.people[seat]);
 export const isMutedWatcher = ({ muted, visitors }, watcher) =>
-  muted.includes(personOf(visitors.find(({ ticket }) => ticket === watcher.ticket) ?? watcher));
-export const hasStandIn = (state, seat = state.seat) => state.level >= 2 && Boolean(state.seats[seat]?.stand_in);
+  muted.includes((visitors.find(({ ticket }) => ticket === watcher.ticket) ?? watcher).person);
+export const hasStandIn = (state, seat = state.seat) => Boolean(state.seats[seat]?.stand_in);
 
 /// Returns the seats that this player or watcher may take now.
 export function openSeats(state) {
-  const maySit = state.level >= 2 && !state.ordered && (isBetweenMatches(state) || (state.spectator && state.options.stand_in));
+  const maySit = !state.ordered && (isBetweenMatches(state) || (state.spectator && state.options.stand_in));
   const isOpen = (player) => !player || player.bot || (state.spectator && player.open);
   return maySit ? seatsInOrder(state).filter((seat) => isOpen(state.seats[seat])) : [];
 }

@@ -105,8 +105,8 @@ export interface State {
   /** The latest own turn in which `claim` was possible. */
   readonly claimable: { hand: number; ply: number } | null;
   /** `count` includes the watchers without a name. With `chat`, those with a name may send `say` and `emote`. */
-  readonly spectators: { count: number; named: readonly { ticket: number; name: string; picture: number; person?: number }[]; chat: boolean };
-  /** By seat, a number that identifies the player at any table and under any name. It is empty if the server sent none. */
+  readonly spectators: { count: number; named: readonly { ticket: number; name: string; picture: number; person: number }[]; chat: boolean };
+  /** By seat, a number that identifies the player at any table and under any name. It is empty until the room has had a second person. */
   readonly people: readonly (number | null)[];
   /** When bots take the free seats, on the clock of `Date.now()`, or null. */
   readonly botsAt: number | null;
@@ -177,7 +177,7 @@ export interface ConnectionOptions {
   /** The last version that the caller has, for `token`. */
   version?: number;
   auth?: Auth;
-  /** Fields for each request and resume, such as `level` and `key`. */
+  /** Fields for each request and resume, such as `key`. */
   client?: object;
   onFrame: (frame: Frame, isReply: boolean) => void;
   onStatus: (status: Status) => void;

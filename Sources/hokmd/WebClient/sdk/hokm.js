@@ -48,7 +48,7 @@ export class Client {
     // A caller may read `status` instead.
     this.joined.catch(() => {});
     this.#connection = new Connection({
-      url, first: request, token, auth, client: { level: 2, extras: true, key },
+      url, first: request, token, auth, client: { key },
       onFrame: (frame, isReply) => {
         this.#receive(frame, isReply);
         onFrame?.(frame);
@@ -122,7 +122,7 @@ export class Client {
     if (frame.type === "joined" || frame.type === "seat") this.token = frame.token ?? null;
     if (frame.type === "joined") this.#resolve(this.state);
     // A bot may have stood in meanwhile, and would keep the seat.
-    if (frame.type === "joined" && isReturn && Number(frame.level) > 1) this.#connection.send({ type: "back" });
+    if (frame.type === "joined" && isReturn) this.#connection.send({ type: "back" });
     const isRemoved = frame.type === "notice" && (frame.code === "removed" || frame.code === "auth_revoked");
     const isRefused = frame.type === "error" && !isReply && typeof frame.re === "number" && this.status.kind !== "open";
     if (isRefused || isRemoved || this.state.ending) this.#end(String(frame.code), frame.message);

@@ -4,23 +4,26 @@ import re
 
 from page import DESKTOP, HERE, PHONE, Page, expect
 from selenium.webdriver.common.keys import Keys
-from sources import CLIENT
+from sources import CLIENT, serve_sources
 from support.paths import ROOT
 
 SOURCES = ROOT / "Sources"
 TYPES = {
-    ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml",
+    ".html": "text/html", ".js": "text/javascript", ".svg": "image/svg+xml",
     ".webmanifest": "application/manifest+json", ".png": "image/png", ".jpg": "image/jpeg",
     ".ts": "application/typescript",
 }
 
 
 def files(server, driver, draw):
-    """Every file of the client is in the binary, as it lies in the source, and nothing else is."""
+    """The server has each file that is not a part of the page, as it lies in the source, and nothing else."""
     for path in sorted(file for file in CLIENT.rglob("*") if file.is_file()):
         name = "/" if path.name == "index.html" else "/" + path.relative_to(CLIENT).as_posix()
         status, headers, body = server.get(name)
-        expect(status == 200, f"{name} is answered {status}")
+        is_part = name.startswith(("/js/", "/css/", "/outdated.js")) and name not in ("/js/en.js", "/js/fa.js")
+        expect(status == (404 if is_part else 200), f"{name} is answered {status}")
+        if is_part:
+            continue
         if name not in ("/", "/sdk/hokm.js"):
             expect(re.sub(rb"\?v=\w+", b"", body) == path.read_bytes(), f"{name} is not what lies in the source")
         expect(headers["Content-Type"].startswith(TYPES[path.suffix]), f"{name} is {headers['Content-Type']}")
@@ -78,7 +81,7 @@ def words(server, driver, draw):
 
 def units(server, driver, draw):
     """The pure modules and the hand, tested in the browser that runs them."""
-    page = Page(driver, server.url, still=False)
+    page = Page(driver, serve_sources(server.url), still=False)
     page.driver.set_script_timeout(20)
     count = 0
     harness = (HERE / "units" / "harness.js").read_text()

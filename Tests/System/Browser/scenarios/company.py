@@ -1,6 +1,5 @@
 """Several browsers at one table."""
 
-from friend import Friend, finish_match
 from page import DESKTOP, PHONE, Page, expect
 from play import MINE, choose_trump, open_table, play_card
 
@@ -143,29 +142,4 @@ def quick(server, driver, draw):
         page.close()
 
 
-def again(server, driver, draw):
-    """A server that grants only level 1 has no host and no rematch. Any player starts the match. After it,
-    one opens another table and the other is led there."""
-    old_server = "delete message.level; if (message.options) Object.assign(message.options, { target: 1, turn_seconds: 0 })"
-    one = Friend(server, driver, draw, "Reza")
-    one.rewrite(old_server)
-    room = open_table(one)
-    expect(one.see("s.level === 1 && !document.querySelector('[data-action=options], button.chair')"), "level 2 is offered")
-    two = Friend(server, driver, draw, "مریم", "fa", PHONE, room).sit()
-    two.press("[data-action=start]")
-    finish_match([one, two])
-
-    one.to_front().until("m.result === 'match'")
-    one.press("[data-action=rematch]")
-    one.until(f"s.room !== '{room}' && s.phase === 'waiting'")
-    two.to_front().until("m.result === 'match' && s.chat.length === 1")
-    two.audit("led on")
-    two.press("[data-action=rematch]")
-    two.until("s.phase === 'waiting' && s.seats[0]?.name === 'Reza'")
-    one.to_front().until("s.seats[1]?.name === 'مریم'")
-    expect(one.see("s.chat.length") == 0, "what was said at the old table stays there")
-    for page in (one, two):
-        page.close()
-
-
-SCENARIOS = [four, quick, again]
+SCENARIOS = [four, quick]

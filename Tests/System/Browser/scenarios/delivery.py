@@ -16,7 +16,7 @@ FIRST_VISIT_BYTES_MAX = 150_000
 LATER_VISIT_BYTES_MAX = 30_000
 # The browser decides whether and when it requests these. The game does not wait for them.
 OPTIONAL = {"/worker.js", "/manifest.webmanifest", "/icon.svg", "/img/icon-192.png", "/img/icon-512.png",
-            "/favicon.ico", BLANK}
+            "/favicon.ico"}
 
 
 def compressed(server: Server, driver: Chrome, draw: Random) -> str:

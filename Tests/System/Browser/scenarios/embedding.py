@@ -263,6 +263,7 @@ def sdk(server: Server, driver: Chrome, draw: Random) -> None:
                 signer.token("ann", name="Ann"))
         outcome = wait("the match ends", lambda: tab.run("return globalThis.outcome"))
         expect(outcome == {"refusal": "no_such_room", "name": "Ann", "statuses": ["open", "reconnecting", "taken"],
+                           "target": 1, "seats": [2, 2], "replay": "replay",
                            "hasWon": True, "isSame": True, "legal": ["2H"], "afterClose": "unavailable"}, str(outcome))
         tab.close()
 

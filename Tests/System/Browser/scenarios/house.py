@@ -8,13 +8,14 @@ from play import MINE, open_table, play_card, set_options
 from scenarios.learning import open_replay, shown_cards
 from selenium.webdriver import Chrome
 from server import Server
+from sources import CLIENT
 
 # Records for each trick whether the page had marked the card that the server then named the winner.
-MARKS = """globalThis.marks = [];
-    return import("/js/rules.js").then(({ winning }) => wire.addEventListener("message", ({ data }) => {
+MARKS = (CLIENT / "js/rules.js").read_text().replace("export ", "") + """globalThis.marks = [];
+    wire.addEventListener("message", ({ data }) => {
       const { lastTrick, trump } = hokm.model.state;
       if (JSON.parse(data).events?.some(({ type }) => type === "trick")) marks.push(winning(lastTrick.cards, trump) === lastTrick.winner);
-    }))"""
+    })"""
 
 
 def start(server: Server, driver: Chrome, draw: Random, players: int, **rules: bool) -> list[Friend]:

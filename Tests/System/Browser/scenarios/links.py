@@ -9,6 +9,7 @@ from page import DESKTOP, PHONE, Page, expect
 from play import open_table
 from selenium.webdriver import Chrome
 from server import Server
+from sources import serve_sources
 
 
 def pasted(server: Server, driver: Chrome, draw: Random) -> None:
@@ -47,8 +48,8 @@ def decoded(page: Page) -> list[str]:
 
 def scanned(server: Server, driver: Chrome, draw: Random) -> None:
     """A decoder reads the link from the waiting room, and the longest text of each size of code."""
-    page = Page(driver, server.url, DESKTOP, settings={"theme": "night"})
-    link = f"{server.url}/?room={open_table(page)}&table={page.see('s.table')}"
+    page = Page(driver, serve_sources(server.url), DESKTOP, settings={"theme": "night"})
+    link = f"{page.url}/?room={open_table(page)}&table={page.see('s.table')}"
     expect(decoded(page) == [link], f"the code is not {link}")
     page.resize(300, 800)
     for length in (17, 18, 32, 53, 78, 106, 134, 154, 192, 230, 231):

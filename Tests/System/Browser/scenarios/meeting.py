@@ -38,8 +38,7 @@ def quiet_server(shared: Server) -> Iterator[Server]:
 
 
 def wording(page: Page, key: str, **values: object) -> str:
-    return page.to_front().run("""return import("/js/i18n.js").then(({ t }) =>
-        t(arguments[0], arguments[1], document.documentElement.lang))""", key, values)
+    return page.to_front().run("return hokm.t(...arguments)", key, values)
 
 
 def reads(page: Page, css: str, key: str, **values: object) -> None:
@@ -146,7 +145,7 @@ def stranded(server: Server, driver: Chrome, draw: Random) -> None:
 
 
 def directory(server: Server, driver: Chrome, draw: Random) -> None:
-    """The count moves no button and rests in a hidden page. A server without it causes no error."""
+    """The count moves no button and rests in a hidden page. A failed request causes no error."""
     table = {"room": "K7M2QX", "target": 3, "hand": 0, "score": [0, 0], "open": 1,
              "players": [{"name": name, "picture": 99} for name in (None, "<img src=x>", "W" * 24)]}
     answers = {"/v1/lobby": response("404 Not Found")}
@@ -159,7 +158,7 @@ def directory(server: Server, driver: Chrome, draw: Random) -> None:
             globalThis.setTimeout = (act, delay) => later(act, delay / 100);""")
         page.go(relay.url)
         page.until("polls > 1")
-        expect(page.text(".online") + page.text(".problem") == "", "an older server causes a message")
+        expect(page.text(".online") + page.text(".problem") == "", "a failed request causes a message")
         place = page.find(".ways").rect
         answers["/v1/lobby"] = response("200 OK", json.dumps({"online": 12345, "tables": [table]}))
         page.point("[data-action=tables]")

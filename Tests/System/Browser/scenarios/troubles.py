@@ -3,7 +3,7 @@ two machines to fail at once."""
 
 import json
 
-from page import DESKTOP, PHONE, Page, expect
+from page import BLANK, DESKTOP, PHONE, Page, expect
 from selenium.webdriver.common.keys import Keys
 
 WIRE = """const Real = WebSocket;
@@ -152,7 +152,7 @@ def step_back(server, driver, draw):
     page.until("m.screen === 'lobby' && history.state === null && location.search === ''")
     expect(page.run("return history.length") <= steps + 1, "no entry is left behind but those ahead")
     driver.back()
-    expect("/js/" in driver.current_url, f"the next step leads out: {driver.current_url}")
+    expect(driver.current_url.endswith(BLANK), f"the next step leads out: {driver.current_url}")
     page.close()
 
 

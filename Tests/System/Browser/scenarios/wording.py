@@ -21,8 +21,7 @@ TABLES = [
 
 
 def rule_text(page: Page, key: str, n: int = 0) -> str:
-    return page.run("return import('/js/i18n.js').then(({ t }) => t(...arguments, document.documentElement.lang))",
-                    f"rules.{key}", {"n": n})
+    return page.run("return hokm.t(...arguments)", f"rules.{key}", {"n": n})
 
 
 def expect_guide(page: Page, terms: dict[str, int], rules: str, picture: str) -> None:

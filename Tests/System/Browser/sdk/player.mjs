@@ -34,7 +34,8 @@ async function play(auth) {
   const first = new Client({
     request: { type: "create", options: { target: 1 } }, auth: () => auth, onChange: ({ status }) => statuses.add(status.kind),
   });
-  const { seats } = await first.joined;
+  const { seats, options } = await first.joined;
+  await first.send({ type: "sit", seat: 2 });
   await first.send({ type: "bots" });
   await playUntil(first, ({ lastTrick }) => lastTrick !== null);
   first.drop();
@@ -45,9 +46,11 @@ async function play(auth) {
   await second.joined;
   await playUntil(second, ({ phase }) => phase === "over");
   const { match, score } = second.state;
+  const replay = await second.send({ type: "replay", hand: 1 });
   second.close();
   return {
     refusal, name: seats[0]?.name, statuses: [...statuses], hasWon: match !== null && score[match.winner] >= 1,
+    target: options.target, seats: [first.state.seat, second.state.seat], replay: replay.type,
     isSame: own.version === second.state.version, legal: legalCards(["AS", "2H"], [{ seat: 1, card: "3H" }]),
     afterClose: (await second.send({ type: "ping" })).code,
   };

@@ -18,10 +18,6 @@ test("a joined frame shows the table and counts the deadline from now", () => {
   equal(state.spectator, false);
 });
 
-test("without ply in the state it is counted from the tricks", () => {
-  equal(joined({ ply: undefined, trick: [{ seat: 3, card: "2C" }] }).turn.ply, 21);
-});
-
 test("a frame that was seen already changes nothing", () => {
   const state = joined();
   equal(reduce(state, events(5, { type: "played", seat: 0, card: "AS" }), 0) === state, true);
@@ -82,10 +78,8 @@ test("a fresh state after a resume keeps the score sheet of this room only", () 
   equal(again("ZZZZZZ").hands.length, 0);
 });
 
-test("a seat that is left is free before the match, and keeps its name after it", () => {
-  const left = { type: "left", seat: 2 };
-  equal(applyEvent(joined({ phase: "waiting" }), left, 0).seats[2], null);
-  equal(applyEvent(joined({ phase: "over", turn: null }), left, 0).seats[2].name, "C");
+test("a seat that is left is free", () => {
+  equal(applyEvent(joined({ phase: "waiting" }), { type: "left", seat: 2 }, 0).seats[2], null);
 });
 
 test("the match ends with its winner", () => {
@@ -107,12 +101,12 @@ test("a countdown stops while the room is paused", () => {
 });
 
 test("a later hand is a new deal only if the hand that the page knew has no result", () => {
-  const after = (changes) => reduce(joined(), { type: "joined", room: "K7M2QX", level: 2, state: tableState(changes) }, 0).isDealtAnew;
+  const after = (changes) => reduce(joined(), { type: "joined", room: "K7M2QX", state: tableState(changes) }, 0).isDealtAnew;
   equal([{ hand: 2, hands: [] }, { hand: 2, hands: [{ hand: 1 }] }, { hand: 1, hands: [] }, { hand: 2 }].map(after), [true, false, false, false]);
 });
 
 test("players count the hands without those that were dealt anew", () => {
-  const state = joined({ hand: 5, hands: [{ hand: 2 }, { hand: 4 }] }, { level: 2 });
+  const state = joined({ hand: 5, hands: [{ hand: 2 }, { hand: 4 }] });
   equal([2, 4, 5].map((hand) => ordinalOf(state, hand)), [1, 2, 3]);
 });
 
@@ -142,21 +136,15 @@ test("the chat keeps a hundred lines", () => {
 });
 
 test("the result keeps its players when one of them leaves", () => {
-  const state = reduce(joined({}, { level: 2 }), events(6, { type: "match", winner: 0, score: [7, 2] }, { type: "left", seat: 2 }), 0);
+  const state = reduce(joined(), events(6, { type: "match", winner: 0, score: [7, 2] }, { type: "left", seat: 2 }), 0);
   equal([state.seats[2], state.match.seats[2].name], [null, "C"]);
 });
 
 test("a player who missed a rematch keeps the chat and drops the old hands", () => {
   const before = { ...joined(), hands: [{ hand: 1, points: 3 }], chat: [{ text: "hi" }] };
   const table = tableState({ match: 2, hands: [{ hand: 1, points: 1 }] });
-  const state = reduce(before, { type: "joined", room: "K7M2QX", seat: 0, version: 9, level: 2, state: table }, 0);
+  const state = reduce(before, { type: "joined", room: "K7M2QX", seat: 0, version: 9, state: table }, 0);
   equal([state.hands[0].points, state.chat.length], [1, 1]);
-});
-
-test("a resume that is granted only level 1 ends the host's role", () => {
-  const before = joined({ host: 0, options: { hosted: true } }, { level: 2 });
-  const state = reduce(before, { type: "joined", room: "K7M2QX", seat: 0, version: 5, resumed: true, state: null }, 0);
-  equal([before.host, state.host, state.options], [0, null, {}]);
 });
 
 test("a player whose seat was taken watches without cards", () => {
@@ -164,11 +152,10 @@ test("a player whose seat was taken watches without cards", () => {
   equal([state.spectator, state.cards], [true, []]);
 });
 
-test("without the server's numbers, muting a player leaves a namesake", async () => {
-  const { personAt } = await import("/js/state.js");
+test("muting a player leaves a namesake", () => {
   const state = joined({ seats: ["A", "Ali", "Ali", "D"].map((name) => player(name)) });
   const said = [1, 2].map((seat) => ({ type: "said", seat, text: `from ${seat}` }));
-  equal(reduce({ ...state, muted: [personAt(state, 1)] }, events(6, ...said), 0).chat.map(({ text }) => text), ["from 2"]);
+  equal(reduce({ ...state, people: [10, 11, 12, 13], muted: [11] }, events(6, ...said), 0).chat.map(({ text }) => text), ["from 2"]);
 });
 
 test("a hand that the page did not see is not the latecomer's", async () => {

@@ -70,7 +70,7 @@ function alarmRow(alarm) {
   const since = parseTime(alarm.since);
   return h("li", { class: `${tone}-back`, key: alarm.name },
     h("b", { class: tone }, icon(tone), word),
-    h("span", h("b", sentence(alarm.summary ?? alarm.text)), " ", soft(alarm.todo && sentence(alarm.todo), " ",
+    h("span", h("b", sentence(alarm.summary)), " ", soft(alarm.todo && sentence(alarm.todo), " ",
       alarm.name === "no_quorum" && "Rooms whose two servers still answer play on, and announcements work.")),
     h("span.number", known(since) && soft(`since ${moment(since)}, ${duration(alarm.age_seconds)} `), h("code", text(alarm.name))));
 }

@@ -87,19 +87,8 @@ export const PICTURES = Object.keys(SHAPES).filter((name) => name !== "robot");
 export const pictureOf = ({ name, picture }) =>
   (PICTURES[picture] ? picture : [...name].reduce((sum, letter) => sum + letter.codePointAt(0), 0) % PICTURES.length);
 
-/// Returns the name of each seat's picture, or null for a free seat. Tables of level 1 have no choice of
-/// pictures, so each person there gets a different one.
-export function portraitsOf(seats) {
-  const taken = new Set();
-  return seats.map((player) => {
-    if (!player) return null;
-    if (player.bot) return "robot";
-    let index = pictureOf(player);
-    while (index !== player.picture && taken.has(index)) index = (index + 1) % PICTURES.length;
-    taken.add(index);
-    return PICTURES[index];
-  });
-}
+/// Returns the name of the picture of a person or a bot.
+export const portraitOf = (player) => (player.bot ? "robot" : PICTURES[pictureOf(player)]);
 
 export const portrait = (name) => s("svg", { class: "portrait", viewBox: "0 0 64 64", "aria-hidden": "true" },
   SHAPES[name].map(([tag, attributes]) => s(tag, attributes)));

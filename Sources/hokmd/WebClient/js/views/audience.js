@@ -16,7 +16,7 @@ import { isMutedWatcher } from "../state.js";
 export const shownName = (state, watcher) => (isMutedWatcher(state, watcher) ? t("audience.muted") : fitted(watcher.name));
 
 /**
- * Returns who waits for a seat and who only watches, or "". Older servers report only the line.
+ * Returns who waits for a seat and who only watches, or "".
  * @param {CompanyModel} model
  */
 export function audienceText({ state, unnamed = 0 }) {

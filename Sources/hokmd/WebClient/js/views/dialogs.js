@@ -130,7 +130,7 @@ export class Dialogs {
       state.phase !== "waiting" && [opening("sheet"), opening("last")],
       app.model.tables.some(({ link }) => link === state.table) && item("standings", "crown", () => app.open("standings", state.table)),
       opening("rules", "help"), opening("settings"),
-      state.level >= 2 && isInMatch(app.model) && opening("concede", "flag"),
+      isInMatch(app.model) && opening("concede", "flag"),
       item("leave", "leave", () => (isInMatch(app.model) ? app.open("leave") : app.leave())));
   }
 

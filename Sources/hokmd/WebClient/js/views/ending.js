@@ -6,7 +6,6 @@ import { picture } from "../faces/deck.js";
 import { t } from "../i18n.js";
 import { sortHand } from "../rules.js";
 import { canClaim, hasStandIn, isMine, isOtherPerson } from "../state.js";
-import { askTable } from "./options.js";
 
 /** @typedef {import("../app.js").App} EndingApp */
 /** @typedef {EndingApp["model"]["state"]} EndingState */
@@ -36,7 +35,7 @@ export function concedeView(app, state) {
     class: agree ? "button danger" : "button", type: "button", text: t(action), data: { action }, "data-first": !agree,
     onclick: () => {
       app.open(null);
-      if (agree || offer) askTable(app, { type: "concede", agree });
+      if (agree || offer) app.ask({ type: "concede", agree });
     },
   });
   return h("div", { class: "leave" }, h("p", { text: offer || t("concede.sure") }),
@@ -54,7 +53,7 @@ export class EndingButton {
   /** @param {EndingApp} app */
   constructor(app) {
     this.app = app;
-    const onclick = () => (canClaim(app.model.state) ? askTable(app, { type: "claim" }) : app.open("concede"));
+    const onclick = () => (canClaim(app.model.state) ? app.ask({ type: "claim" }) : app.open("concede"));
     this.element = h("button", { class: "button gold ending", type: "button", onclick });
   }
 

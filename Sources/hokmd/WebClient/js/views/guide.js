@@ -19,7 +19,7 @@ function tableRules({ room, seats, target, options }) {
   const ending = GUIDE_ENDINGS[seats.length] ?? "";
   const keys = [ending && 1, ending && 2, options.redeal && "redeal", seats.length === 2 && "stock", 5, options.no_trump && "no_trump", 6]
     .filter(Boolean).map((name) => `rules.${name}`);
-  // The front page has no turn time, and a server of level 1 does not send it.
+  // The front page has no turn time.
   const n = options.turn_seconds;
   return [
     h("p", { class: "house-rule" }, h("b", { text: `${t(room ? "rules.table" : "rules.usual")}: ` }),

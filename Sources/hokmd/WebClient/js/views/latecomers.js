@@ -10,7 +10,7 @@ import { ForfeitCountdown } from "./forfeit.js";
 
 /** @typedef {{ticket: number, name: string, seat: number | null}} Waiting */
 /** @typedef {{name: string, seat: number, hand: number, admitted: boolean}} Seated */
-/** @typedef {{isDealtAnew: boolean, level: number, hands: {hand: number}[], latecomers: {waiting: Waiting[], seated: Seated[]}}} LateState */
+/** @typedef {{isDealtAnew: boolean, hands: {hand: number}[], latecomers: {waiting: Waiting[], seated: Seated[]}}} LateState */
 
 // More requests would push the table off a phone's screen. The others follow when these are seated.
 const REQUESTS_SHOWN = 2;

@@ -11,16 +11,6 @@ const SWITCHES = ["no_trump", "redeal"];
 const STRENGTHS = ["easy", "normal", "strong"];
 
 /**
- * Sends a request, and shows its error.
- * @param {import("../app.js").App} app
- * @param {import("../../sdk/hokm.js").Message} message
- */
-export async function askTable(app, message) {
-  const { type, code } = await app.send(message);
-  if (type === "error") app.toast(errorText({ code: ["unknown_type", "no_replay"].includes(code) ? "not_supported" : code }), "bad");
-}
-
-/**
  * @param {string} chosen
  * @param {(strength: string) => void} take
  */
@@ -59,7 +49,7 @@ export function optionsView(app, state) {
   // Both requests leave at once, so that neither can come after the start of the match.
   const save = async () => {
     saved = JSON.stringify([draft, bots]);
-    if (bots !== app.model.state.notes.bots) askTable(app, { type: "strength", bots });
+    if (bots !== app.model.state.notes.bots) app.ask({ type: "strength", bots });
     const reply = await app.company.setOptions({ ...draft });
     if (reply.type === "ok") return true;
     saved = null;

@@ -2,9 +2,9 @@
 
 import { h } from "../dom.js";
 import { icon } from "../faces/icons.js";
-import { portrait, portraitsOf } from "../faces/portraits.js";
+import { portrait, portraitOf } from "../faces/portraits.js";
 import { isolate, playerName, t } from "../i18n.js";
-import { isBetweenMatches, isHost, personAt, placeOf } from "../state.js";
+import { isBetweenMatches, isHost, placeOf } from "../state.js";
 import { item } from "./controls.js";
 
 /// A name with more letters is set in smaller type.
@@ -16,7 +16,7 @@ export function nameTag(player, empty = "seat.free") {
 }
 
 export const face = ({ seats, ordered }, seat, ...badges) =>
-  h("span", { class: "face" }, seats[seat] ? portrait(portraitsOf(seats)[seat]) : icon(ordered ? "people" : "plus"), badges);
+  h("span", { class: "face" }, seats[seat] ? portrait(portraitOf(seats[seat])) : icon(ordered ? "people" : "plus"), badges);
 
 /// Returns an invisible button that covers a person's picture.
 export const personButton = (app, player, seat) => h("button", {
@@ -26,7 +26,7 @@ export const personButton = (app, player, seat) => h("button", {
 
 export function personView(app, state, seat) {
   const { company } = app;
-  const person = personAt(state, seat);
+  const person = state.people[seat];
   const closing = (act) => () => {
     app.open(null);
     act();
@@ -41,6 +41,6 @@ export function personView(app, state, seat) {
     arranges && state.seats.map((player, other) => other !== seat &&
       item("swap", "swap", closing(() => company.swap(seat, other)), { text: swapText(player, other), "data-seat": other })),
     item(isMuted ? "unmute" : "mute", isMuted ? "sound" : "muted", closing(() => company.toggleMute(person))),
-    state.level >= 2 && item("report", "flag", closing(() => company.report({ seat }))),
+    item("report", "flag", closing(() => company.report({ seat }))),
     arranges && item("remove", "leave", () => app.open("remove", seat)));
 }

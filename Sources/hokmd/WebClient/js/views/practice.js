@@ -4,7 +4,7 @@ import { h } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { digits, t } from "../i18n.js";
 import { choice } from "./choice.js";
-import { TARGETS, askTable, strengthChoice } from "./options.js";
+import { TARGETS, strengthChoice } from "./options.js";
 
 /**
  * @param {import("../app.js").App} app
@@ -14,7 +14,7 @@ export function startPractice(app, name) {
   const { target, bots } = app.model.settings.practice ?? {};
   app.create(name, { turn_seconds: 0, target });
   app.onJoined = () => {
-    if (bots) askTable(app, { type: "strength", bots });
+    if (bots) app.ask({ type: "strength", bots });
     app.company.start();
   };
 }

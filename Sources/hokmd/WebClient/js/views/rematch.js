@@ -1,22 +1,14 @@
-// What follows a match: who is ready for another one, and the buttons. A table of level 1 has no rematch,
-// so "Play again" opens a new table there and sends its link through the chat.
+// What follows a match: who is ready for another one, and the buttons.
 
 import { h, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
-import { leftToRight, t } from "../i18n.js";
-import { codeOf, roomInText } from "../links.js";
+import { t } from "../i18n.js";
 import { hasPartners, isHost, isOtherPerson, seatsOf, sideOf, teamsOf } from "../state.js";
 import { tallyText } from "../tally.js";
 import { button } from "./controls.js";
 import { face, nameTag, personButton } from "./person.js";
 import { openReplay } from "./replay.js";
 import { WatcherBar } from "./watcher.js";
-
-// Returns the table that another player has opened for the next match, or null.
-function nextTable({ chat, room, level }) {
-  const told = chat.filter((line) => level < 2 && !line.own && line.text).map(({ text }) => roomInText(text));
-  return told.findLast((code) => code && codeOf(code) !== room) ?? null;
-}
 
 function noteOf({ seats, ready, seat: own }, seat) {
   if (!seats[seat]) return null;
@@ -41,7 +33,8 @@ export class Rematch {
     this.tally = h("p", { class: "match-tally" });
     this.players = h("ul", { class: "readiness" });
     this.watcher = new WatcherBar(app);
-    this.again = button("rematch", () => this.#again(), { look: "button gold" });
+    const toggleReady = () => app.company.again(!app.model.state.ready.includes(app.model.state.seat));
+    this.again = button("rematch", toggleReady, { look: "button gold" });
     this.actions = h("div", { class: "end-actions" });
     const parts = app.model.state.ordered ? h("h2", { text: t("ordered.over") })
       : [h("div", {}, h("h2", { text: t("rematch.title") }), this.about, this.tally), this.players, this.watcher.element, this.again];
@@ -56,30 +49,21 @@ export class Rematch {
     keyed(this.players, [state.seats, state.ready, state.seat], () =>
       teamsOf(state).flatMap((team) => seatsOf(state, team)).map((seat) => readiness(app, state, seat)));
     setText(this.tally, tallyText(model));
-    const next = nextTable(state);
     const isReady = state.ready.includes(state.seat);
-    this.again.toggleAttribute("hidden", state.spectator && !next);
-    setAttribute(this.again, "aria-pressed", state.level >= 2 && String(isReady));
-    setText(this.again, next ? t("chat.join", { code: leftToRight(codeOf(next)) }) : t(isReady ? "rematch.ready" : "rematch"));
-    keyed(this.actions, [isHost(state), state.level, state.hands.length], () => [
+    this.again.toggleAttribute("hidden", state.spectator);
+    setAttribute(this.again, "aria-pressed", String(isReady));
+    setText(this.again, t(isReady ? "rematch.ready" : "rematch"));
+    keyed(this.actions, [isHost(state), state.hands.length], () => [
       isHost(state) && button("partners", () => app.company.reopen(), { symbol: "swap", text: t(hasPartners(state) ? "partners" : "seats") }),
-      state.level >= 2 && state.hands.length > 0 && button("replay", () => openReplay(app, app.model.state.hands[0]?.hand ?? 1), { symbol: "eye" }),
+      state.hands.length > 0 && button("replay", () => openReplay(app, app.model.state.hands[0]?.hand ?? 1), { symbol: "eye" }),
       button("home", () => app.leave(), { symbol: "leave", text: t("leave.short") }),
     ]);
-  }
-
-  #again() {
-    const { app } = this;
-    const { state } = app.model;
-    if (state.level >= 2) app.company.again(!state.ready.includes(state.seat));
-    else if (nextTable(state)) app.company.move(nextTable(state));
-    else app.rematch();
   }
 
   #countDown(state) {
     clearTimeout(this.timer);
     const left = (state.startsAt ?? 0) - Date.now();
-    const where = t(state.level < 2 ? "rematch.new" : hasPartners(state) ? "rematch.same" : "rematch.same.alone");
+    const where = t(hasPartners(state) ? "rematch.same" : "rematch.same.alone");
     setText(this.about, left > 0 ? `${where} ${t("rematch.in", { n: Math.ceil(left / 1000) })}` : where);
     if (left > 0) this.timer = setTimeout(() => this.element.isConnected && this.#countDown(state), left % 1000 || 1000);
   }

@@ -18,7 +18,7 @@ const tableOf = (state, { seats, hand }) => ({ ...(state.match ? asInHand(asPlay
 // A file can be made up as a whole, so its check shows less than that of a match that the page saw.
 const verdictOf = ({ isFair }, file) => t(file ? (isFair ? "file.fair" : "file.unfair") : isFair ? "verified" : "verify.failed");
 /** Returns the state of the match that is replayed. A file may be another player's, so all players have their names. */
-const replayedState = (state, file) => (file ? { level: 2, seat: null, hands: file.replays } : state);
+const replayedState = (state, file) => (file ? { seat: null, hands: file.replays } : state);
 
 function caption(table, { steps, result, hakem }, step) {
   if (step === 0) return t("replay.lead", { name: nameOf(table, hakem) });

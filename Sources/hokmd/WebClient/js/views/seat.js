@@ -3,7 +3,7 @@
 import { nameOf } from "../announce.js";
 import { h, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
-import { portrait, portraitsOf } from "../faces/portraits.js";
+import { portrait, portraitOf } from "../faces/portraits.js";
 import { playerName, t } from "../i18n.js";
 import { hasStandIn, isMine, isMuted, isOtherPerson, placeOf, seatAt, sideOf } from "../state.js";
 import { Bubble } from "./bubble.js";
@@ -49,7 +49,7 @@ export class SeatView {
       player ? "" : "free", state.turn?.seat === seat ? "turn" : "",
       away || (isReplaced && !mine) ? "offline" : "", crowned(state, seat) ? "is-hakem" : "",
     ].filter(Boolean).join(" "));
-    const face = portraitsOf(state.seats)[seat];
+    const face = player && portraitOf(player);
     keyed(this.face, [face], () => face && portrait(face));
     setText(this.name, player ? playerName(player) : t("seat.free"));
     this.name.classList.toggle("long", this.name.textContent.length > SHORT_NAME);

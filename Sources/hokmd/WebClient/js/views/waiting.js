@@ -9,7 +9,7 @@ import { tallyText } from "../tally.js";
 import { Board } from "./board.js";
 import { button, tool } from "./controls.js";
 import { inviteView } from "./invite.js";
-import { askTable, optionsSummary } from "./options.js";
+import { optionsSummary } from "./options.js";
 import { remindSwitch } from "./switches.js";
 import { WatcherBar } from "./watcher.js";
 
@@ -68,7 +68,7 @@ export class WaitingRoom {
     keyed(this.start, [mayStart || name, mayDraw, mayWait], () => (mayStart
       ? h("div", { class: "start-ways" }, button("start", () => app.company.start(), { look: "button gold" }),
         mayWait && button("people.wait", () => app.company.waitForPeople()),
-        mayDraw && button("aces", () => askTable(app, { type: "draw_partners" }), { title: t("aces.about") }))
+        mayDraw && button("aces", () => app.ask({ type: "draw_partners" }), { title: t("aces.about") }))
       : name && h("p", { class: "desk-status", text: t("start.by", { name }) })));
   }
 }

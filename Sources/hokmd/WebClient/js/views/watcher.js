@@ -57,7 +57,7 @@ export class WatcherBar {
     const audience = isBetweenMatches(state) ? audienceText(model) : "";
     keyed(this.audience, audience, () => audienceLine(audience));
     this.countdown.update(model);
-    const isShown = state.spectator && state.level >= 2 && !state.ordered;
+    const isShown = state.spectator && !state.ordered;
     const key = isShown && [openSeats(state), state.seats.map((player) => player?.name), state.queued, awaitedSeat(state)];
     keyed(this.offers, key, () => isShown && offers(this.app, state));
   }

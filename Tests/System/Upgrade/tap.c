@@ -1,7 +1,9 @@
 // Preloaded into the nodes that `record` starts. Appends what a node sends to the file in TAP_FILE:
-// "packet PLAIN SEALED" for gossip, and "link CONNECTION BYTES" for links, in hexadecimal.
+// "packet PLAIN SEALED" for gossip, "link CONNECTION BYTES" for links, and "record STREAM BYTES" for a room's
+// record before it is compressed. The bytes are hexadecimal.
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <lz4.h>
 #include <openssl/ssl.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -34,6 +36,15 @@ int SSL_write(SSL *connection, const void *bytes, int count) {
     hex(" ", bytes, written, "\n");
     funlockfile(output);
     return written;
+}
+
+int LZ4_compress_fast_continue(
+    LZ4_stream_t *stream, const char *record, char *compressed, int count, int capacity, int acceleration) {
+    flockfile(output);
+    fprintf(output, "record %p", (void *)stream);
+    hex(" ", (const unsigned char *)record, count, "\n");
+    funlockfile(output);
+    return NEXT(LZ4_compress_fast_continue)(stream, record, compressed, count, capacity, acceleration);
 }
 
 int crypto_aead_xchacha20poly1305_ietf_encrypt(

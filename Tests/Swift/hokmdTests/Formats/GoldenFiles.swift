@@ -11,10 +11,12 @@ import Testing
 /// What the nodes of one release sent and stored, as `Tests/System/Upgrade/record` wrote it.
 struct GoldenFiles: Sendable, CustomTestStringConvertible {
     static let all = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"].map(GoldenFiles.init)
+    /// The only release whose running nodes are supported. The others have only stored formats.
+    static let previous = all[all.count - 1]
 
     let release: String
 
-    var hasStore: Bool { !["0.1.0", "0.2.0", "0.3.0"].contains(release) }
+    var storesRooms: Bool { !["0.1.0", "0.2.0"].contains(release) }
 
     var testDescription: String { release }
 

@@ -12,7 +12,7 @@ import Testing
 @testable import hokmd
 
 @Suite struct HandoverFormatTests {
-    private let hello = HandoverHello(formats: 2...2, version: "0.4.0", options: ["name": "b1"])
+    private let hello = HandoverHello(formats: 2...2, version: "0.5.0", options: ["name": "b1"])
     private let address = Address(ipv4: 0xC000_0201, port: 7946)
 
     private func messages() throws -> [HandoverMessage] {
@@ -81,7 +81,7 @@ import Testing
 
     @Test func `messages keep the bytes of format 2`() throws {
         let (messages, golden) = (
-            try messages(), try GoldenFiles(release: "0.4.0").entries(of: "handover")
+            try messages(), try GoldenFiles.previous.entries(of: "handover")
         )
         #expect(messages.map { $0.header + $0.payload } == golden.map(\.bytes))
         #expect(try messages.map { try recoded($0) } == messages)

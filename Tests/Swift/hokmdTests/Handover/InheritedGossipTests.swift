@@ -17,7 +17,7 @@ import Testing
     {
         var options = GossipOptions(
             name: "b1", cluster: "hokm", listen: SeedAddress(host: "127.0.0.1", port: 0),
-            keyring: try GoldenFiles(release: "0.2.0").keyring())
+            keyring: try GoldenFiles.previous.keyring())
         let old = try await GossipService.start(options, log: log)
         await old.waitForView(within: .seconds(60))
         let view = try #require(old.snapshot.view)

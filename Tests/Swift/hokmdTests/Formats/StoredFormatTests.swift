@@ -1,0 +1,31 @@
+import Core
+import Game
+import PlayerProtocol
+import Testing
+
+@testable import Gossip
+@testable import Rooms
+
+/// Tests that this release reads what each release stored, and writes the same bytes.
+@Suite struct StoredFormatTests {
+    @Test(arguments: GoldenFiles.all)
+    func `promises keep their format`(files: GoldenFiles) throws {
+        for (_, bytes) in try files.entries(of: "promises") {
+            let promises = try Promises(decoding: bytes)
+            #expect(promises.view?.server(NodeID(name: "s3"))?.state == .serving)
+            #expect(promises.encode() == bytes)
+        }
+    }
+
+    @Test(arguments: GoldenFiles.all.filter(\.storesRooms))
+    func `a room continues from each record`(files: GoldenFiles) throws {
+        let rooms = try files.entries(of: "records").map { _, bytes in
+            let room = try Room(record: bytes, revision: 1, settings: RoomSettings(), now: .origin)
+            let again = room.record(at: .origin)
+            #expect(again == bytes)
+            return room.state
+        }
+        #expect(rooms.contains { $0.table.version > 10 })
+        #expect(rooms.contains { !$0.options.houseRules.isStandard })
+    }
+}

@@ -106,9 +106,8 @@ checkov.io/skip3: CKV_K8S_43=The digest is known only after the operator has pus
 
 {{/* The egress rule for a URL. Takes a list of the operator's ports and the URL. */}}
 {{- define "hokmd.urlEgress" -}}
-{{- $ports := first . -}}
-{{- /* [443] was the default of 0.3.0, so it is not an operator's replacement for the scheme's port. */ -}}
-{{- if or (include "hokmd.namedPort" (last .)) (not $ports) (eq (toJson $ports) "[443]") -}}
+{{- $ports := first . | default list -}}
+{{- if or (include "hokmd.namedPort" (last .)) (not $ports) -}}
 {{- $ports = append $ports (include "hokmd.port" (last .)) -}}
 {{- end -}}
 {{ include "hokmd.egress" $ports }}

@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- if and .Values.monitoring.enabled .Values.monitoring.alerts -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- with .Values.balancer }}
 {{- if .maxReplicas }}
 {{- if lt (int .maxReplicas) (int .replicas) }}

@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- if gt (int .Values.policy.limits.min) (int .Values.policy.limits.max) }}
 {{- fail "policy.limits.min is larger than policy.limits.max" }}
 {{- end -}}

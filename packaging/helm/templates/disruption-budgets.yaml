@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- range $suffix, $label := dict "-server" "app.kubernetes.io/component: server" "-voters" "hokmd/voter: \"true\"" }}
 ---
 apiVersion: policy/v1

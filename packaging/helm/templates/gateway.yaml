@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- if .Values.gateway.enabled -}}
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute

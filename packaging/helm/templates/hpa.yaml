@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- if eq .Values.scaledBy "hpa" -}}
 # Needs an adapter for external metrics. The rule for prometheus-adapter:
 #

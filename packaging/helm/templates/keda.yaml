@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- if eq .Values.scaledBy "keda" -}}
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject

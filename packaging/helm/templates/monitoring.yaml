@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- if .Values.monitoring.enabled -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor

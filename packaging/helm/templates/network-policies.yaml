@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- if .Values.networkPolicy.enabled -}}
 # Gossip and links only between the nodes, the admin port only for monitoring, and DNS.
 apiVersion: networking.k8s.io/v1

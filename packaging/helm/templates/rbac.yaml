@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- $name := include "hokmd.name" . -}}
 apiVersion: v1
 kind: ServiceAccount

@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- if not .Values.existingSecret -}}
 {{- $name := include "hokmd.name" . -}}
 apiVersion: v1

@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 apiVersion: apps/v1
 kind: Deployment
 {{ include "hokmd.metadata" (list . "-server") }}

@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 apiVersion: v1
 kind: Service
 {{ include "hokmd.metadata" (list . "") }}

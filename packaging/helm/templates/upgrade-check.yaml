@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 # An upgrade changes nothing until the new image has started and has accepted the new policy. Otherwise
 # a wrong tag would end a pod of each mode at once. `helm upgrade --no-hooks` skips this check.
 apiVersion: batch/v1

@@ -1,4 +1,3 @@
-{{- include "hokmd.completeValues" . -}}
 {{- range $mode := list "balancer" "scaler" }}
 {{- $own := get $.Values $mode }}
 ---

@@ -157,7 +157,7 @@ def check_ways_in(production: Objects, with_gateway: Objects) -> None:
     assert "ingressClassName" not in production["Ingress/hokmd"]["spec"]
     assert "timeouts" not in with_gateway["HTTPRoute/hokmd"]["spec"]["rules"][0]
     objects = helm("hokmd", "--set", "ingress.enabled=true,gateway.enabled=true,gateway.timeouts.request=0s")
-    assert objects["Ingress/hokmd"]["spec"]["ingressClassName"] == "nginx", "the values of 0.2.0 rely on it"
+    assert objects["Ingress/hokmd"]["spec"]["ingressClassName"] == "nginx"
     assert objects["HTTPRoute/hokmd"]["spec"]["rules"][0]["timeouts"] == {"request": "0s"}
     passed("production names no ingress controller, and a route has timeouts only on request")
 

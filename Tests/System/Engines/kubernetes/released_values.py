@@ -1,4 +1,4 @@
-"""Renders the chart as `helm upgrade --reuse-values` does: with a release's values in place of its defaults."""
+"""Renders the chart as `helm upgrade --reuse-values` does: with the last release's values as its defaults."""
 
 import json
 import shutil
@@ -6,13 +6,10 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from common import CHART, Objects, parse, passed, run
+from common import CHART, Objects, parse, passed, refusal, run
 from support.paths import BINARY, ROOT
 
-# Release 0.1.0 had no chart.
-RELEASES = sorted((ROOT / "Tests/Fixtures/HelmValues").iterdir())
-# hokmd has its own defaults for the keys of these sections.
-PASSED_ON = ("config", "policy")
+[RELEASE] = (ROOT / "Tests/Fixtures/HelmValues").iterdir()
 FEATURES = ("ingress.enabled=true,gateway.enabled=true,monitoring.enabled=true,monitoring.alerts=true,"
             "balancer.maxReplicas=5,site.namespace=shop,site.config.webhook-url=http://shop:8000/hook")
 URL_PORTS = {
@@ -31,29 +28,18 @@ def render(chart: Path, *flags: str | Path, values: object = None) -> Objects:
     return objects
 
 
-def keys(file: Path) -> set[str]:
-    """The names of the sections and of the values in them."""
-    values = yaml.safe_load(file.read_text())
-    return values.keys() | {f"{name}.{key}" for name, section in values.items()
-                            if isinstance(section, dict) and name not in PASSED_ON for key in section}
-
-
 def egress(objects: Objects, suffix: str) -> list[int]:
     policy = objects.get(f"NetworkPolicy/hokmd{suffix}", {}).get("spec", {})
     rules = policy["egress"] if "egress" in policy and "Egress" in policy["policyTypes"] else []
     return [each["port"] for rule in rules for each in rule["ports"]]
 
 
-def check_added_values() -> None:
-    major, minor, _ = yaml.safe_load((CHART / "Chart.yaml").read_text())["version"].split(".")
-    assert minor == "0" or f"{major}.{int(minor) - 1}.0" in [release.name for release in RELEASES], (
-        "copy the previous release's values to Tests/Fixtures/HelmValues")
-    for release in RELEASES:
-        missing = keys(CHART / "values.yaml") - keys(release / "values.yaml") - keys(CHART / "files/added-values.yaml")
-        assert not missing, f"{release.name} lacks {sorted(missing)}: add them to files/added-values.yaml"
-    for template in (CHART / "templates").glob("[!_]*"):
-        assert template.read_text().startswith('{{- include "hokmd.completeValues" . -}}'), template
-    passed("each template gets the values that a release lacks")
+def check_missing_values() -> None:
+    """Without its ports, the rule for the database would open all ports."""
+    for value in "database", "database.ports":
+        assert "missing property" in refusal("helm", "template", CHART, "--set", f"{value}=null"), value
+    assert egress(render(CHART, "--set", "site.webhookPorts=null,config.webhook-url=http://shop"), "-site") == [80]
+    passed("the chart names a value that it needs and lacks")
 
 
 def check_timeouts(chart: Path) -> None:
@@ -61,15 +47,15 @@ def check_timeouts(chart: Path) -> None:
         route = render(chart, values={"gateway": {"enabled": True, **gateway}})["HTTPRoute/hokmd"]
         return route["spec"]["rules"][0].get("timeouts")
 
-    if chart.name == "0.2.0":
-        assert timeouts() == {"request": "0s"}
-    else:
-        assert timeouts() is None and timeouts(timeouts=None) is None
+    assert timeouts() is None and timeouts(timeouts=None) is None
     assert timeouts(timeouts={}) is None
     assert timeouts(timeouts={"backendRequest": "1h"}) == {"backendRequest": "1h"}
 
 
 def check_release(release: Path, folder: Path) -> list[Objects]:
+    major, minor, _ = yaml.safe_load((CHART / "Chart.yaml").read_text())["version"].split(".")
+    assert release.name in (f"{major}.{minor}.0", f"{major}.{int(minor) - 1}.0"), (
+        "Tests/Fixtures/HelmValues must have the values of the newest release")
     chart = shutil.copytree(CHART, folder / release.name)
     shutil.copy(release / "values.yaml", chart)
     renderings = [render(chart, "--values", file) for file in sorted(release.iterdir())]
@@ -117,8 +103,8 @@ def check_egress_by_role() -> None:
 
 def check(folder: Path) -> list[Objects]:
     """Returns the renderings, for a check against the schemas."""
-    renderings = [objects for release in RELEASES for objects in check_release(release, folder)]
-    check_added_values()
+    renderings = check_release(RELEASE, folder)
+    check_missing_values()
     check_timeouts(CHART)
     check_egress()
     check_egress_by_role()

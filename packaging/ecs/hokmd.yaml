@@ -234,7 +234,6 @@ Resources:
           EntryPoint: [/bin/sh, -euc]
           Command: [!Join ["", [!FindInMap [Scripts, WriteKey, Text], exec hokmd --mode server]]]
           Secrets: [{Name: CLUSTER_KEY, ValueFrom: !Ref ClusterKey}]
-          Memory: 512 # Release 0.4.0 reads only this limit, and not the task's.
           StopTimeout: 120 # Spot's notice is SIGTERM, two minutes ahead. A drain takes at most 75 s.
           ReadonlyRootFilesystem: true
           LinuxParameters: {InitProcessEnabled: true, Capabilities: {Drop: [ALL]}}

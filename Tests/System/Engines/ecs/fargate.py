@@ -72,7 +72,8 @@ class Fargate:
         self.template.values["ServerTask"] = ECS.register_task_definition(
             family=self.template.properties("ServerTask")["Family"],
             network_mode="awsvpc",
-            container_definitions=[{key.lower(): container[key] for key in ("Name", "Image", "Memory")}],
+            memory=self.template.properties("ServerTask")["Memory"],
+            container_definitions=[{key.lower(): container[key] for key in ("Name", "Image")}],
         ).arn
 
     def assume_role(self) -> dict[str, str]:

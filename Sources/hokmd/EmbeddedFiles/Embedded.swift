@@ -12,7 +12,7 @@ package enum Embedded {
 
     private static func files(in folder: String) -> [String: [UInt8]] {
         var files: [String: [UInt8]] = [:]
-        for (path, content) in literals where path.hasPrefix(folder + "/") {
+        for (path, content) in literals() where path.hasPrefix(folder + "/") {
             files[String(path.dropFirst(folder.count))] = content.unicodeScalars.map {
                 UInt8($0.value)
             }

@@ -105,7 +105,10 @@ let sources: [Target] = [
     .module("PlayerProtocol", "Sources/Game/PlayerProtocol", ["CSodium", "JSON", "Requests"]),
 
     .module("Keys", "Sources/Gossip/Keys", ["CSodium", "Core"]),
-    .module("Gossip", "Sources/Gossip/Cluster", ["CKernel", "CSodium", "Keys", "Platform"] + io),
+    .module("ClusterModel", "Sources/Gossip/Model", ["CLZ4", "Core"]),
+    .module(
+        "Gossip", "Sources/Gossip/Cluster",
+        ["CKernel", "CSodium", "ClusterModel", "Keys", "Platform"] + io),
 
     .module("Policy", "Sources/Policy/Policy", ["Core", "JSON", "YAML"]),
     .module("Backtest", "Sources/Policy/Backtest", ["Policy", "SVG"]),
@@ -122,11 +125,13 @@ let sources: [Target] = [
         ["CEpoll", "COpenSSL", "Keys", "Platform", "HeapModule"] + io),
     .module(
         "HTTPClient", "Sources/hokmd/Net/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
-    .module("Link", "Sources/hokmd/Net/Link", ["CLZ4", "Gossip", "JSON", "Sockets"] + io),
+    .module("Link", "Sources/hokmd/Net/Link", ["Gossip", "JSON", "Sockets"] + io),
 
     .module("Monitoring", "Sources/hokmd/Admin/Monitoring", ["CKernel", "Link"] + io),
 
-    .module("StoreMessages", "Sources/hokmd/Store/Messages", ["CSodium", "Link"]),
+    .module(
+        "StoreMessages", "Sources/hokmd/Store/Messages",
+        ["CSodium", "ClusterModel", "JSON", "Keys", "Platform"]),
     .module(
         "StoreReplication", "Sources/hokmd/Store/Replication", ["StoreMessages", "DequeModule"]),
     .module("StoreSQLite", "Sources/hokmd/Store/SQLite", ["CSQLite", "StoreMessages"]),
@@ -198,7 +203,7 @@ var tools: [Target] = [
 if Context.environment["HOKMD_RELEASE"] != nil {
     let inlined = [
         "Core", "JSON", "Game", "PlayerProtocol", "Gossip", "Sockets", "Link", "Rooms", "Gateway",
-        "Referee", "Platform", "Requests", "Keys", "RoomMessages",
+        "Referee", "Platform", "Requests", "Keys", "RoomMessages", "ClusterModel",
     ]
     for target in sources where inlined.contains(target.name) {
         target.swiftSettings?.append(.unsafeFlags(["-cross-module-optimization"]))

@@ -17,7 +17,7 @@ enum DeadFiles {
             let isUsed = declared.contains { name in
                 (usersOfWord[name] ?? []).contains { declaredBy[$0]?.contains(name) != true }
             }
-            let isEntry = file.code.contains { $0.contains("@main") }
+            let isEntry = file.code.contains { $0.contains("@main") || $0.contains("@_exported") }
             guard !isUsed, !isEntry, !file.path.hasSuffix("/main.swift") else { return nil }
             return Finding(path: file.path, line: 1, reason: "nobody uses what it declares")
         }

@@ -8,7 +8,7 @@ struct Layers {
     static let pure: Set<String> = [
         "Core", "SVG", "Text", "JSON", "YAML", "Game", "Requests", "PlayerProtocol", "Keys",
         "Policy", "Backtest", "Referee", "EmbeddedFiles", "StoreReplication", "Simulation",
-        "ClusterSimulation", "MemoryStore",
+        "ClusterSimulation", "MemoryStore", "ClusterModel",
     ]
 
     /// What a target must not reach, not even through others.
@@ -19,7 +19,8 @@ struct Layers {
         "Gossip": ["Game", "Sockets"],
         "Sockets": ["Gossip", "Game"],
         "Link": ["Game"],
-        "StoreReplication": ["StoreSQLite", "StorePostgres"],
+        "StoreMessages": ["Gossip", "Sockets"],
+        "StoreReplication": ["StoreSQLite", "StorePostgres", "Gossip", "Sockets"],
         "StoreRuntime": ["Game"],
         "Scaler": ["Game", "StoreMessages"],
         "Rooms": ["Gateway", "StoreReplication"],

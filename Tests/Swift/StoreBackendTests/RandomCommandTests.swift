@@ -1,8 +1,7 @@
+import ClusterModel
 import Core
-import Gossip
 import JSON
 import Keys
-import Link
 import StorePostgres
 import TestSupport
 import Testing

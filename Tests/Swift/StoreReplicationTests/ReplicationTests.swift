@@ -1,6 +1,6 @@
+import ClusterModel
 import Core
 import FaultInjection
-import Gossip
 import TestSupport
 import Testing
 

@@ -1,6 +1,5 @@
+import ClusterModel
 import Core
-import Gossip
-import Link
 import Testing
 
 @testable import StoreReplication

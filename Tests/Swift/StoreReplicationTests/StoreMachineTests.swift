@@ -1,5 +1,5 @@
+import ClusterModel
 import Core
-import Gossip
 import MemoryStore
 import Testing
 

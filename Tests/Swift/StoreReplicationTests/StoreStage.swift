@@ -1,6 +1,5 @@
+import ClusterModel
 import Core
-import Gossip
-import Link
 import MemoryStore
 import Testing
 import TimeLiterals

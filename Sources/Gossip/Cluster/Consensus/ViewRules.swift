@@ -1,39 +1,14 @@
 internal import Core
 
-/// What must be true of a view, and of the view that follows it.
+/// What must be true of the view that follows another.
 ///
-/// A node decodes only views that are well-formed (`isWellFormed`). A voter agrees only to a valid
+/// A node decodes only views that are well-formed (`View.isWellFormed`). A voter agrees only to a valid
 /// next view (`mayFollow`) whose removals its own evidence supports (`voterAgrees`).
 ///
 /// A quorum of the voters of view n chooses view n + 1, by single-decree Paxos (`ViewMachine`). So a
 /// cluster has at most one view for each number, and a view never changes. The view number of a
 /// running node never decreases (`mayReplace`). This is invariant V1 of docs/architecture.md.
 enum ViewRules {
-    // MARK: One view
-
-    static func isWellFormed(
-        number: UInt64, lineage: UInt64, servers: [View.Server], voters: [VoterID]
-    ) -> Bool {
-        // Nodes continue counting from the numbers that they receive, so those must leave room for
-        // more.
-        number > 0 && number < GossipLimits.countedMax && lineage >= GossipLimits.lineageMin
-            && areWellFormed(servers) && areWellFormed(voters)
-    }
-
-    /// Each server is listed once, in ascending order of id.
-    private static func areWellFormed(_ servers: [View.Server]) -> Bool {
-        servers.count <= GossipLimits.serversMax
-            && servers.indices.dropFirst().allSatisfy { servers[$0 - 1].id < servers[$0].id }
-    }
-
-    /// There is at least one voter. Each has a disk and is listed once, in ascending order of id.
-    private static func areWellFormed(_ voters: [VoterID]) -> Bool {
-        (1...GossipLimits.votersMax).contains(voters.count) && voters.allSatisfy { $0.disk != 0 }
-            && voters.indices.dropFirst().allSatisfy { voters[$0 - 1].node < voters[$0].node }
-    }
-
-    // MARK: A view and the next one
-
     /// The next view has the next number and belongs to the same cluster. It keeps a store, and one
     /// that it gains is not in use yet.
     static func mayFollow(_ next: View, after view: View) -> Bool {

@@ -1,4 +1,4 @@
-public import Link
+public import ClusterModel
 
 /// The store of a server's own process. Both run on one event loop, and their link is `LinkID.local`.
 package protocol LocalStore: AnyObject {

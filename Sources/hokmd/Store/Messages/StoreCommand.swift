@@ -1,5 +1,5 @@
+public import ClusterModel
 public import Core
-public import Link
 
 /// A request to the store. It is answered when its batch has committed, also if it only reads.
 public enum StoreCommand: Equatable, Sendable {

@@ -1,4 +1,3 @@
-package import Link
 package import StoreMessages
 
 /// Runs statements on the schema `hokmd`. Every method blocks, and connects if necessary.
@@ -23,12 +22,10 @@ package final class PostgresSession {
         self.timeLimit = timeLimit
     }
 
-    package var figures: NodeFigures.Database {
-        var figures = NodeFigures.Database(address: connection?.address ?? url.description)
-        figures.isUsable = connection != nil
-        figures.hasTLS = connection?.hasTLS ?? false
-        return figures
-    }
+    /// The host, the port and the database's name.
+    package var address: String { connection?.address ?? url.description }
+    package var isConnected: Bool { connection != nil }
+    package var hasTLS: Bool { connection?.hasTLS ?? false }
 
     /// It rolls an open transaction back.
     package func close() { connection = nil }

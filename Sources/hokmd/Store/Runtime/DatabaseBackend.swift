@@ -49,7 +49,10 @@ final class DatabaseBackend: StoreBackend {
     func maintain() {
         // A failure ends the claim, and the next claim repeats this.
         if worker.failure == nil { try? store.reseal() }
-        meter.record(store.session.figures)
+        var figures = NodeFigures.Database(address: store.session.address)
+        figures.isUsable = store.session.isConnected
+        figures.hasTLS = store.session.hasTLS
+        meter.record(figures)
         guard measureAt <= .now else { return }
         measureAt = .now + Self.measureInterval
         mark.sync()
@@ -59,7 +62,7 @@ final class DatabaseBackend: StoreBackend {
     /// Carries out `hokmd recover --database`. Returns nil if the node has no objection to the database.
     func recover() throws(StoreFailure) -> String? {
         try worker.recover().map { objection, rooms in
-            "the store goes on with PostgreSQL at \(store.session.figures.address) as it is: "
+            "the store goes on with PostgreSQL at \(store.session.address) as it is: "
                 + "\(objection.rawValue); \(Quantities.counted(rooms, "stored room")) given up"
         }
     }

@@ -1,6 +1,7 @@
 import Glibc
 import Testing
 
+@testable import ClusterModel
 @testable import Gossip
 
 @Suite struct BinaryLogarithmTests {

@@ -1,6 +1,7 @@
 import Core
 import Testing
 
+@testable import ClusterModel
 @testable import Gossip
 
 /// Tests of placement in views whose servers have regions.

@@ -1,6 +1,7 @@
 import Core
 import Testing
 
+@testable import ClusterModel
 @testable import Gossip
 
 @Suite struct RendezvousTests {

@@ -1,5 +1,5 @@
+import ClusterModel
 import Core
-import Link
 import Testing
 
 @testable import StoreSQLite

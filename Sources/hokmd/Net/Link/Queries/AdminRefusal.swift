@@ -1,4 +1,4 @@
-package import Gossip
+internal import Gossip
 
 /// Why an action was refused, in one line for people.
 package struct AdminRefusal: Error, Equatable, Sendable {

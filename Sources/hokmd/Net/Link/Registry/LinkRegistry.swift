@@ -1,5 +1,5 @@
 package import Core
-package import Gossip
+internal import Gossip
 
 /// Decides which links one event loop of a node has: which members it dials and when, which links
 /// it accepts, replaces and closes, and what gossip learns from them.

@@ -1,7 +1,7 @@
 public import Core
 public import Game
 public import Gossip
-public import Link
+internal import Link
 
 /// Which servers hold which room, by each view that this node knows. It keeps the latest views, to
 /// tell which servers held a room in the past.

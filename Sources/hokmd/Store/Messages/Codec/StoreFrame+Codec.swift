@@ -1,5 +1,5 @@
+public import ClusterModel
 public import Core
-public import Link
 
 extension StoreFrame: BatchedFrame {
     public var parts: [StoreFrame]? { nil }

@@ -1,5 +1,5 @@
+package import ClusterModel
 package import Core
-package import Link
 
 /// A value with one encoding, the same on links and in the store's file.
 package protocol WireValue {

@@ -1,4 +1,4 @@
-package import Gossip
+package import ClusterModel
 
 /// What a node requires of a database before it uses it.
 package struct DatabaseExpectation: Equatable, Sendable {

@@ -1,5 +1,5 @@
+package import ClusterModel
 public import Core
-package import Gossip
 
 /// What the state machine reads: the rows after the latest batch. Every method may block.
 public protocol StoreContents: AnyObject {

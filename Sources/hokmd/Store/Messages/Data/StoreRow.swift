@@ -1,5 +1,5 @@
+public import ClusterModel
 public import Core
-public import Link
 
 /// One row of the store with its new contents. Nil deletes it.
 public enum StoreRow: Equatable, Sendable {

@@ -1,6 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Gossip
-internal import Link
 internal import StoreMessages
 
 /// Commits a primary's batches to a database (docs/decisions/store.md#postgresql).

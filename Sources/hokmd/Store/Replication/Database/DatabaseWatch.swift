@@ -1,6 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Gossip
-internal import Link
 internal import StoreMessages
 
 /// What a node has found out about the database, by its own jobs and by reports.

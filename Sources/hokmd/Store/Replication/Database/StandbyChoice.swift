@@ -1,6 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Gossip
-internal import Link
 internal import StoreMessages
 
 /// Decides which nodes the next view lists for a store in a database, and which of them is the primary.

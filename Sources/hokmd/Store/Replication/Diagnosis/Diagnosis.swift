@@ -1,5 +1,5 @@
+package import ClusterModel
 package import Core
-package import Gossip
 
 /// Why a cluster can't choose views or commit, and the one thing that its operator should do next. Alarms and
 /// commands print it, and have no advice of their own.

@@ -1,5 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Gossip
 internal import StoreMessages
 
 /// What a primary asks for when all its batches have committed.

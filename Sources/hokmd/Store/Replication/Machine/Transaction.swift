@@ -1,6 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Gossip
-internal import Link
 package import StoreMessages
 
 /// The store's state machine: it turns the commands of one batch into changed rows. It writes

@@ -1,5 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Link
 internal import StoreMessages
 
 /// Decides which node posts the primary's events to the site, and posts those of other primaries.

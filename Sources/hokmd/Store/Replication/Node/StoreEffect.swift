@@ -1,6 +1,5 @@
+public import ClusterModel
 public import Core
-public import Gossip
-public import Link
 public import StoreMessages
 
 /// What the caller of `StoreNode` has to carry out.

@@ -1,7 +1,6 @@
+internal import ClusterModel
 internal import Core
 internal import DequeModule
-internal import Gossip
-internal import Link
 internal import StoreMessages
 
 /// A node's links to the servers. Only servers accept links, so they also relay the messages between

@@ -1,7 +1,6 @@
+public import ClusterModel
 public import Core
 internal import DequeModule
-public import Gossip
-public import Link
 public import StoreMessages
 
 /// The store on a node with a disk, as a state machine without I/O (docs/decisions/store.md). It

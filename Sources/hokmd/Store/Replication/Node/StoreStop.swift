@@ -1,6 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Gossip
-internal import Link
 internal import StoreMessages
 
 /// Decides when a replica that drains may stop: when another disk has its place or, for the last

@@ -1,6 +1,6 @@
+internal import ClusterModel
 internal import Core
 internal import DequeModule
-internal import Link
 internal import StoreMessages
 
 /// What the parts of a `StoreNode` share: the present state of the cluster, and their output.

@@ -1,5 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Link
 internal import StoreMessages
 
 /// Passes the calls of primaries to this node's disk, one at a time.

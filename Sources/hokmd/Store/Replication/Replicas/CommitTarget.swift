@@ -1,5 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Link
 internal import StoreMessages
 
 /// Where a primary commits its batches in one view: to replicas, or to a database.

@@ -1,5 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Link
 internal import StoreMessages
 
 /// A primary's side of one disk, which may be its own. It has one call at a time.

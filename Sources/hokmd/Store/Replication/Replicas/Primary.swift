@@ -1,7 +1,6 @@
+internal import ClusterModel
 internal import Core
 internal import DequeModule
-internal import Gossip
-internal import Link
 internal import StoreMessages
 
 /// The store's primary in one view (PacificA, Lin et al. 2008; docs/decisions/store.md).

@@ -1,5 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Gossip
 
 /// Decides which disks a primary wants as replicas, and which list comes next on the way there.
 struct ReplicaChoice {

@@ -1,6 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Gossip
-internal import Link
 internal import StoreMessages
 
 /// The disks that a primary writes to in one view: the listed replicas, and those that catch up.

@@ -1,5 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Gossip
 internal import StoreMessages
 
 /// Decides from which disk a new primary continues.

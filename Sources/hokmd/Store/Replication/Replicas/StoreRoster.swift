@@ -1,5 +1,5 @@
+public import ClusterModel
 public import Core
-public import Gossip
 
 /// The members of the cluster, as far as the store depends on them.
 public struct StoreRoster: Equatable, Sendable {

@@ -1,6 +1,5 @@
+package import ClusterModel
 package import Core
-internal import Gossip
-package import Link
 internal import StoreMessages
 
 /// The contents of one node's `rooms.db`.

@@ -1,5 +1,5 @@
+internal import ClusterModel
 package import Core
-internal import Link
 internal import StoreMessages
 
 /// A room as a keeper has stored it, with what orders it among other records of that room.

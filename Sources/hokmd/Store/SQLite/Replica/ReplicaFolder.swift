@@ -1,5 +1,5 @@
+internal import ClusterModel
 internal import Glibc
-internal import Gossip
 internal import Keys
 internal import Platform
 internal import StoreMessages

@@ -1,4 +1,4 @@
-internal import Gossip
+internal import ClusterModel
 package import Keys
 package import StoreMessages
 

@@ -1,5 +1,5 @@
+internal import ClusterModel
 internal import Core
-internal import Link
 internal import StoreMessages
 
 /// Reads and writes the rooms of a `store.db`: the table `rooms`, and the table `bases` behind it.

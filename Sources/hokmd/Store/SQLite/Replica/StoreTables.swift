@@ -1,6 +1,6 @@
+internal import ClusterModel
 internal import Core
 internal import Keys
-internal import Link
 internal import StoreMessages
 
 /// Reads and writes the rows of an open `store.db`, or of its draft. Every method blocks.

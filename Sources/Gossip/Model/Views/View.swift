@@ -2,7 +2,7 @@ public import Core
 
 /// The numbered list of the servers that may own rooms, agreed between the nodes of a cluster.
 ///
-/// `ViewRules` has what must be true of a view and of the next one.
+/// `ViewRules` has what must be true of the next view.
 ///
 /// `Rendezvous` computes the owner and the successor of each room from the view alone.
 public struct View: Equatable, Sendable {
@@ -24,9 +24,9 @@ public struct View: Equatable, Sendable {
         public let instance: UInt64
         /// The label of a `NodeLocation`: the server's region, and the group of servers outside of
         /// which its rooms are copied. `CopyZones` derives that group from zones and machines.
-        public internal(set) var zone: String
+        public var zone: String
         /// The server's share of the rooms, relative to the other weights: 1...`GossipLimits.weightMax`.
-        public internal(set) var weight: UInt32
+        public var weight: UInt32
         public var state: State
         /// Whether placement follows the server's region. Otherwise its label is only a zone.
         public var isRegional: Bool
@@ -88,12 +88,14 @@ public struct View: Equatable, Sendable {
         serversAndVoters.union(store?.replicas.map(\.node) ?? [])
     }
 
-    func fences(_ id: NodeID) -> Bool { store?.fenced.contains(id) ?? false }
+    public func fences(_ id: NodeID) -> Bool { store?.fenced.contains(id) ?? false }
 
-    var serversAndVoters: Set<NodeID> { Set(servers.map(\.id)).union(voters.members.map(\.node)) }
+    public var serversAndVoters: Set<NodeID> {
+        Set(servers.map(\.id)).union(voters.members.map(\.node))
+    }
 
     /// The newest instance of a node that the view names as a server, replica or departed server.
-    func instance(of id: NodeID) -> UInt64? {
+    public func instance(of id: NodeID) -> UInt64? {
         guard let store else { return server(id)?.instance }
         let departed = store.departed.filter { $0.node == id }.map(\.instance).max()
         return [server(id)?.instance, store.replicas.first { $0.node == id }?.instance, departed]
@@ -101,11 +103,32 @@ public struct View: Equatable, Sendable {
     }
 
     /// Each zone once, in ascending order. A linear search suffices, since a cluster has few zones.
-    static func zones(of servers: [Server]) -> [String] {
+    public static func zones(of servers: [Server]) -> [String] {
         var zones: [String] = []
         zones.reserveCapacity(min(4, servers.count))
         for server in servers where !zones.contains(server.zone) { zones.append(server.zone) }
         zones.sort()
         return zones
+    }
+
+    public static func isWellFormed(
+        number: UInt64, lineage: UInt64, servers: [View.Server], voters: [VoterID]
+    ) -> Bool {
+        // Nodes continue counting from the numbers that they receive, so those must leave room for
+        // more.
+        number > 0 && number < GossipLimits.countedMax && lineage >= GossipLimits.lineageMin
+            && areWellFormed(servers) && areWellFormed(voters)
+    }
+
+    /// Each server is listed once, in ascending order of id.
+    private static func areWellFormed(_ servers: [View.Server]) -> Bool {
+        servers.count <= GossipLimits.serversMax
+            && servers.indices.dropFirst().allSatisfy { servers[$0 - 1].id < servers[$0].id }
+    }
+
+    /// There is at least one voter. Each has a disk and is listed once, in ascending order of id.
+    private static func areWellFormed(_ voters: [VoterID]) -> Bool {
+        (1...GossipLimits.votersMax).contains(voters.count) && voters.allSatisfy { $0.disk != 0 }
+            && voters.indices.dropFirst().allSatisfy { voters[$0 - 1].node < voters[$0].node }
     }
 }

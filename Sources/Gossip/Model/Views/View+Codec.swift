@@ -65,7 +65,7 @@ extension View {
         guard hasStore || View.oldestFormat(for: servers) == format else { throw .badValue }
         let voters = try View.voters(from: &reader)
         guard
-            ViewRules.isWellFormed(
+            View.isWellFormed(
                 number: number, lineage: lineage, servers: servers, voters: voters)
         else { throw .badValue }
         let casting = try reader.count(max: voters.count)

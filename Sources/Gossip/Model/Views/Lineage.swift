@@ -1,4 +1,4 @@
-internal import Core
+public import Core
 
 /// Relates the lineage of a recovered cluster to the one before (docs/decisions/membership.md#recovery).
 ///
@@ -11,7 +11,9 @@ public enum Lineage {
     /// At least 128 recoveries. Two random lineages are this close with a probability of 2^-35.
     private static let distanceMax: UInt64 = 1 << 28
 
-    static func next(after lineage: UInt64, using generator: inout some RandomNumberGenerator)
+    public static func next(
+        after lineage: UInt64, using generator: inout some RandomNumberGenerator
+    )
         -> UInt64
     {
         lineage &+ .random(in: steps, using: &generator)
@@ -26,7 +28,7 @@ public enum Lineage {
 extension View {
     /// Whether a server or replica of this view is across a recovery from it. The survivors install the
     /// recovered view one after the other, and stay one cluster meanwhile.
-    func listsSurvivor(_ id: NodeID, instance: UInt64, lineage other: UInt64) -> Bool {
+    public func listsSurvivor(_ id: NodeID, instance: UInt64, lineage other: UInt64) -> Bool {
         (Lineage.supersedes(lineage, other) || Lineage.supersedes(other, lineage))
             && (server(id)?.instance == instance
                 || store?.replicas.contains { $0.node == id && $0.instance == instance } == true)

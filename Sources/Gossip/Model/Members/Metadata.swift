@@ -88,7 +88,7 @@ public struct Metadata: Equatable, Sendable {
     public var region: String { location.region }
 
     /// Whether players connect to this node.
-    var facesPlayers: Bool { modes.contains(.balancer) || playerPort != 0 }
+    public var facesPlayers: Bool { modes.contains(.balancer) || playerPort != 0 }
 
     /// Whether the server could take rooms, but asks for none.
     public var isOnStandby: Bool { state == .warming }
@@ -103,10 +103,10 @@ public struct Metadata: Equatable, Sendable {
     }
 
     /// Whether a view may add the node as a server or voter.
-    var mayEnterView: Bool { state != .draining && canLink }
+    public var mayEnterView: Bool { state != .draining && canLink }
 
     /// Whether the node is a server that has not been linked to the cluster since its start.
-    var isUnlinkedServer: Bool { state == .joining && modes.contains(.server) }
+    public var isUnlinkedServer: Bool { state == .joining && modes.contains(.server) }
 
     public func encode(into writer: inout WireWriter) {
         writer.run { body in

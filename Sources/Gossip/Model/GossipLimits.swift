@@ -1,4 +1,4 @@
-/// The limits of this target, each with its unit and its reason.
+/// The limits of gossip and views, each with its unit and its reason.
 public enum GossipLimits {
     /// Bytes of a member's name: fits a DNS label and the name of a Kubernetes pod.
     public static let nameBytesMax = 63
@@ -17,8 +17,6 @@ public enum GossipLimits {
     public static let rampStepsMax: UInt8 = 32
     /// Bytes of a sealed datagram: fits an IPv6 path with an MTU of 1,280 bytes without fragments.
     public static let packetBytesMax = 1_200
-    /// Bytes of a datagram's content before sealing.
-    public static let plainBytesMax = packetBytesMax - PacketHeader.overheadBytes
     /// Bytes of a sealed stream frame: fits a table of `membersMax` members with 400 bytes each.
     public static let frameBytesMax = 512 * 1_024
     /// Bytes of an announcement.
@@ -43,9 +41,6 @@ public enum GossipLimits {
     public static let relaysMax = 64
     /// Probes that were started by a hint and run beside the regular one.
     public static let hintedProbesMax = 8
-    /// Probes that this node runs for itself at one time: those started by hints, those of the
-    /// current period and those of the previous one.
-    public static let probesMax = hintedProbesMax + 2 * (1 + Timing().outageProbes)
     /// Items of news that wait to be sent: for each member its record or the counted suspicions,
     /// and the announcements.
     public static let newsMax = membersMax * 3 + announcementsQueuedMax
@@ -78,7 +73,7 @@ public enum GossipLimits {
     /// Voters in a view: five, and one more while one of them is being replaced.
     public static let votersMax = 6
     /// View numbers and ballot rounds stay below this, so that they can always be increased.
-    static let countedMax = UInt64(Int64.max)
+    public static let countedMax = UInt64(Int64.max)
     /// The lowest lineage. Smaller values in the same field are numbers of founders
     /// (`ViewMessage.lineage`).
     public static let lineageMin: UInt64 = 1 << 32

@@ -48,7 +48,7 @@ public struct BrokenLink: Equatable, Sendable {
 
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
-        server = try NodeID(from: &reader)
+        server = NodeID(rawValue: try reader.fixed())
         cause = Cause(rawValue: try reader.byte()) ?? .noAnswer
     }
 }

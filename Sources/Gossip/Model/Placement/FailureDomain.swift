@@ -12,7 +12,7 @@ package enum FailureDomain: String, CaseIterable, Sendable {
     }
 
     /// The number of groups that these members are in. A member that names none is a group of its own.
-    func count(among members: [Member]) -> Int {
+    package func count(among members: [Member]) -> Int {
         let names = members.compactMap { name(of: $0.metadata) }
         return Set(names).count + members.count - names.count
     }

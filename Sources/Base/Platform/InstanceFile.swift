@@ -1,5 +1,3 @@
-package import Platform
-
 /// The file `instance` in a state directory, which every release writes at each start, also on a
 /// full disk.
 ///
@@ -12,7 +10,7 @@ package enum InstanceFile {
         return lines.dropFirst().first.flatMap { UInt64($0) }
     }
 
-    static func save(_ instance: UInt64, in directory: String) throws(SystemError) {
+    package static func save(_ instance: UInt64, in directory: String) throws(SystemError) {
         let text = "\(instance)\n\(try series(in: directory) ?? instance)\n"
         try AtomicFile.rewrite(Array(text.utf8), to: directory + "/instance")
     }

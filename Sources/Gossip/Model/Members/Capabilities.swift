@@ -25,7 +25,7 @@ public struct Capabilities: OptionSet, Sendable {
     public static let ours: Self = [.ofRelease04, .importer, .courier, .extendedSessions]
 
     /// The capabilities of a record that lacks the field. No other code compares releases.
-    init(impliedBy version: String) {
+    public init(impliedBy version: String) {
         self = ["0.1.", "0.2.", "0.3."].contains(where: version.hasPrefix) ? [] : .ofRelease04
     }
 }

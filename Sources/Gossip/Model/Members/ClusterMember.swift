@@ -10,7 +10,7 @@ public struct ClusterMember: Sendable, Equatable {
     public let address: Address
     public let metadata: Metadata
 
-    init(_ member: Member) {
+    public init(_ member: Member) {
         id = member.id
         name = member.name
         status = member.status

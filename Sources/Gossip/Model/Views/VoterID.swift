@@ -16,7 +16,7 @@ public struct VoterID: Hashable, Comparable, Sendable {
 
     /// Disk ids from this value on belong to nodes that lose their promises when they stop. The id
     /// carries this fact because views store it, and because nodes of all versions pass it on.
-    static let volatileMin: UInt64 = 0xFF_FFFF << 40
+    public static let volatileMin: UInt64 = 0xFF_FFFF << 40
 
     /// Draws the id of a new disk.
     package static func newDisk(

@@ -60,13 +60,13 @@ public struct StoreView: Equatable, Sendable {
     /// Release 0.4.0 also counts removed replicas among them.
     static let learnersMax = 4 * replicasMax
     /// Departed servers in a view: all servers of the largest cluster, in 8 KB.
-    static let departedMax = GossipLimits.serversMax
+    public static let departedMax = GossipLimits.serversMax
     /// Entries of `serverChanges`: a server that skips views needs only the latest ones.
-    static let serverChangesMax = 8
+    public static let serverChangesMax = 8
     /// Fenced servers in a view, in 1 KB. A scaler that ends more of them waits for the earlier ones.
-    static let fencedMax = 128
+    public static let fencedMax = 128
     /// The highest `minimum`.
-    static let minimumMax = 2
+    public static let minimumMax = 2
 
     /// The primary comes first. Empty while the cluster has never had a disk.
     public var replicas: [Replica]
@@ -101,7 +101,7 @@ public struct StoreView: Equatable, Sendable {
     }
 
     /// Whether all limits hold, and no entry is listed twice.
-    var isWellFormed: Bool {
+    public var isWellFormed: Bool {
         replicas.count <= Self.replicasMax && Set(replicas.map(\.node)).count == replicas.count
             && (1...Self.minimumMax).contains(minimum)
             && learners.count <= Self.learnersMax && Set(learners).count == learners.count

@@ -6,10 +6,10 @@ public enum StoreChange: Equatable, Sendable {
     /// An operator declared these nodes lost, while the voters have a majority.
     case recovery(view: UInt64, lost: Set<NodeID>)
 
-    var isRecovery: Bool { if case .recovery = self { true } else { false } }
+    public var isRecovery: Bool { if case .recovery = self { true } else { false } }
 
     /// The number of the view that the changed one must follow.
-    var view: UInt64 {
+    public var view: UInt64 {
         switch self {
         case .replicas(let request): request.view
         case .recovery(let view, _): view

@@ -1,4 +1,4 @@
-internal import Core
+public import Core
 
 extension StoreView {
     /// The formats of views with a store. The second adds `learners`, and the third also `fenced`.
@@ -7,12 +7,12 @@ extension StoreView {
     private static let fencedFormat: UInt8 = 6
 
     /// The oldest format that can express this store.
-    var format: UInt8 {
+    public var format: UInt8 {
         guard fenced.isEmpty else { return Self.fencedFormat }
         return learners.isEmpty ? Self.formats.lowerBound : Self.learnersFormat
     }
 
-    func encode(into writer: inout WireWriter) {
+    public func encode(into writer: inout WireWriter) {
         replicas.encode(into: &writer)
         writer.count(minimum)
         departed.encode(into: &writer)
@@ -28,7 +28,7 @@ extension StoreView {
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader, format: UInt8) throws(WireError) {
+    public init(from reader: inout WireReader, format: UInt8) throws(WireError) {
         replicas = try [Replica](from: &reader)
         minimum = try reader.count(max: Self.minimumMax)
         departed = try [Departed](from: &reader)
@@ -47,7 +47,7 @@ extension StoreView {
 }
 
 extension ReplicaRequest {
-    func encode(into writer: inout WireWriter) {
+    public func encode(into writer: inout WireWriter) {
         writer.varint(view)
         replicas.encode(into: &writer)
         writer.count(minimum)
@@ -58,7 +58,7 @@ extension ReplicaRequest {
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    public init(from reader: inout WireReader) throws(WireError) {
         view = try reader.varint()
         replicas = try [StoreView.Replica](from: &reader)
         minimum = try reader.count(max: StoreView.minimumMax)
@@ -92,7 +92,7 @@ extension [StoreView.Replica] {
 }
 
 extension [StoreView.Departed] {
-    func encode(into writer: inout WireWriter) {
+    public func encode(into writer: inout WireWriter) {
         writer.count(count)
         for server in self {
             writer.fixed(server.node.rawValue)
@@ -101,7 +101,7 @@ extension [StoreView.Departed] {
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    public init(from reader: inout WireReader) throws(WireError) {
         self = []
         for _ in 0..<(try reader.count(max: StoreView.departedMax)) {
             let node = NodeID(rawValue: try reader.fixed())
@@ -116,7 +116,7 @@ extension StoreChange {
         case recovery = 1
     }
 
-    func encode(into writer: inout WireWriter) {
+    public func encode(into writer: inout WireWriter) {
         switch self {
         case .replicas(let request):
             writer.byte(Kind.replicas.rawValue)
@@ -129,7 +129,7 @@ extension StoreChange {
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    public init(from reader: inout WireReader) throws(WireError) {
         guard let kind = Kind(rawValue: try reader.byte()) else { throw .badValue }
         switch kind {
         case .replicas: self = .replicas(try ReplicaRequest(from: &reader))
@@ -143,7 +143,7 @@ extension StoreChange {
 }
 
 extension WireWriter {
-    mutating func nodes(_ ids: [NodeID]) {
+    public mutating func nodes(_ ids: [NodeID]) {
         count(ids.count)
         for id in ids { fixed(id.rawValue) }
     }
@@ -151,7 +151,7 @@ extension WireWriter {
 
 extension WireReader {
     @_lifetime(self: copy self)
-    mutating func nodes(max: Int) throws(WireError) -> [NodeID] {
+    public mutating func nodes(max: Int) throws(WireError) -> [NodeID] {
         var ids: [NodeID] = []
         for _ in 0..<(try count(max: max)) { ids.append(NodeID(rawValue: try fixed())) }
         return ids

@@ -1,5 +1,4 @@
 public import Core
-public import Gossip
 
 /// One run of a server. A restarted server has lost its rooms, so it counts as another one.
 public struct ServerInstance: Hashable, Comparable, Sendable {

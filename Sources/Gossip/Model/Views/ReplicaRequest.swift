@@ -23,7 +23,7 @@ public struct ReplicaRequest: Equatable, Sendable {
     }
 
     /// An empty list would let the voters found a second store.
-    var isWellFormed: Bool {
+    public var isWellFormed: Bool {
         !replicas.isEmpty && Set(learners).count == learners.count
             && StoreView(replicas: replicas, minimum: minimum).isWellFormed
     }

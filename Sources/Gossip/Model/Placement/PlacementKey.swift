@@ -2,9 +2,9 @@
 /// the lobby.
 public struct PlacementKey: Hashable, Sendable {
     /// The key's hash, evenly distributed over 64 bits.
-    let hash: UInt64
+    public let hash: UInt64
     /// The first character of a room's code (`RegionMap`); nil for a singleton.
-    let prefix: UInt32?
+    public let prefix: UInt32?
 
     /// The key of a room: the 30 bits of its six-character code.
     public init(code: UInt32) {

@@ -259,7 +259,7 @@ var tests: [Target] = [
     .tests("hokmdTests", ["hokmd"]),
     .tests("FaultInjectionTests", ["Core"]),
     .tests("RepositoryTests", ["hokmd"]),
-    .tests("SmokeTests", ["EndToEndSupport"]),
+    .tests("SmokeTests", ["EndToEndSupport", "hokmd"]),
 ]
 
 // The further tests of the later tiers; see Tests/Swift/TestSupport/Tier.swift.
@@ -268,8 +268,13 @@ if Context.environment["TEST_TIER", default: "test"] != "test" {
         .tests("SimulationTests", ["CAllocations", "Simulation"]),
         .tests("ClusterSimulationTests", ["ClusterSimulation"]),
         .tests("FuzzTests", ["FuzzTargets"]),
-        .tests("EndToEnd", ["EndToEndSupport", "hokmd-bench"]),
+        .tests("EndToEnd", ["EndToEndSupport", "hokmd", "hokmd-bench"]),
     ]
+}
+
+// With a `FILTER`, make names the only test targets that it needs; see Tests/targets.
+if let wanted = Context.environment["TEST_TARGETS"]?.split(separator: " ") {
+    tests.removeAll { $0.type == .test && !wanted.contains($0.name[...]) }
 }
 
 // SwiftPM builds a target again only when a direct dependency changes. But its code also depends on

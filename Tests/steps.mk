@@ -22,7 +22,9 @@ FORCE:
 # MARK: The tiers
 
 ifdef FILTER
-test check check-release: build-tests
+# Only the test targets with a match are built. SwiftPM needs one in any case, and CoreTests is small.
+test check check-release: dependencies
+	@TEST_TARGETS="CoreTests $$(Tests/targets "$$FILTER" | xargs)" swift build --product hokmdPackageTests
 	@$(SWIFT_TESTS) --filter "$$FILTER" || { code=$$?; [ $$code != 69 ] || \
 		echo "make $@: no test of this tier matches FILTER=$$FILTER" >&2; exit $$code; }
 check check-release: check-dependencies

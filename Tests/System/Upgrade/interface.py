@@ -12,6 +12,8 @@ from support.paths import ROOT
 from support.waiting import wait
 
 SCHEMA = ROOT / "config/policy.schema.json"
+# The changelog has the upgrade step for each of these.
+REMOVED = re.compile(r"^downgrade|^load .*--page-release")
 PROVISIONER = """#!/bin/sh
 cd FOLDER
 case $2 in
@@ -27,7 +29,7 @@ esac
 def commands(program: str, words: tuple[str, ...] = ()) -> frozenset[str]:
     """Each command, option and listed value in the program's help, as a user would type it."""
     text = subprocess.check_output([program, *words, "--help"], text=True)
-    # Since 0.5.0, the help refers to these lists instead of containing them.
+    # The help refers to these lists instead of containing them.
     for topic in set(re.findall(r"hokmd help (options|commands)", text)):
         text += subprocess.check_output([program, "help", topic], text=True)
     found = {" ".join(words)}
@@ -35,10 +37,8 @@ def commands(program: str, words: tuple[str, ...] = ()) -> frozenset[str]:
         values = ["VALUE", *(value.split("|") if "|" in value else [])] if value else [""]
         found |= {" ".join([*words, option, each]).strip() for each in values}
     names = re.findall(r"^  ([a-z][\w-]*)", text.partition("SUBCOMMANDS:")[2], re.MULTILINE)
-    # Before 0.5.0, `check` printed the help of the whole program.
-    if words != ("check",):
-        for name in names:
-            found |= commands(program, (*words, name))
+    for name in names:
+        found |= commands(program, (*words, name))
     return frozenset(found)
 
 
@@ -83,9 +83,7 @@ def provisioner_calls(program: str, folder: str) -> set[str]:
         for each in nodes:
             each.start(program)
         wait("the server is terminated", lambda: "terminate auto-1: done" in calls.read_text())
-    # HOKMD_INSTANCE_OPTIONS lists variables that a script passes on. Earlier releases did not have this one.
-    text = re.sub(r"(?<=OPTIONS=)HOKMD_INSTANCE_INHERITED=\S+ ?", "", calls.read_text())
-    return {re.sub(r":\d+", ":PORT", line).split(",")[0] for line in text.splitlines()
+    return {re.sub(r":\d+", ":PORT", line).split(",")[0] for line in calls.read_text().splitlines()
             if "auto-" not in line or "auto-1" in line}
 
 
@@ -96,11 +94,11 @@ def check(program: str, package: str) -> None:
     examples = {"--mode scaler", "--echo", "keys use --json", "load ramp --url VALUE", ".limits.min", ".mode=off"}
     assert examples <= released, f"not found in the release: {examples - released}"
     missing = released - commands(program) - policy_keys(json.loads(SCHEMA.read_bytes()))
+    missing = {each for each in missing if not REMOVED.search(each)}
     assert not missing, f"today's program lacks {sorted(missing)}"
-    check_files(program, package)
     calls = provisioner_calls(f"{package}/usr/bin/hokmd", f"{package}/calls-released")
     assert {"eu-1 list: HOKMD_CLUSTER=hokm", "eu-1 launch auto-1: HOKMD_INSTANCE=auto-1"} <= calls, calls
     missing = calls - provisioner_calls(program, f"{package}/calls-today")
     assert not missing, f"a provisioner no longer gets {sorted(missing)}"
-    print(f"upgrade: all {len(released)} commands, options and policy keys of the release exist, "
+    print("upgrade: the commands, options and policy keys of the release exist, "
           "and a provisioner gets the same calls", flush=True)

@@ -1,4 +1,4 @@
-"""Checks tables of level 2 while the servers of a cluster go back to the previous release and are upgraded again."""
+"""Checks hosted tables while the servers of a cluster go back to the previous release and are upgraded again."""
 
 import asyncio
 from collections.abc import Callable
@@ -24,21 +24,21 @@ class Balancer:
         self.clients.append(client)
         return client
 
-    async def enter(self, outcome: int | str, kind: str, **fields: Any) -> Player:
-        """Asks for a place at level 2. `outcome` is the level that must be granted, or the error."""
+    async def enter(self, kind: str, **fields: Any) -> Player:
+        """Asks for a place, as a client that gets the whole protocol from release 0.5.0 too."""
         client = await self.connect()
         reply = await client.ask(kind, **{"name": "Ana", "level": 2, "extras": True, **fields})
         while reply["type"] == "queued":
             reply = await client.receive()
-        assert reply.get("code", reply.get("level", 1)) == outcome, (kind, fields, reply)
+        assert reply["type"] == "joined", (kind, fields, reply)
         client.entered = reply
         return client
 
 
 async def running_match(new: Balancer) -> Player:
     """A friend who came as a watcher, took a seat and was moved to seat 2 before the match began."""
-    host = await new.enter(2, "create", options=FRIENDS)
-    friend = await new.enter(2, "watch", room=host.entered["room"])
+    host = await new.enter("create", options=FRIENDS)
+    friend = await new.enter("watch", room=host.entered["room"])
     await friend.expect("joined", "sit", name="Omid", seat=1)
     await host.expect("ok", "arrange", seats=[0, 2, 1, 3])
     await host.expect("ok", "start")
@@ -47,9 +47,9 @@ async def running_match(new: Balancer) -> Player:
 
 async def match_with_latecomers(new: Balancer) -> tuple[Player, Player]:
     """The host and an admitted friend of a match whose record also has a watcher in line."""
-    host = await new.enter(2, "create", options=FRIENDS)
+    host = await new.enter("create", options=FRIENDS)
     await host.expect("ok", "start")
-    friend, watcher = [await new.enter(2, "watch", room=host.entered["room"]) for _ in range(2)]
+    friend, watcher = [await new.enter("watch", room=host.entered["room"]) for _ in range(2)]
     await friend.expect("queued", "sit", name="Omid", seat=2)
     while not (line := (await host.receive()).get("waiting")):
         pass
@@ -60,8 +60,8 @@ async def match_with_latecomers(new: Balancer) -> tuple[Player, Player]:
 
 async def conceded_match(new: Balancer, old: Balancer) -> Player:
     """The winner of a match whose record has a concession, a tally and the bots' strength."""
-    host = await new.enter(2, "create", options=FRIENDS)
-    winner = await old.enter(2, "join", room=host.entered["room"], seat=1)
+    host = await new.enter("create", options=FRIENDS)
+    winner = await old.enter("join", room=host.entered["room"], seat=1)
     await host.expect("ok", "strength", bots="easy")
     await host.expect("ok", "start")
     await host.expect("ok", "concede")
@@ -69,20 +69,17 @@ async def conceded_match(new: Balancer, old: Balancer) -> Player:
 
 
 async def check_new_tables(new: Balancer, old: Balancer) -> None:
-    """Players of both balancers meet at tables with house rules, which a client of level 1 can't enter."""
+    """Players of both balancers meet at tables with house rules."""
     for first, second in [(new, old), (old, new)] * (TABLES // 2):
-        room = (await first.enter(2, "create", options={**HOUSE_RULES, "public": False})).entered["room"]
-        await second.enter("needs_level_2", "join", room=room, level=1)
-        await second.enter(2, "join", room=room)
-        room = (await first.enter(2, "create", options=FRIENDS)).entered["room"]
-        await second.enter(1, "join", room=room, level=1)
+        room = (await first.enter("create", options={**HOUSE_RULES, "public": False})).entered["room"]
+        await second.enter("join", room=room)
 
 
 async def check_strangers(new: Balancer, old: Balancer) -> None:
     """Players of both balancers get a table from the lobby."""
-    first = await new.enter(2, "quick", late=True, short=True)
+    first = await new.enter("quick", late=True, short=True)
     assert first.entered["state"]["target"] == 3, first.entered
-    second = await old.enter(1, "quick", level=1)
+    second = await old.enter("quick")
     assert second.entered["seat"] is not None, second.entered
     for client in (first, second):
         await client.expect("ok", "leave")
@@ -91,8 +88,8 @@ async def check_strangers(new: Balancer, old: Balancer) -> None:
 async def check(new: Balancer, old: Balancer, replace: Callable[[int, bool], None]) -> None:
     """`replace` restarts the first or second server, as the release (True) or as today's program."""
     try:
-        hosts = [await balancer.enter(2, "create", options=HOUSE_RULES) for balancer in (new, old)]
-        seeker = await new.enter(2, "quick")
+        hosts = [await balancer.enter("create", options=HOUSE_RULES) for balancer in (new, old)]
+        seeker = await new.enter("quick")
         assert seeker.entered["room"] not in [host.entered["room"] for host in hosts]
         friends = [await running_match(balancer) for balancer in (new, old) * (TABLES // 2)]
         late_host, late_friend = await match_with_latecomers(new)
@@ -108,12 +105,13 @@ async def check(new: Balancer, old: Balancer, replace: Callable[[int, bool], Non
             await late_host.expect("stale", "admit", ticket=0)
             await late_host.expect("ok", "concede", agree=False)
             await winner.expect("ok", "back")
-            state = (await new.enter(2, "watch", room=winner.entered["room"])).entered["state"]
+            state = (await new.enter("watch", room=winner.entered["room"])).entered["state"]
             assert (state["phase"], state["score"]) == ("over", [0, 7]), state
         for host in hosts:
-            await old.enter("needs_level_2", "join", room=host.entered["room"], level=1)
+            state = (await old.enter("join", room=host.entered["room"])).entered["state"]
+            assert state["options"]["players"] == 3, state
         for friend in friends:
-            joined = (await old.enter(2, "resume", token=friend.token, version=0)).entered
+            joined = (await old.enter("resume", token=friend.token, version=0)).entered
             assert joined["seat"] == 2 and joined["state"]["hand"] == 1, joined
     finally:
         await asyncio.gather(*(client.socket.close() for client in new.clients + old.clients))

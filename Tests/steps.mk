@@ -148,15 +148,15 @@ RELEASES = $$(cat .build/released/list)
 released-packages: FORCE
 	@mkdir -p .build/released && Tests/System/Upgrade/packages $(PACKAGES_FLAGS) $(RELEASED_PACKAGES) >.build/released/list
 
-# What docs/upgrading.md promises for each earlier release; then rollouts and restarts.
-UPGRADES := $(addprefix upgrade/,releases importing mixed admin rollouts incompatible handover rolling placement scaling)
+# What docs/upgrading.md promises for earlier releases; then rollouts and restarts.
+UPGRADES := $(addprefix upgrade/,releases importing mixed stored admin rollouts incompatible handover rolling placement scaling)
 UPGRADED = $(or $(BINARY),.build/debug/hokmd)
 upgrades: check-dependencies released-packages $(if $(BINARY),,debug)
 	@$(MAKE) $(AT_ONCE) -o released-packages $(UPGRADES)
 upgrade/releases: released-packages FORCE
 	$(STEP) --own-network Tests/System/Upgrade/run $(UPGRADED) $(RELEASES)
-upgrade/admin upgrade/importing upgrade/incompatible upgrade/mixed upgrade/placement upgrade/scaling: \
-		released-packages FORCE
+upgrade/admin upgrade/importing upgrade/incompatible upgrade/mixed upgrade/placement upgrade/scaling \
+		upgrade/stored: released-packages FORCE
 	$(STEP) --own-network Tests/System/Upgrade/$(@F) $(UPGRADED) $(RELEASES)
 upgrade/rolling: released-packages FORCE
 	$(STEP) --own-network Tests/System/Upgrade/rolling --players 16 $(UPGRADED) $(RELEASES)

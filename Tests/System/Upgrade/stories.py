@@ -6,14 +6,15 @@ import json
 import secrets
 import ssl
 from collections.abc import AsyncIterator
-from typing import Any
+from typing import Any, TypeVar
 
-from support.nodes import Node
+from support.nodes import BareNode
 from support.player import Message, Player
 from support.tokens import Signer
 from support.waiting import wait
 
 Story = AsyncIterator[None]
+Role = TypeVar("Role", bound="Guest")
 SIGNER = Signer("HS256")
 HOSTED = {"hosted": True, "stand_in": True, "turn_seconds": 0}
 
@@ -29,8 +30,8 @@ class Guest(Player):
         self.seen.append(await super().receive())
         return self.seen[-1]
 
-    def has_seen(self, *kinds: str) -> bool:
-        return any(message["type"] in kinds for message in self.seen)
+    def has_seen(self, kind: str) -> bool:
+        return any(message["type"] == kind for message in self.seen)
 
     async def find(self, kind: str, **fields: Any) -> Message:
         """Waits for a frame or an event with these fields, and drops all messages up to it."""
@@ -46,6 +47,33 @@ class Guest(Player):
         """Waits until the session has reached the room's present server, and drops all messages so far."""
         await self.ask("back")
         self.seen.clear()
+
+
+class Stepper(Guest):
+    """Plays a card only when the story calls `play_card`."""
+
+    plays_max = 0
+    turn: Message | None = None
+
+    async def _handle(self, event: Message) -> None:
+        if event["type"] == "turn" and self.plays >= self.plays_max:
+            self.turn = event
+        else:
+            await super()._handle(event)
+
+    def take_up(self, state: Message) -> None:
+        """Continues from the `state` of `joined`."""
+        self.cards = list(state["cards"])
+        self.led = state["trick"][0]["card"][1] if state["trick"] else None
+        self.turn = {"type": "turn", "seat": state["turn"], "hand": state["hand"], "ply": state["ply"],
+                     "action": "trump" if state["phase"] == "choosing_trump" else "play"}
+
+    async def play_card(self) -> None:
+        self.plays_max = self.plays + 1
+        turn, self.turn = self.turn, None
+        if turn:
+            await self._handle(turn)
+        await self.play(until=self.plays_max)
 
 
 class Hoarder(Guest):
@@ -65,17 +93,28 @@ class Hoarder(Guest):
 class Port:
     """The player port of a balancer. `cleanup` closes its connections."""
 
-    def __init__(self, node: Node, cleanup: contextlib.AsyncExitStack, tls: ssl.SSLContext | None = None) -> None:
+    def __init__(self, node: BareNode, cleanup: contextlib.AsyncExitStack, tls: ssl.SSLContext | None = None) -> None:
         self.node, self.cleanup, self.tls = node, cleanup, tls
 
-    async def enter(self, kind: str, role: type[Guest] = Guest, **fields: Any) -> Guest:
+    async def enter(self, kind: str, role: type[Role] = Guest, **fields: Any) -> Role:
+        """Enters as a client that gets the whole protocol from release 0.5.0 too."""
+        return await self.enter_plainly(kind, role, **{"level": 2, "extras": True, **fields})
+
+    async def enter_plainly(self, kind: str, role: type[Role] = Stepper, **fields: Any) -> Role:
         url = f"{'wss' if self.tls else 'ws'}://{self.node.address('players')}/v1/play"
         guest = await self.cleanup.enter_async_context(role(url, ssl=self.tls))
-        guest.entered = await guest.ask(kind, **{"name": "Ana", "level": 2, "extras": True, **fields})
+        guest.entered = await guest.ask(kind, **{"name": "Ana", **fields})
         if guest.entered["type"] == "queued":
             guest.entered = await guest.find("joined")
         assert guest.entered["type"] == "joined", (self.node.name, kind, guest.entered)
         return guest
+
+    async def resume(self, player: Guest) -> Stepper:
+        """Returns to the player's seat with its token, on a new connection of a plain client."""
+        back = await self.enter_plainly("resume", token=player.token, version=0)
+        assert (back.entered["room"], back.entered["seat"]) == (player.entered["room"], player.entered["seat"])
+        back.take_up(back.entered["state"])
+        return back
 
 
 async def ordered_match(first: Port, second: Port, match: str) -> Story:
@@ -102,26 +141,36 @@ async def ordered_match(first: Port, second: Port, match: str) -> Story:
         await user.find("match", conceded=True, winner=1)
 
 
+async def plain_table(first: Port, second: Port) -> Story:
+    """A client that sends no `level` and ignores the frame `seat` plays on the next two servers.
+
+    It does so on its old socket, and after `resume` at the other balancer.
+    """
+    player = await first.enter_plainly("create", options={"turn_seconds": 0})
+    await player.send("bots")
+    await player.play_card()
+    for port in second, first:
+        yield
+        await player.play_card()
+        player.token = player.entered["token"]
+        cards, player = player.cards, await port.resume(player)
+        assert sorted(player.cards) == sorted(cards), player.entered
+        await player.play_card()
+
+
 async def pool(first: Port, second: Port, name: str) -> None:
-    """Users with a list of avoided users get a table, also from a matchmaker that can't read the list."""
+    """Users with a list of avoided users get a table."""
     claim = {"pool": name, "avoid": ["another"], "options": {"players": 2}, "bots": False}
     users = await asyncio.gather(*(port.enter("quick", auth=SIGNER.token(f"{name}.{port.node.name}", hokm=claim))
                                    for port in (first, second)))
     assert users[0].entered["room"] == users[1].entered["room"]
 
 
-async def lasting_link(port: Port, has_links: bool) -> None:
-    """A server that can't check a link gets no request with one, and the code still works."""
-    host = await port.enter("create", options=HOSTED)
-    room = host.entered["room"]
-    assert ("table" in host.entered) == has_links, host.entered
-    link = host.entered.get("table", room + "0" * 12)
-    async with Guest(f"ws://{port.node.address('players')}/v1/play") as guest:
-        reply = await guest.ask("join", name="Ben", level=2, room=room, table=link)
-        if not has_links:
-            assert reply["code"] == "not_supported", reply
-            reply = await guest.ask("join", name="Ben", level=2, room=room)
-        assert (reply["type"], reply["room"]) == ("joined", room), reply
+async def lasting_link(first: Port, second: Port) -> None:
+    """A guest joins by the link that the host got from the other balancer."""
+    host = await first.enter("create", options=HOSTED)
+    guest = await second.enter("join", room=host.entered["room"], table=host.entered["table"])
+    assert guest.entered["room"] == host.entered["room"], guest.entered
 
 
 async def hosted_table(first: Port, second: Port) -> Story:
@@ -181,13 +230,12 @@ async def claim(port: Port) -> Story:
 
 
 async def signed_spectators(changing: Port, steady: Port) -> Story:
-    """Only sessions with `extras` get those frames, and a spectator takes a seat as the user of its token.
+    """Sessions keep getting the frame `table`, and a spectator takes a seat as the user of its token.
 
     The check of a user ends its session, so there is one for each of two handovers and two kills.
     """
     host = await steady.enter("create", options=HOSTED)
     room = host.entered["room"]
-    plain = await changing.enter("watch", room=room, extras=False)
     player = await changing.enter("join", room=room)
     tokens = [SIGNER.token(secrets.token_hex(8), name="Mina") for _ in range(4)]
     spectators = [await changing.enter("watch", room=room, auth=token) for token in tokens]
@@ -203,5 +251,12 @@ async def signed_spectators(changing: Port, steady: Port) -> Story:
         device = await steady.enter("join", room=room, auth=token)
         assert device.entered["seat"] == 3, "the seat does not belong to the user"
         await device.expect("ok", "leave")
-        await plain.ask("back")
-        assert not plain.has_seen("table", "spectators"), plain.seen
+
+
+async def advance(running: list[Story]) -> None:
+    """Runs each story up to its next `yield`, or to its end."""
+    async def step(story: Story) -> None:
+        await anext(story, None)
+    async with asyncio.TaskGroup() as group:
+        for story in running:
+            group.create_task(step(story))

@@ -5,11 +5,11 @@ import Testing
 
 @Suite struct BrokenPathsTests {
     /// A name's first letter gives the mode: server, balancer or all.
-    private func members(_ links: [String: [String]], version: String = "0.4.0") -> [Member] {
+    private func members(_ links: [String: [String]]) -> [Member] {
         links.map { name, unreached in
             var metadata = Metadata(
                 modes: name.first == "s" ? .server : name.first == "b" ? .balancer : .all,
-                state: .ready, version: version)
+                state: .ready)
             metadata.brokenLinks = unreached.map { BrokenLink(to: NodeID(name: $0), .noAnswer) }
             return Member(
                 name: name, address: Address(ipv4: 0x0A00_0001, port: 1),
@@ -69,7 +69,8 @@ import Testing
     }
 
     @Test func `no server waits for a balancer that is too old for a link`() {
-        let all = members(["b1": []]) + members(["b2": []], version: "0.2.1")
+        var all = members(["b1": []]) + members(["b2": []])
+        all[1].metadata.capabilities = []
         #expect(BrokenPaths.awaitedBalancers(among: all, in: view(["s1"])) == [NodeID(name: "b1")])
     }
 

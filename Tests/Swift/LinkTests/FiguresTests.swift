@@ -34,7 +34,7 @@ import Testing
     ]
 
     private static func golden(
-        storage: [UInt8] = [], steering: [UInt8] = [], author: [UInt8] = [],
+        storage: [UInt8] = [], steering: [UInt8] = [3, 97, 99, 116, 0, 0, 0], author: [UInt8] = [],
         adding extra: [UInt8] = []
     ) -> [UInt8] {
         func sized(_ bytes: [UInt8]) -> [UInt8] {
@@ -57,7 +57,7 @@ import Testing
         var report = Self.report
         report.status.cluster?.steering = .init(
             mode: "act", fallback: .init(policy: "p", reason: "r"))
-        report.status.cluster?.steering?.seatsReason = "s"
+        report.status.cluster?.steering.seatsReason = "s"
         report.status.figures?.machine = 7
         report.status.figures?.database = .init(address: "d")
         report.status.figures?.database?.hasTLS = true
@@ -71,7 +71,7 @@ import Testing
         #expect(counts[.returnedWithinWeek] == 1 && counts.stays[0] == 6)
     }
 
-    @Test func `the figures of a store follow those of earlier releases`() throws {
+    @Test func `the figures of a store follow the others`() throws {
         var report = Self.report
         report.status.figures?.awaitedServers = [NodeID(rawValue: 5)]
         report.status.figures?.store = .init(

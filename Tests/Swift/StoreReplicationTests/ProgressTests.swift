@@ -26,8 +26,7 @@ import Testing
         let stage = StoreStage(seed: 1)
         let ids = stage.nodes.prefix(3).map(\.id)
         var roster = StoreRoster()
-        var metadata = Metadata(modes: .all, state: .ready, disk: 1, lineage: stage.view.lineage)
-        metadata.capabilities = .ours
+        let metadata = Metadata(modes: .all, state: .ready, disk: 1, lineage: stage.view.lineage)
         for id in ids { roster.update(id, instance: 1, .alive, metadata) }
         let list = StoreView(replicas: [.init(node: ids[0], instance: 1, state: .restarted)])
         let next = ReplicaChoice(list, in: stage.view, roster) { _ in true }.next(

@@ -108,7 +108,7 @@ import Testing
             var metadata = Metadata(
                 modes: .balancer, state: index == 2 ? .draining : .ready, disk: 1,
                 lineage: stage.view.lineage)
-            (metadata.machine, metadata.capabilities) = (machine, .ours)
+            metadata.machine = machine
             roster.update(
                 NodeID(rawValue: UInt64(index + 1)), instance: 1, index < 3 ? .alive : .failed,
                 metadata)

@@ -9,7 +9,7 @@ import Testing
         let ids = (1...40).map { NodeID(rawValue: $0) }
         var roster = StoreRoster()
         for id in ids {
-            roster.update(id, instance: 1, .alive, Metadata(modes: .server, version: "0.4.0"))
+            roster.update(id, instance: 1, .alive, Metadata(modes: .server))
         }
         let view = View(
             number: 1, lineage: GossipLimits.lineageMin, servers: [], voters: Voters([]),

@@ -104,10 +104,9 @@ final class StoreStage {
                     var (roster, metadata) = (
                         StoreRoster(),
                         Metadata(
-                            modes: .balancer, state: .ready, version: "0.4.0", disk: 1,
+                            modes: .balancer, state: .ready, disk: 1,
                             lineage: next.lineage)
                     )
-                    metadata.capabilities = .ours
                     metadata.deliversResults = hasWebhooks
                     for each in nodes where !unknown.contains(each.id) {
                         roster.update(

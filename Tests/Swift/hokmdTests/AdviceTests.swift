@@ -20,7 +20,6 @@ import Testing
             var metadata = Metadata(
                 modes: .all, state: .ready, disk: 1, lineage: GossipLimits.lineageMin)
             metadata.machine = "\(name)"
-            metadata.capabilities = .ours
             change(name, &metadata)
             return ClusterMember(
                 Member(

@@ -26,7 +26,6 @@ import Testing
             .machine?.text
         }
         #expect(machines == [nil, "m1"])
-        // A server of an older release would refuse the flag.
         #expect(!scaler.inheritedFlags.contains { $0.name == "machine" })
     }
 }

@@ -9,15 +9,12 @@ import Testing
 @Suite struct StoreReportsTests {
     /// Three voters on machines of their own, as `a` sees them. Each letter is a node.
     private func cluster(
-        replicas: String, disks: String = "abc", failed: String = "", phase: StorePhase? = .inUse,
-        holding: String = ""
+        replicas: String, disks: String = "abc", failed: String = "", phase: StorePhase? = .inUse
     ) -> ClusterSnapshot {
         let members = "abc".map { name in
             var metadata = Metadata(modes: .all, state: .ready, disk: 1)
-            (metadata.machine, metadata.capabilities) = (
-                "\(name)", disks.contains(name) ? .store : []
-            )
-            metadata.wantsDowngrade = holding.contains(name)
+            metadata.machine = "\(name)"
+            if !disks.contains(name) { metadata.capabilities = [] }
             return ClusterMember(
                 Member(
                     name: "\(name)", address: Address(ipv4: 1, port: 1),
@@ -49,11 +46,8 @@ import Testing
                 == "migrating from that of 0.3.0; the migration waits for the results of b: 5 of 9")
         #expect(report?.cause?.alarm.name == "migration_slow")
         #expect(ImportReport(cluster(replicas: "ab"), obstacle: "a file")?.state == .entering)
-        let leaving = ImportReport(
-            cluster(replicas: "ab", phase: .leaving, holding: "c"), obstacle: nil)
-        #expect(
-            leaving?.heldBy == ["c"]
-                && leaving?.waitsFor == "release 0.4.0 on all nodes, or the stop of c")
+        let held = ImportReport(cluster(replicas: "", disks: "ab", phase: nil), obstacle: nil)
+        #expect(held?.heldBy == ["c"] && held?.waitsFor == "the stop of these nodes")
         #expect(
             ImportReport(cluster(replicas: "", phase: nil), obstacle: nil)?.waitsFor
                 == "the next view")

@@ -70,18 +70,23 @@ enum PacketFuzz {
 enum ViewFuzz {
     static func decode(_ bytes: [UInt8]) {
         if let message = try? ViewMessage(decoding: bytes.span.bytes) {
-            precondition(message.encode() == bytes, "there is one way to write a message")
+            let encoded = message.encode()
+            let again = try? ViewMessage(decoding: encoded.span.bytes)
+            precondition(again == message, "a message comes back as it was written")
         }
         var reader = WireReader(bytes.span.bytes)
         if let view = try? View(from: &reader) {
             var writer = WireWriter()
             view.encode(into: &writer)
             let encoded = writer.bytes
-            precondition(bytes.starts(with: encoded), "there is one way to write a view")
+            var second = WireReader(encoded.span.bytes)
+            let again = try? View(from: &second)
+            precondition(again == view, "a view comes back as it was written")
             _ = view.voters.step(adding: nil, removing: view.voters.members.first)
         }
         if let promises = try? Promises(decoding: bytes) {
-            precondition(promises.encode() == bytes, "there is one way to write promises")
+            let again = try? Promises(decoding: promises.encode())
+            precondition(again == promises, "promises come back as they were written")
         }
     }
 }

@@ -117,7 +117,6 @@ extension World {
         configuration.timing = timing
         if bug != .ignoredMachines { configuration.metadata.machine = machineOfNode(index) }
         configuration.metadata.isSpot = isSpotNode(index)
-        configuration.metadata.capabilities = .ours
         configuration.metadata.deliversResults = deliversResults && node.hasStateDirectory
         let local = local(index)
         var viewing = ViewMachine.Configuration(id: node.id, founders: node.founders)

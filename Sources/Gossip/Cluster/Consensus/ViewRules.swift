@@ -33,7 +33,7 @@ enum ViewRules {
     /// Whether a voter agrees that `proposal` follows `view`. This stops a wrong suspicion: by the
     /// voter's own evidence, each removed server must be gone or excluded for its broken links, no
     /// added one may be excluded, and each removed voter must be gone or no longer needed.
-    /// `ReplicaPlan` checks the replicas, and `ImportPlan` a first store.
+    /// No incompatible node may enter. `ReplicaPlan` checks the replicas, and `ImportPlan` a first store.
     static func voterAgrees(
         to proposal: View, after view: View, with change: StoreChange? = nil, evidence: Evidence,
         now: Instant
@@ -55,6 +55,11 @@ enum ViewRules {
             else { return false }
         }
         if excluded.contains(where: { view.server($0) == nil && proposal.server($0) != nil }) {
+            return false
+        }
+        let addedServers = proposal.servers.map(\.id).filter { view.server($0) == nil }
+        let addedVoters = proposal.voters.members.map(\.node).filter { !view.voters.contains($0) }
+        if (addedServers + addedVoters).contains(where: { evidence.isIncompatible($0, in: view) }) {
             return false
         }
         let selection = VoterSelection(evidence: evidence, now: now)

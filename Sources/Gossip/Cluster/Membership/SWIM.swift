@@ -463,7 +463,6 @@ public struct SWIM: Sendable {
         }
         detector.concludeAlive(source.id)
         if case .relay(let token) = ping.purpose { relays.forwardAck(token, node: &node) }
-        node.requestWholeRecord(of: source)
         tableSync.compareHash(hash, with: source, node: &node)
     }
 

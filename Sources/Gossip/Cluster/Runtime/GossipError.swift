@@ -46,8 +46,7 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
             "incompatible versions: \(conflict); run at most two consecutive minor releases in a cluster"
         case .notMigrated(let node, let release):
             "incompatible versions: \(node) runs hokmd \(release), and its cluster has not finished "
-                + "the migration to the store; run 0.4.0 on all nodes until hokmd status has no line "
-                + "'format', or stop all nodes and upgrade them together"
+                + "the migration to the store; stop all nodes and upgrade them together"
         }
     }
 

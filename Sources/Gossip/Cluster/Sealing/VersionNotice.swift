@@ -11,7 +11,7 @@ package struct VersionNotice: Equatable, Sendable {
     var release: String
     /// The versions of packets that the node reads.
     var versions = VersionNotice.ownVersions
-    /// Whether the node still waits for its first view. Release 0.4.0 lacks this field.
+    /// Whether the node still waits for its first view.
     var isWithoutCluster = false
 
     static let packetVersion: UInt8 = 0

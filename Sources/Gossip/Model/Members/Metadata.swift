@@ -49,21 +49,23 @@ public struct Metadata: Equatable, Sendable {
     public var deliversResults = false
     /// Whether the node runs on a spot instance. A provider may take all of those back at once.
     public var isSpot = false
-    public var capabilities: Capabilities
+    public var capabilities = Capabilities.ours
     /// The name of the computer on which the node runs; empty if the record does not tell.
     public var machine = ""
-    /// Whether a node of release 0.4.0 has got `hokmd downgrade`.
-    public var wantsDowngrade = false
-    /// Nil unless the node has a scaler of release 0.4.0 or later.
+    /// Nil unless the node has a scaler.
     public var scalerRank: ScalerRank?
     /// Over how many views the server wants planned changes to be spread (`WeightRamp`). With 0 its own
     /// weight changes at once, whatever other servers want.
     public var rampSteps: UInt8 = 0
     public var diskPace = DiskPace.quick
+    /// The fields that a newer release has appended. This node forwards them with the record.
+    private var unknownFields: [UInt8] = []
 
     /// The released format has these two flags in the byte of the modes.
     private static let deliversResultsBit: UInt8 = 0x80
     private static let spotBit: UInt8 = 0x40
+    /// The format has two bytes that no compatible release sets.
+    private static let unusedByte: UInt8 = 0
 
     public init(
         modes: Modes = [], state: State = .joining, capacity: UInt32 = 0, linkPort: UInt16 = 0,
@@ -80,7 +82,6 @@ public struct Metadata: Equatable, Sendable {
         self.disk = disk
         self.adminPort = adminPort
         self.lineage = lineage
-        capabilities = Capabilities(impliedBy: version)
     }
 
     public var location: NodeLocation { NodeLocation(label: zone) }
@@ -93,9 +94,15 @@ public struct Metadata: Equatable, Sendable {
     /// Whether the server could take rooms, but asks for none.
     public var isOnStandby: Bool { state == .warming }
 
-    /// An older node gossips like this one, but gets no link. It must stay out of the view, since a
+    /// An incompatible node gossips like this one, but gets no link. It must stay out of the view, since a
     /// listed server without links would hold up every new room.
-    public var canLink: Bool { capabilities.contains(.store) }
+    public var canLink: Bool { capabilities.contains(.required) }
+
+    /// Whether a node has forwarded this record without its capabilities and the fields after them.
+    /// Releases before 0.4.0 do so, and only their own records have none. No other code compares releases.
+    public var isTruncated: Bool {
+        capabilities.isEmpty && !["0.1.", "0.2.", "0.3."].contains(where: version.hasPrefix)
+    }
 
     /// Whether the node can be a replica of the store.
     public var hasStoreDisk: Bool {
@@ -122,27 +129,21 @@ public struct Metadata: Equatable, Sendable {
             body.fixed(disk)
             body.fixed(adminPort)
             body.fixed(lineage)
-            // The fields that release 0.3.0 lacks are left out if they add nothing.
-            var lastBytes = [
-                wantsDowngrade ? 1 : 0, scalerRank?.rawValue ?? 0, rampSteps, diskPace.rawValue,
-            ]
-            while lastBytes.last == 0 { lastBytes.removeLast() }
-            let hasMore =
-                !lastBytes.isEmpty || !machine.isEmpty
-                || capabilities != Capabilities(impliedBy: version)
-            guard !brokenLinks.isEmpty || hasMore else { return }
             body.count(brokenLinks.count)
             for link in brokenLinks { link.encode(into: &body) }
-            guard hasMore else { return }
-            // A flag of release 0.4.0 that has no meaning with the store.
-            body.byte(0)
+            body.byte(Self.unusedByte)
             body.varint(capabilities.rawValue)
             body.text(machine)
-            for byte in lastBytes { body.byte(byte) }
+            var lastBytes = [
+                Self.unusedByte, scalerRank?.rawValue ?? 0, rampSteps, diskPace.rawValue,
+            ]
+            // A reader takes 0 for each of these that is missing.
+            while unknownFields.isEmpty, lastBytes.last == 0 { lastBytes.removeLast() }
+            body.raw(lastBytes + unknownFields)
         }
     }
 
-    /// Reads what `encode` wrote. Fields that a newer version added at the end are skipped.
+    /// Reads the record of any release, since an incompatible node is still a member.
     @_lifetime(reader: copy reader)
     public init(from reader: inout WireReader) throws(WireError) {
         let bytes = try reader.bytes(max: GossipLimits.metadataBytesMax)
@@ -162,7 +163,7 @@ public struct Metadata: Equatable, Sendable {
         disk = try body.fixed()
         adminPort = try body.fixed()
         lineage = try body.fixed()
-        capabilities = Capabilities(impliedBy: version)
+        capabilities = []
         guard body.remaining > 0 else { return }
         for _ in 0..<(try body.count(max: BrokenLink.announcedMax)) {
             brokenLinks.append(try BrokenLink(from: &body))
@@ -170,9 +171,10 @@ public struct Metadata: Equatable, Sendable {
         if body.remaining > 0 { _ = try body.byte() }
         if body.remaining > 0 { capabilities = Capabilities(rawValue: try body.varint()) }
         if body.remaining > 0 { machine = try body.text(maxBytes: GossipLimits.machineBytesMax) }
-        if body.remaining > 0 { wantsDowngrade = try body.byte() == 1 }
+        if body.remaining > 0 { _ = try body.byte() }
         if body.remaining > 0 { scalerRank = ScalerRank(rawValue: try body.byte()) }
         if body.remaining > 0 { rampSteps = try body.byte() }
         if body.remaining > 0 { diskPace = DiskPace(rawValue: try body.byte()) ?? .quick }
+        unknownFields = try body.take(body.remaining)
     }
 }

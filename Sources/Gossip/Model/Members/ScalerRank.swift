@@ -10,7 +10,7 @@ public enum ScalerRank: UInt8, Sendable {
 
     /// Sorts scalers so that the one which should act is first: by rank, and then by ID.
     ///
-    /// While the record of one scaler lacks its rank, only the IDs count.
+    /// While the rank of one scaler is unknown, only the IDs count.
     package static func sorted<Scaler>(
         _ scalers: [Scaler], by key: (Scaler) -> (id: NodeID, rank: ScalerRank?)
     ) -> [Scaler] {

@@ -1,5 +1,3 @@
-public import Core
-
 /// The list of replicas that the store's primary requests for the next view.
 ///
 /// A request always leads to a later view, but that view may have been chosen without it. The
@@ -11,8 +9,6 @@ public struct ReplicaRequest: Equatable, Sendable {
     public var minimum: Int
     /// Raises `StoreView.floor`.
     public var floor = StoreView.Floor()
-    /// See `StoreView.learners`.
-    public var learners: [NodeID] = []
     /// Whether the store has all that the nodes had in their files (`StorePhase.importing`).
     public var endsImport = false
 
@@ -24,7 +20,6 @@ public struct ReplicaRequest: Equatable, Sendable {
 
     /// An empty list would let the voters found a second store.
     public var isWellFormed: Bool {
-        !replicas.isEmpty && Set(learners).count == learners.count
-            && StoreView(replicas: replicas, minimum: minimum).isWellFormed
+        !replicas.isEmpty && StoreView(replicas: replicas, minimum: minimum).isWellFormed
     }
 }

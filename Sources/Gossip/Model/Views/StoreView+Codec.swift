@@ -1,16 +1,16 @@
 public import Core
 
 extension StoreView {
-    /// The formats of views with a store. The second adds `learners`, and the third also `fenced`.
+    /// The formats of views with a store. The second adds a list of disks that only release 0.4.0 used,
+    /// and the third also `fenced`. The reader drops that list (docs/decisions/releases.md#stored-views).
     static let formats: ClosedRange<UInt8> = 4...fencedFormat
-    private static let learnersFormat: UInt8 = 5
     private static let fencedFormat: UInt8 = 6
+    private static let droppedDisksMax = 12
+    /// Release 0.4.0 has stored the phases 1 and 3 for a store in use.
+    private static let storedPhases: [StorePhase] = [.inUse, .inUse, .importing, .inUse]
 
     /// The oldest format that can express this store.
-    public var format: UInt8 {
-        guard fenced.isEmpty else { return Self.fencedFormat }
-        return learners.isEmpty ? Self.formats.lowerBound : Self.learnersFormat
-    }
+    public var format: UInt8 { fenced.isEmpty ? Self.formats.lowerBound : Self.fencedFormat }
 
     public func encode(into writer: inout WireWriter) {
         replicas.encode(into: &writer)
@@ -23,8 +23,9 @@ extension StoreView {
         writer.count(serverChanges.count)
         for number in serverChanges { writer.varint(number) }
         writer.nodes(stopping)
-        if format >= Self.learnersFormat { writer.nodes(learners) }
-        if format >= Self.fencedFormat { writer.nodes(fenced) }
+        guard format == Self.fencedFormat else { return }
+        writer.nodes([])
+        writer.nodes(fenced)
     }
 
     @_lifetime(reader: copy reader)
@@ -34,15 +35,14 @@ extension StoreView {
         departed = try [Departed](from: &reader)
         floor = try StoreView.Floor(view: reader.varint(), number: reader.varint())
         hasHadTwoDisks = try reader.count(max: 1) == 1
-        guard let phase = StorePhase(rawValue: try reader.byte()) else { throw .badValue }
-        self.phase = phase
+        phase = Self.storedPhases[try reader.count(max: Self.storedPhases.count - 1)]
         for _ in 0..<(try reader.count(max: Self.serverChangesMax)) {
             serverChanges.append(try reader.varint())
         }
         stopping = try reader.nodes(max: GossipLimits.serversMax)
-        if format >= Self.learnersFormat { learners = try reader.nodes(max: Self.learnersMax) }
+        if format > Self.formats.lowerBound { _ = try reader.nodes(max: Self.droppedDisksMax) }
         if format >= Self.fencedFormat { fenced = try reader.nodes(max: Self.fencedMax) }
-        guard isWellFormed, format == self.format else { throw .badValue }
+        guard isWellFormed else { throw .badValue }
     }
 }
 
@@ -54,7 +54,8 @@ extension ReplicaRequest {
         writer.varint(floor.view)
         writer.varint(floor.number)
         writer.count(endsImport ? 1 : 0)
-        writer.nodes(learners)
+        // The previous release reads a list here, which is always empty.
+        writer.count(0)
     }
 
     @_lifetime(reader: copy reader)
@@ -64,7 +65,7 @@ extension ReplicaRequest {
         minimum = try reader.count(max: StoreView.minimumMax)
         floor = try StoreView.Floor(view: reader.varint(), number: reader.varint())
         endsImport = try reader.count(max: 1) == 1
-        learners = try reader.nodes(max: StoreView.replicasMax)
+        _ = try reader.count(max: 0)
         guard isWellFormed else { throw .badValue }
     }
 }

@@ -57,8 +57,6 @@ public struct StoreView: Equatable, Sendable {
 
     /// Replicas in a view: after the loss of one, a commit still reaches two disks.
     public static let replicasMax = 3
-    /// Release 0.4.0 also counts removed replicas among them.
-    static let learnersMax = 4 * replicasMax
     /// Departed servers in a view: all servers of the largest cluster, in 8 KB.
     public static let departedMax = GossipLimits.serversMax
     /// Entries of `serverChanges`: a server that skips views needs only the latest ones.
@@ -76,9 +74,6 @@ public struct StoreView: Equatable, Sendable {
     public var departed: [Departed]
     /// A disk whose last batch is an earlier one does not have this store, or not all of it.
     public var floor = Floor()
-    /// The unlisted disks that a primary of release 0.4.0 has asked for. It copies to no others. Later
-    /// releases only pass them on.
-    public var learners: [NodeID] = []
     /// Whether the cluster has had a second disk. Gossip forgets the absent ones at a restart, so the
     /// primary copies nothing to an unlisted disk before a view has recorded this.
     public var hasHadTwoDisks: Bool
@@ -104,7 +99,6 @@ public struct StoreView: Equatable, Sendable {
     public var isWellFormed: Bool {
         replicas.count <= Self.replicasMax && Set(replicas.map(\.node)).count == replicas.count
             && (1...Self.minimumMax).contains(minimum)
-            && learners.count <= Self.learnersMax && Set(learners).count == learners.count
             && departed.count <= Self.departedMax && Set(departed).count == departed.count
             && serverChanges.count <= Self.serverChangesMax
             && zip(serverChanges, serverChanges.dropFirst()).allSatisfy(<)

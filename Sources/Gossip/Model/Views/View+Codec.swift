@@ -16,7 +16,7 @@ extension View {
         return servers.contains(where: \.isRegional) ? regionalFormat : format
     }
 
-    /// Writes the view. Equal views have equal bytes: each view has exactly one encoding.
+    /// Writes the view. Equal views have equal bytes.
     public func encode(into writer: inout WireWriter) {
         let format = store?.format ?? View.oldestFormat(for: servers)
         writer.byte(format)
@@ -44,8 +44,8 @@ extension View {
         store?.encode(into: &writer)
     }
 
-    /// Reads a view and rejects everything that `encode` would not write. So no node votes for a
-    /// view that it understands only in part. Another format would have another first byte.
+    /// Reads a view and rejects each value that it does not know. So no node votes for a view that it
+    /// understands only in part. Another format would have another first byte.
     @_lifetime(reader: copy reader)
     public init(from reader: inout WireReader) throws(WireError) {
         let format = try reader.byte()

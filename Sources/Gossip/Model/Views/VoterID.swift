@@ -25,8 +25,8 @@ public struct VoterID: Hashable, Comparable, Sendable {
         .random(in: isVolatile ? volatileMin...(.max) : 1...(volatileMin - 1), using: &generator)
     }
 
-    /// Whether the node has no state directory, or was launched by a scaler. Version 0.2.0 does not
-    /// mark such nodes.
+    /// Whether the node has no state directory, or was launched by a scaler. A view that
+    /// release 0.2.0 stored does not mark such nodes.
     public var isVolatile: Bool { disk >= Self.volatileMin }
 
     public static func < (one: VoterID, other: VoterID) -> Bool {

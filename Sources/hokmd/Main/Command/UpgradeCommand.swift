@@ -68,7 +68,7 @@ struct UpgradeCommand: AsyncParsableCommand {
                 (name.map { " named \($0)" } ?? "") + (pid.map { " with process ID \($0)" } ?? "")
             throw Failure(
                 .unavailable,
-                "no balancer\(wanted) runs here; other modes and release 0.1.0 need a restart")
+                "no balancer\(wanted) runs here; other modes need a restart")
         }
         guard found.count == 1 else {
             let list = found.map { "\($0.socket.node) (\($0.socket.process))" }.joined(

@@ -48,11 +48,11 @@ struct ClusterService: Service {
     }
 
     private func refuseIfUnmigrated(_ snapshot: ClusterSnapshot) {
-        let wasMember = storedView != nil
-        guard snapshot.unmigratedMember(wasMember: wasMember) != nil else { return }
+        // A new node has no link to such a member, and reports that itself.
+        guard storedView != nil, snapshot.unmigratedMember != nil else { return }
         let delay = snapshot.view?.number == storedView ? Self.newerViewAwaited : .zero
         gossip.eventLoop.scheduleTask(in: delay) { [gossip] in
-            guard let older = gossip.snapshot.unmigratedMember(wasMember: wasMember) else { return }
+            guard let older = gossip.snapshot.unmigratedMember else { return }
             gossip.fail(.notMigrated(node: older.name, release: older.metadata.version))
         }
     }
@@ -61,15 +61,10 @@ struct ClusterService: Service {
 extension ClusterSnapshot {
     /// A member of an earlier release that still uses the files which this node would have imported.
     ///
-    /// A new node has no link to a release before 0.4.0, and reports that itself. A former member must not stay
-    /// beside one: it could get the last votes, although its files are no longer written.
-    fileprivate func unmigratedMember(wasMember: Bool) -> ClusterMember? {
+    /// A former member must not stay beside one: it could get the last votes, although its files are no
+    /// longer written.
+    fileprivate var unmigratedMember: ClusterMember? {
         guard view?.awaitsImport == true else { return nil }
-        return participants.first { member in
-            let metadata = member.metadata
-            guard metadata.canLink else { return wasMember }
-            // A record that an incompatible node has forwarded lacks the machine and the capabilities.
-            return !metadata.machine.isEmpty && !metadata.capabilities.contains(.importer)
-        }
+        return participants.first { !$0.metadata.canLink }
     }
 }

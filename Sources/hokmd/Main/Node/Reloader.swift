@@ -64,7 +64,7 @@ struct Reloader: Sendable {
 /// user may take that socket's name, so the text has no value of an option.
 enum ReloadOutcome {
     private static let success = "done"
-    /// Releases before 0.4.0 send nothing.
+    /// A process in another network namespace can't answer.
     private static let waitMilliseconds: CInt = 3_000
 
     private static func address(of process: pid_t) -> String { "@hokmd-reload/\(process)" }

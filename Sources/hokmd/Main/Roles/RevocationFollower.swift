@@ -27,7 +27,7 @@ final class RevocationFollower: Sendable {
 
     /// The answer to the query `revoked`.
     struct Receipt: Codable {
-        /// That of `Authenticator`. Only a balancer has one, and none of release 0.4.0.
+        /// That of `Authenticator`. Only a balancer has one.
         var latestIssue: UInt64?
     }
 

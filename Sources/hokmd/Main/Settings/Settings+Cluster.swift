@@ -19,7 +19,6 @@ extension Settings {
         options.metadata = Metadata(
             modes: mode.modes, capacity: rooms.viewWeight, zone: location.label, version: version)
         options.metadata.deliversResults = deliversResults
-        options.metadata.capabilities = .ours
         options.metadata.isSpot = isSpot
         options.metadata.machine = machineName
         options.metadata.scalerRank = mode.hasScaler ? .reserve : nil

@@ -6,7 +6,7 @@ package enum ReplicaMessage: Equatable, Sendable {
     /// The last primary has stopped, so its backups may stop too.
     case closed
     case report(DatabaseReport)
-    /// Asks a node with `Capabilities.courier` to post an event to the site.
+    /// Asks a node with a `webhook-url` to post an event to the site.
     case post(SiteEntry)
     case posted(key: String, DeliveryOutcome)
 }

@@ -19,9 +19,6 @@ public enum StoreFrame: Equatable, Sendable {
     /// Asks the owner of an order's room to store a result if the room is lost.
     case check(id: String, RoomID)
 
-    /// From a node of release 0.4.0 that tries to leave the store. The receiver ignores it.
-    case leaving(step: UInt8)
-
     /// A message between two nodes with disks. The server replaces the receiver by the sender.
     case relayed(peer: NodeID, [UInt8])
 }

@@ -98,23 +98,6 @@ import Testing
         #expect(Cluster("b1@x b2@x b3@x " + others).voterNames.contains("b1 b2 b3"))
     }
 
-    @Test func `beside a node that names no machine, the former rules apply`() {
-        var cluster = Cluster("s1@x s2@x s3@x s4@y s5@")
-        for instance: UInt64 in [2, 4] {
-            #expect(cluster.voters.count == 5 && cluster.view.servers.allSatisfy(\.zone.isEmpty))
-            cluster.announce("s5@z", instance: instance)
-            #expect(cluster.voters.count == 3 && cluster.withBothCopies(.machine) == [])
-            cluster.announce("s5@", instance: instance + 1)
-        }
-    }
-
-    @Test func `a voter with a short record moves no copies`() {
-        var cluster = Cluster("s1@x s2@x s3@y")
-        let before = cluster.view
-        cluster.announce("s3@")
-        #expect(cluster.view == before)
-    }
-
     @Test(arguments: [
         "s1@x@a s2@x@a s3@y@a", "s1@x@a s2@x s3@y@b", "s1@x@a s2@x s3@y@b s4@y",
         "s1@x@eu/ s2@x@eu/ s3@y@eu/ s4@z@us/", "s1@x@eu+a s2@x@eu/a s3@y@eu/a",

@@ -18,7 +18,9 @@ import Testing
         init() {
             let view = View(
                 number: 9, lineage: 1 << 40, servers: ids.map { View.Server(id: $0, instance: 1) },
-                voters: Voters(ids.map { VoterID(node: $0, disk: 1) }))
+                voters: Voters(ids.map { VoterID(node: $0, disk: 1) }),
+                store: StoreView(
+                    replicas: ids.prefix(2).map { .init(node: $0, instance: 1, state: .current) }))
             machines = ids.map {
                 ViewMachine(
                     .init(id: $0, founders: 0), stored: Promises(disk: 1, view: view), now: .origin)

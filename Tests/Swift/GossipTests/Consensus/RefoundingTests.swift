@@ -49,13 +49,15 @@ import Testing
         #expect(view.servers == [View.Server(id: own, instance: 5)])
         #expect(view.voters == Voters([VoterID(node: own, disk: 7)]))
         #expect(machine.seesMajority)
-        // The new view needs no change, though the node's metadata still has the former lineage.
+        var later: [ViewEffect] = []
         for case .persist(_, let token) in effects {
-            let later = machine.handle(.persisted(token: token), now: .origin, using: &random)
-            #expect(later.contains(.install(view)))
+            later += machine.handle(.persisted(token: token), now: .origin, using: &random)
         }
-        _ = machine.handle(.tick, now: machine.nextDeadline, using: &random)
-        #expect(machine.view == view && machine.plan.view == nil)
+        #expect(later.contains(.install(view)))
+        // The next view only begins the import, though the node's metadata still has the former lineage.
+        let next = try #require(machine.plan.view)
+        #expect(next.servers == view.servers && next.voters == view.voters)
+        #expect(next.store?.phase == .importing)
     }
 
     @Test(arguments: ["one still runs", "another node is there", "it joined others"])

@@ -44,18 +44,37 @@ import Testing
         #expect(try Promises(decoding: empty.encode()) == empty)
     }
 
-    @Test(arguments: [(4, []), (5, [NodeID(rawValue: 7)]), (6, [])])
-    func `a view with a store keeps its format`(format: Int, removed: [NodeID]) throws {
-        let golden = try File.read("\(Checkout.fixtures)/Formats/view-\(format)", bytesMax: 1_024)
-        var (store, writer) = (store, WireWriter(reserving: 128))
-        store.learners = removed
-        if format == 6 { store.fenced = [NodeID(rawValue: 7)] }
+    /// The file of format 5 has the same view as that of format 4, and a list that is no longer used.
+    @Test(arguments: [(4, 4), (5, 4), (6, 6)])
+    func `a view with a store keeps its format`(stored: Int, written: Int) throws {
+        var store = store
+        if stored == 6 { store.fenced = [NodeID(rawValue: 7)] }
         (store.serverChanges, store.stopping) = ([4, 8], [NodeID(rawValue: 3)])
-        withStore(store).encode(into: &writer)
-        #expect(writer.bytes == golden)
-        var reader = WireReader(golden.span.bytes)
-        let read = try View(from: &reader)
-        #expect(read == withStore(store))
+        #expect(try decoded(golden(stored)) == withStore(store))
+        #expect(try encoded(withStore(store)) == golden(written))
+    }
+
+    @Test(arguments: [UInt8(1), 3])
+    func `a store in a phase of release 0.4.0 is in use`(phase: UInt8) throws {
+        var bytes = encoded(withStore(store))
+        // Two empty lists follow the phase.
+        bytes[bytes.count - 3] = phase
+        #expect(try decoded(bytes) == withStore(store))
+    }
+
+    private func golden(_ format: Int) throws -> [UInt8] {
+        try File.read("\(Checkout.fixtures)/Formats/view-\(format)", bytesMax: 1_024)
+    }
+
+    private func encoded(_ view: View) -> [UInt8] {
+        var writer = WireWriter()
+        view.encode(into: &writer)
+        return writer.bytes
+    }
+
+    private func decoded(_ bytes: [UInt8]) throws -> View {
+        var reader = WireReader(bytes.span.bytes)
+        return try View(from: &reader)
     }
 
     @Test func `a malformed store or request is refused`() {

@@ -14,11 +14,12 @@ import Testing
     /// Stores a member's record and installs the views that follow from it.
     private func announce(
         _ name: String, _ state: Metadata.State = .ready, weight: UInt32 = 100, zone: String = "",
-        version: String = "0.4.0", status: MemberStatus = .alive, isSpot: Bool = false
+        capabilities: Capabilities = .ours, status: MemberStatus = .alive, isSpot: Bool = false
     ) {
         var metadata = Metadata(
             modes: name.hasPrefix("b") ? .balancer : .server, state: state, capacity: weight,
-            zone: zone, version: version, disk: 1)
+            zone: zone, disk: 1)
+        metadata.capabilities = capabilities
         metadata.isSpot = isSpot
         let member = Member(
             name: name, address: Network.address(1), incarnation: Incarnation(instance: 1),
@@ -60,19 +61,21 @@ import Testing
         #expect(!serves("s1") && serves("s3"))
     }
 
-    @Test(arguments: ["0.1.0", "0.2.0", "0.3.0", "0.2.1"])
-    func `a node of a release that is too old gets neither rooms nor a vote`(version: String) {
+    @Test(arguments: [Capabilities(rawValue: 0x1F), []])
+    func `a node of a release that is too old gets neither rooms nor a vote`(
+        capabilities: Capabilities
+    ) {
         for name in ["s1", "s2", "s3"] { announce(name) }
         let before = view
-        for name in ["s4", "b1"] { announce(name, version: version) }
+        for name in ["s4", "b1"] { announce(name, capabilities: capabilities) }
         #expect(view == before)
         for name in ["s4", "b1"] { announce(name) }
         #expect(serves("s4") && view.voters.members.count == 5)
     }
 
     @Test func `a view marks its spot servers`() {
-        announce("s1", version: "0.4.0")
-        announce("s2", version: "0.4.0", isSpot: true)
+        announce("s1")
+        announce("s2", isSpot: true)
         #expect(view.servers.filter(\.isSpot).map(\.id) == [NodeID(name: "s2")])
     }
 

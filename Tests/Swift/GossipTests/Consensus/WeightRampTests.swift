@@ -21,7 +21,7 @@ import Testing
         status: MemberStatus = .alive
     ) {
         var metadata = Metadata(
-            modes: .server, state: state, capacity: weight, version: "0.4.0",
+            modes: .server, state: state, capacity: weight,
             disk: name == "s1" ? 1 : 0)
         metadata.rampSteps = steps
         let member = Member(

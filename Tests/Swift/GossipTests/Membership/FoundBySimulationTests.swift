@@ -326,7 +326,12 @@ import Testing
     /// A node became a voter when it was already dead, but its failure was not detected yet. The
     /// two voters that were left were no majority of four.
     @Test func `a vote is given only to one that answers`() {
-        let view = View(number: 12, lineage: 1 << 40, servers: [], voters: voters([0, 1, 2]))
+        let replicas = [balancer(0), balancer(2)].map {
+            StoreView.Replica(node: $0.id, instance: $0.incarnation.instance, state: .current)
+        }
+        let view = View(
+            number: 12, lineage: 1 << 40, servers: [], voters: voters([0, 1, 2]),
+            store: StoreView(replicas: replicas))
         var (machine, random) = machine(with: view)
         var waiting: [ViewEvent] = [.start]
         for index in 0...3 { waiting.append(.member(balancer(index), receivedAt: start)) }

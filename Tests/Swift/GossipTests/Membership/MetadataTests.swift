@@ -35,75 +35,65 @@ import Testing
         #expect(try Metadata(from: &reader) == longest)
     }
 
-    @Test func `a record that an older node has shortened becomes and stays whole`() {
-        var network = Network(seed: 1)
-        for index in 0..<2 { network.start(index, machine: "m\(index)") }
-        network.run(for: .seconds(10))
-        let node = network.nodes[0]
-        node.machine.arrange { $2.table.annotate(1) { $0.member.metadata.machine = "" } }
-        var short = node.machine.table.entries[1].member
-        network.run(for: .seconds(2))
-        #expect(node.machine.table.entries[1].member == network.nodes[1].machine.own)
-        short.incarnation.counter += 1
-        node.machine.apply(short, from: short.id)
-        #expect(node.machine.table.entries[1].member.metadata.machine == "m1")
-        short.incarnation = Incarnation(instance: 2)
-        node.machine.apply(short, from: short.id)
-        #expect(node.machine.table.entries[1].member.metadata.machine == "")
-    }
-
-    @Test func `a shortened record gets a server's steps only from the same incarnation`() {
-        var network = Network(seed: 1)
-        network.start(0, machine: "m0")
-        var short = network.nodes[0].machine.own
-        var whole = short
-        whole.metadata.rampSteps = 32
-        #expect(short.completed(by: whole) == whole)
-        short.incarnation.counter += 1
-        #expect(short.completed(by: whole) == nil)
-    }
-
-    @Test func `a shortened record gets a scaler's rank only from the same incarnation`() throws {
-        var network = Network(seed: 1)
-        network.start(0, machine: "m0")
-        var whole = network.nodes[0].machine.own
-        var short = whole
-        (whole.metadata.scalerRank, short.metadata.machine) = (.reserve, "")
-        #expect(short.completed(by: whole) == whole)
-        short.incarnation.counter += 1
-        let newer = try #require(short.completed(by: whole))
-        #expect(newer.metadata.scalerRank == nil && newer.completed(by: whole) == nil)
-        (whole.incarnation, whole.metadata.scalerRank) = (short.incarnation, .able)
-        #expect(newer.completed(by: whole) == whole)
-    }
-
-    @Test func `fields that a newer node adds are skipped`() throws {
+    /// A record with these bytes in place of the broken links and all later fields.
+    private func encoded(_ metadata: Metadata, endingWith tail: [UInt8]) -> [UInt8] {
         var writer = WireWriter()
         metadata.encode(into: &writer)
-        var newer = WireWriter()
-        // They follow the number of broken links, an unused flag, the capabilities, the machine,
-        // `wantsDowngrade`, the scaler's rank, `rampSteps` and the disk's pace.
-        newer.bytes(
-            writer.bytes.dropFirst() + [
-                0, 0, UInt8(metadata.capabilities.rawValue), 0, 0, 0, 0, 0, 2, 3,
-            ])
-        var reader = WireReader(newer.bytes.span.bytes)
-        #expect(try Metadata(from: &reader) == metadata)
+        // No broken link, an unused byte, the capabilities in two bytes, and no machine.
+        let head = writer.bytes.dropFirst().dropLast(5)
+        var changed = WireWriter()
+        changed.bytes(head + tail)
+        return changed.bytes
     }
 
-    @Test(arguments: [Capabilities.ours, [], Capabilities(rawValue: .max)], ["0.2.1", "0.20.0"])
-    func `announced capabilities count, whatever the version`(
-        capabilities: Capabilities, version: String
-    ) throws {
-        var (announcing, writer) = (Metadata(version: version), WireWriter())
-        #expect(announcing.canLink == (version == "0.20.0"))
-        announcing.capabilities = capabilities
-        announcing.encode(into: &writer)
-        var reader = WireReader(writer.bytes.span.bytes)
-        #expect(try Metadata(from: &reader).capabilities == capabilities)
+    private func decoded(_ bytes: [UInt8]) throws -> Metadata {
+        var reader = WireReader(bytes.span.bytes)
+        return try Metadata(from: &reader)
     }
 
-    @Test func `the flag for results uses a byte that older nodes pass on`() throws {
+    @Test func `fields that a newer node adds are forwarded with its record`() throws {
+        let bytes = encoded(metadata, endingWith: [0, 0, 0xF0, 1, 0, 0, 0, 0, 0, 2, 3, 0])
+        var network = Network(seed: 1)
+        for index in 0..<2 { network.start(index) }
+        network.run(for: .seconds(10))
+        let newer = Member(
+            name: "newer", address: Network.address(5), incarnation: Incarnation(instance: 1),
+            metadata: try decoded(bytes))
+        network.nodes[0].machine.apply(newer, from: newer.id)
+        network.run(for: .seconds(2))
+        var forwarded = WireWriter()
+        let entry = try #require(network.nodes[1].machine.table[newer.id])
+        entry.member.metadata.encode(into: &forwarded)
+        #expect(forwarded.bytes == bytes)
+    }
+
+    @Test func `a record that has lost its capabilities on the way is ignored`() throws {
+        var network = Network(seed: 1)
+        for index in 0..<2 { network.start(index) }
+        network.run(for: .seconds(10))
+        let node = network.nodes[0]
+        let whole = network.nodes[1].machine.own
+        var truncated = whole
+        truncated.incarnation.counter += 1
+        truncated.metadata = try decoded(encoded(metadata, endingWith: []))
+        node.machine.apply(truncated, from: whole.id)
+        #expect(node.machine.table[whole.id]?.member == whole)
+
+        var old = truncated
+        old.metadata.version = "0.3.0"
+        node.machine.apply(old, from: whole.id)
+        #expect(node.machine.table[whole.id]?.member == old && !old.metadata.canLink)
+    }
+
+    /// The first two are the capabilities of the releases 0.4.0 and 0.5.0.
+    @Test(arguments: [(UInt64(0x1F), false), (0xFF, true), (.max, true), (0, false)])
+    func `a link needs the capabilities of the previous release`(bits: UInt64, canLink: Bool) {
+        var metadata = metadata
+        metadata.capabilities = Capabilities(rawValue: bits)
+        #expect(metadata.canLink == canLink)
+    }
+
+    @Test func `the flag for results is in the byte of the modes`() throws {
         var delivering = metadata
         delivering.deliversResults = true
         var (plain, flagged) = (WireWriter(), WireWriter())

@@ -55,13 +55,12 @@ struct Network {
     /// Starts a node, or its next instance. Its seed is the first node.
     mutating func start(
         _ index: Int, name: String? = nil, cluster: String = "c", key: Key = key,
-        accepted: [Key] = [], life: UInt64 = 1, machine: String = ""
+        accepted: [Key] = [], life: UInt64 = 1
     ) {
-        var configuration = SWIMConfiguration(
+        let configuration = SWIMConfiguration(
             name: name ?? "n\(index)", cluster: cluster, address: Self.address(index),
             instance: life, metadata: Metadata(modes: .all, state: .ready),
             keyring: Keyring(primary: key, accepted: accepted))
-        configuration.metadata.machine = machine
         let machine = SWIM(
             configuration, generator: Randomness(seed: random.next()), now: now)
         let node = Node(machine: machine, address: Self.address(index))

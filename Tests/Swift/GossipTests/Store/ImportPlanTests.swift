@@ -4,11 +4,6 @@ import Testing
 @testable import Gossip
 
 @Suite struct ImportPlanTests {
-    private func set(_ nodes: StoreNodes, _ change: (inout Metadata) -> Void) {
-        nodes.change([8]) { change(&$0.metadata) }
-        nodes.pass(.seconds(1))
-    }
-
     private func request(_ nodes: StoreNodes, endsImport: Bool) {
         var request = ReplicaRequest(
             view: nodes.view.number, replicas: nodes.store.replicas, minimum: 2)
@@ -27,29 +22,15 @@ import Testing
         #expect(nodes.store.phase == .inUse)
     }
 
-    @Test(arguments: [Capabilities.ofRelease04, []])
+    @Test(arguments: [Capabilities(rawValue: 0x1F), []])
     func `no import begins while a node of an earlier release runs`(capabilities: Capabilities) {
-        let nodes = StoreNodes(phase: nil) {
-            $1.capabilities = $0 == 8 ? capabilities : .ofRelease04
-        }
+        let nodes = StoreNodes(phase: nil) { _, metadata in metadata.capabilities = capabilities }
         nodes.change(Array(0..<8)) { $0.metadata.capabilities = .ours }
         nodes.pass(.seconds(60))
         #expect(nodes.view.store == nil)
         nodes.fail([8], as: .left)
         nodes.pass(.seconds(2))
         #expect(nodes.view.store?.phase == .importing)
-    }
-
-    @Test
-    func `a return to the former files is neither begun nor undone while a member asks for it`() {
-        let nodes = StoreNodes()
-        set(nodes) { $0.wantsDowngrade = true }
-        #expect(nodes.store.phase == .inUse)
-        let leaving = StoreNodes(phase: .leaving) { $1.wantsDowngrade = $0 == 8 }
-        request(leaving, endsImport: true)
-        #expect(leaving.store.phase == .leaving)
-        set(leaving) { $0.wantsDowngrade = false }
-        #expect(leaving.store.phase == .inUse)
     }
 
     @Test func `no voter agrees to a view that drops the store`() {

@@ -17,6 +17,39 @@ import Testing
         #expect(nodes.view.nodes == Set(nodes.ids([0, 1, 2, 3])))
     }
 
+    @Test
+    func `a node that returns with an incompatible release loses its rooms, vote and replica`() {
+        let nodes = StoreNodes(replicas: [5, 6, 4])
+        nodes.change([4]) {
+            $0.incarnation = Incarnation(instance: 6)
+            $0.metadata.capabilities = Capabilities(rawValue: 0x1F)
+        }
+        nodes.pass(.seconds(5))
+        #expect(nodes.view.nodes == Set(nodes.ids([0, 1, 2, 3, 5, 6, 7, 8])))
+        #expect(nodes.view.voters.members.count == 5)
+    }
+
+    @Test func `no voter agrees to a view that adds an incompatible node`() {
+        let nodes = StoreNodes { if $0 == 8 { $1.capabilities = Capabilities(rawValue: 0x1F) } }
+        let view = nodes.view
+        let now = nodes.network.now
+        var evidence = Evidence(own: nodes.members[0].id, timing: ViewTiming(), now: now)
+        for member in nodes.members { evidence.update(member, receivedAt: now, now: now) }
+        func agrees(to servers: [View.Server], _ voters: Voters) -> Bool {
+            let next = View(
+                number: view.number + 1, lineage: view.lineage, servers: servers, voters: voters,
+                store: view.store)
+            return ViewRules.voterAgrees(to: next, after: view, evidence: evidence, now: now)
+        }
+        func voters(adding index: Int) -> Voters {
+            Voters(view.voters.members + [VoterID(node: nodes.members[index].id, disk: 1)])
+        }
+        let server = View.Server(id: nodes.members[8].id, instance: 5)
+        #expect(agrees(to: view.servers, voters(adding: 7)))
+        #expect(!agrees(to: view.servers, voters(adding: 8)))
+        #expect(!agrees(to: view.servers + [server], view.voters))
+    }
+
     @Test func `founding replicas are spread, and one that delivers results is first`() {
         let nodes = StoreNodes(replicas: nil) {
             ($1.machine, $1.zone, $1.deliversResults) = ("m\($0 / 2)", $0 < 6 ? "a" : "b", $0 == 1)
@@ -151,16 +184,6 @@ import Testing
         nodes.fail([5])
         nodes.pass(.seconds(2))
         #expect(nodes.replicas != list)
-    }
-
-    @Test func `the views name the disks that a primary of the previous release asks for`() {
-        let nodes = StoreNodes()
-        nodes.fail([7])
-        #expect(nodes.replicas == [5, 6] && nodes.store.learners.isEmpty)
-        nodes.request([5, 6], learners: [8])
-        #expect(nodes.store.learners == [nodes.members[8].id])
-        nodes.request([5, 6, 8])
-        #expect(nodes.store.learners.isEmpty)
     }
 
     @Test func `a gone replica stays unless current ones are on two machines`() {

@@ -22,7 +22,6 @@ final class StoreNodes {
         let names = (0..<9).map { "n\($0)" }.sorted { NodeID(name: $0) < NodeID(name: $1) }
         members = names.enumerated().map { index, name in
             var metadata = Metadata(modes: .all, state: .ready, capacity: 1, disk: 1)
-            metadata.capabilities = .ours
             configure(index, &metadata)
             return Member(
                 name: name, address: Network.address(1), incarnation: Incarnation(instance: 5),
@@ -84,11 +83,11 @@ final class StoreNodes {
     }
 
     func request(
-        _ indices: [Int], minimum: Int = 2, floor: StoreView.Floor = .init(), learners: [Int] = [],
+        _ indices: [Int], minimum: Int = 2, floor: StoreView.Floor = .init(),
         at index: Int = 5
     ) {
         var request = ReplicaRequest(view: view.number, replicas: list(indices), minimum: minimum)
-        (request.floor, request.learners) = (floor, ids(learners))
+        request.floor = floor
         handle(.replicas(request), at: index)
     }
 

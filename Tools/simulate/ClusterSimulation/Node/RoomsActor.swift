@@ -84,7 +84,7 @@ final class RoomsActor {
 
     /// The change of the node's metadata for a `ready` effect.
     ///
-    /// - Parameter hasRamp: false for a server that announces no steps, like one of release 0.4.0.
+    /// - Parameter hasRamp: false for a server without a limit of its CPU, whose usage says nothing.
     func announcement(hasRamp: Bool) -> [ActorEffect] {
         var metadata = Metadata()
         server.readiness.apply(to: &metadata)

@@ -29,12 +29,6 @@ struct CopyZones {
     private func labels(of servers: [View.Server], _ announced: [Metadata]) -> [String] {
         let zones = announced.map(\.zone)
         let machines = announced.map(\.machine)
-        let unknown = servers.indices.filter { machines[$0].isEmpty }
-        guard unknown.isEmpty else {
-            // If another voter knew these machines, this node's records are still short.
-            let wereKnown = unknown.allSatisfy { servers[$0].zone != zones[$0] }
-            return wereKnown ? servers.map(\.zone) : zones
-        }
         let serving = servers.indices.filter { servers[$0].state == .serving }
         let holders = serving.isEmpty ? Array(servers.indices) : serving
         func count(_ names: [String]) -> Int { Set(holders.map { names[$0] }).count }

@@ -201,16 +201,19 @@ struct Evidence: Sendable {
     }
 
     /// Whether the member can take part in this view. A member that has a view of another cluster
-    /// adopts none of this one, so rooms that were assigned to it would never run. A view with
-    /// a store needs that capability.
+    /// adopts none of this one, so rooms that were assigned to it would never run.
     func mayTakePart(_ member: Member, in view: View) -> Bool {
-        guard view.store == nil || member.metadata.canLink else {
-            return false
-        }
+        guard !isIncompatible(member.id, in: view) else { return false }
         return member.metadata.lineage == view.lineage || member.metadata.lineage == 0
             || member.id == own
             || view.listsSurvivor(
                 member.id, instance: member.incarnation.instance, lineage: member.metadata.lineage)
+    }
+
+    /// Whether the node must stay out of the views for its release. A view without a store still belongs
+    /// to such nodes, and `ImportPlan` waits for their end.
+    func isIncompatible(_ id: NodeID, in view: View) -> Bool {
+        view.store != nil && known[id]?.member.metadata.canLink == false
     }
 
     /// The present servers that the view after this one must leave out for their broken links.

@@ -8,7 +8,7 @@ struct ImportPlan {
     var mayBegin: Bool {
         let members = evidence.present.filter { evidence.mayTakePart($0, in: view) }
         return view.voters.isQuorum { evidence.isPresent($0.node) }
-            && members.allSatisfy { $0.metadata.capabilities.contains(.importer) }
+            && members.allSatisfy(\.metadata.canLink)
     }
 
     /// Nil if the next view has no store yet. Only the primary's request ends an import.
@@ -20,11 +20,7 @@ struct ImportPlan {
                 return .importing
             }
             return .inUse
-        case .leaving:
-            // Voters of release 0.4.0 would undo any other choice, without end.
-            return evidence.present.contains(where: \.metadata.holdsFormerFormat)
-                ? .leaving : .inUse
-        case .inUse, .unused: return .inUse
+        case .inUse: return .inUse
         }
     }
 }

@@ -30,24 +30,20 @@ struct ReplicaPlan {
         // Before an import, disks may still have a store that the cluster has left under release 0.4.0.
         var floor = view.store?.floor ?? StoreView.Floor(view: view.number + 1)
         var next = view.store ?? StoreView()
-        var learners = next.learners
         switch change {
         case nil: next = adjusted(listed, minimum: next.minimum)
         case .replicas(let request):
             next = adjusted(request.replicas, minimum: request.minimum)
             floor = max(floor, request.floor)
-            learners = request.learners
         case .recovery(_, let lost):
             next = recovered(without: lost)
             floor = StoreView.Floor()
-            learners = []
         }
         precondition(
             change?.isRecovery == true || view.store.map { floor >= $0.floor } != false,
             "only a recovery lowers the floor")
         next.floor = floor
         let nodes = next.replicas.map(\.node)
-        next.learners = learners.filter { !nodes.contains($0) }
         let disks = nodes + members.filter(\.metadata.hasStoreDisk).map(\.id)
         next.hasHadTwoDisks = view.store?.hasHadTwoDisks == true || Set(disks).count > 1
         return next

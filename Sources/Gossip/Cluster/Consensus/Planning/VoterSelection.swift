@@ -6,6 +6,7 @@ struct VoterSelection {
     let now: Instant
 
     private var stop: PlannedStop { PlannedStop(evidence: evidence) }
+    private var spread: VoterSpread { VoterSpread(evidence: evidence) }
 
     /// The voters of the first view.
     func founding() -> [VoterID] {
@@ -40,7 +41,9 @@ struct VoterSelection {
     /// The voters that the view should have: present members, and current voters that are not yet
     /// known to be gone.
     func desired(after view: View, of present: [Member]) -> [VoterID] {
-        let staying = view.voters.members.filter { !isGone($0) && !stop.isStopping($0) }
+        let staying = view.voters.members.filter {
+            !isGone($0) && !stop.isStopping($0) && !evidence.isIncompatible($0.node, in: view)
+        }
         var stable: [VoterID] = []
         var unstable: [VoterID] = []
         for member in present
@@ -124,8 +127,8 @@ struct VoterSelection {
                 ? view.voters.members.first { $0.node == member.id }
                     ?? VoterID(node: member.id, disk: .max) : voter(member)
         }
-        let spread = spreadVoters(size, of: ranking(possible, for: size, after: view), after: view)
-        if spread?.contains(where: { $0.node == id }) == true { return true }
+        let chosen = spread.voters(size, of: ranking(possible, for: size, after: view))
+        if chosen?.contains(where: { $0.node == id }) == true { return true }
         // While another voter is missing or has lost its disk, this server may be needed to replace it.
         return isVoter && !view.voters.members.allSatisfy(stop.canVote)
     }
@@ -166,14 +169,7 @@ struct VoterSelection {
     /// The `size` best candidates, or fewer if only those can be spread.
     private func best(_ size: Int, of candidates: [VoterID], after view: View?) -> [VoterID] {
         let ranked = ranking(candidates, for: size, after: view)
-        return spreadVoters(size, of: ranked, after: view) ?? Array(ranked.prefix(size))
-    }
-
-    private func spreadVoters(_ size: Int, of ranked: [VoterID], after view: View?) -> [VoterID]? {
-        let members = evidence.present.filter { member in
-            view.map { evidence.mayTakePart(member, in: $0) } ?? true
-        }
-        return VoterSpread(evidence: evidence).voters(size, of: ranked, among: members)
+        return spread.voters(size, of: ranked) ?? Array(ranked.prefix(size))
     }
 
     /// Sorts the candidates for `size` votes: nodes with long-lived modes, then current voters,

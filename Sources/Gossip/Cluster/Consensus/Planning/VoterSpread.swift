@@ -16,14 +16,9 @@ struct VoterSpread {
 
     /// Returns `size` voters, or three if only three can be spread. Nil if no choice is spread.
     ///
-    /// - Parameters:
-    ///   - ranked: the candidates, the best one first.
-    ///   - members: the present members of the cluster. One that names no machine may choose voters
-    ///     by other rules, and the two would undo each other's views without end.
-    func voters(_ size: Int, of ranked: [VoterID], among members: [Member]) -> [VoterID]? {
-        guard size >= Self.groupsMin,
-            members.allSatisfy({ !$0.metadata.machine.isEmpty || !$0.metadata.canLink })
-        else { return nil }
+    /// - Parameter ranked: the candidates, the best one first.
+    func voters(_ size: Int, of ranked: [VoterID]) -> [VoterID]? {
+        guard size >= Self.groupsMin else { return nil }
         var domains = FailureDomain.allCases.filter { domain in
             Set(ranked.compactMap { group(of: $0, domain) }).count >= Self.groupsMin
         }

@@ -8,8 +8,7 @@ internal import Core
 /// and weights of 100, a new server gets the weights 13, 29, 49, 74 and 100. A draining server stays `serving` with
 /// 62, 33 and 12, and only the fourth view lists it as `draining`.
 ///
-/// No step is needed for safety. So a voter of release 0.4.0 may propose the whole change at once, and a failed
-/// server leaves the view whatever its weight is.
+/// No step is needed for safety. So a failed server leaves the view whatever its weight is.
 struct WeightRamp {
     let evidence: Evidence
     let view: View

@@ -19,11 +19,12 @@ struct MemberClaims: Sendable {
             refuter.applyToSelf(record, node: &node)
             return
         }
+        // It would make a healthy member look incompatible. The whole record comes from other members.
+        guard !record.metadata.isTruncated else { return }
         guard let position = node.table.position(of: record.id) else {
             insert(record, detector: &detector, node: &node)
             return
         }
-        let record = node.complete(position, with: record)
         let known = node.table.entries[position].member
         switch record.status {
         case .alive:

@@ -4,7 +4,7 @@ internal import Platform
 /// A file of zeros that gives up its disk space when the promises must grow on a full disk.
 ///
 /// `AtomicFile.rewrite` needs no space while the promises fit the blocks that they have. One block
-/// holds those of about 90 servers. They can't be padded, since release 0.4.0 would refuse the file.
+/// holds those of about 90 servers. They can't be padded, since their format allows no further bytes.
 /// Another writer may take the released space first, so the reserve is released in steps.
 struct SpaceReserve {
     /// Enough for the largest promises and their spare file.

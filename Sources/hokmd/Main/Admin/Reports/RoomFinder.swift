@@ -80,7 +80,7 @@ struct RoomFinder {
         var rooms: [RoomReport]
     }
 
-    /// Nil if the server does not answer, as one of release 0.4.0 doesn't.
+    /// Nil if the server does not answer in time.
     private func rooms(of server: ClusterMember, limit: Int, until end: ContinuousClock.Instant)
         async -> Page?
     {

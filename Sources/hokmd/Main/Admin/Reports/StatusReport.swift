@@ -5,7 +5,7 @@ import StoreRuntime
 /// The answer to `/v1/status`: a node and its cluster as this node sees them.
 ///
 /// In all reports, the names and the order of the properties are the released JSON format (see
-/// `JSONName`). A property that an earlier release lacks must be optional, because today's commands
+/// `JSONName`). A property that the previous release lacks must be optional, because today's commands
 /// also read the reports of nodes that are not upgraded yet.
 struct StatusReport: Codable {
     /// The current view: the servers that may own rooms, and the voters.
@@ -176,10 +176,10 @@ struct StatusReport: Codable {
         availabilityToday = Availability(
             share: today.availability, requestsInTime: today[.answeredInTime],
             requestsMissed: today[.answersMissed], downSeconds: today[.secondsDown])
-        scalerMode = scaling?.steering?.mode
-        policyFallback = scaling?.steering?.fallback?.policy
-        policyFallbackReason = scaling?.steering?.fallback?.reason
-        seatsReason = scaling?.steering?.seatsReason
+        scalerMode = scaling?.steering.mode
+        policyFallback = scaling?.steering.fallback?.policy
+        policyFallbackReason = scaling?.steering.fallback?.reason
+        seatsReason = scaling?.steering.seatsReason
         cost = scaling?.cost.map {
             Cost(
                 currency: $0.currency.isEmpty ? nil : $0.currency, today: $0.today,

@@ -69,6 +69,7 @@ public struct Hello: Equatable, Sendable {
             instance: try reader.fixed(),
             view: try reader.fixed(), purpose: LinkPurpose(rawValue: try reader.byte()),
             loop: try reader.fixed())
+        // The hello of an incompatible release may end here.
         if reader.remaining > 0 { try reader.skip(try reader.count(max: .max)) }
         capabilities =
             reader.remaining > 0 ? Capabilities(rawValue: try reader.varint()) : []
@@ -86,11 +87,9 @@ public struct LinkPurpose: RawRepresentable, Hashable, Sendable {
     /// From one event loop of a gateway: players' sessions.
     public static let gateway = LinkPurpose(rawValue: 2)
     public static let scaler = LinkPurpose(rawValue: 3)
-    /// From a node of release 0.4.0 that tries to leave the store. A server ignores such a link.
-    public static let formerStore = LinkPurpose(rawValue: 4)
     /// From a node that can be a replica of the store.
     public static let store = LinkPurpose(rawValue: 5)
 
     /// Such links have a hub of their own, beside the other one of their event loop.
-    public var isOfDisk: Bool { self == .formerStore || self == .store }
+    public var isOfDisk: Bool { self == .store }
 }

@@ -79,8 +79,7 @@ public struct ClusterFigures: Equatable, Sendable {
     /// Nil if the policy has no price.
     public var cost: Cost?
     public var override: Override?
-    /// Nil if the scaler runs version 0.2.0.
-    public var steering: Steering?
+    public var steering = Steering(mode: "act", fallback: nil)
 
     public init(seatsPerServer: Int) {
         self.seatsPerServer = seatsPerServer
@@ -105,7 +104,6 @@ public struct ClusterFigures: Equatable, Sendable {
             writer.time(override.since)
             writer.time(override.until ?? 0)
         }
-        guard let steering else { return }
         for text in [
             steering.mode, steering.fallback?.policy, steering.fallback?.reason,
             steering.seatsReason,
@@ -138,14 +136,12 @@ public struct ClusterFigures: Equatable, Sendable {
                 policy: policy, by: by.isEmpty ? nil : by, since: since,
                 until: until == 0 ? nil : until)
         }
-        guard reader.remaining > 0 else { return }
         let mode = try reader.digestText()
         let policy = try reader.digestText()
         let reason = try reader.digestText()
         steering = Steering(
             mode: mode, fallback: policy.isEmpty ? nil : .init(policy: policy, reason: reason))
-        guard reader.remaining > 0 else { return }
         let seatsReason = try reader.digestText()
-        steering?.seatsReason = seatsReason.isEmpty ? nil : seatsReason
+        steering.seatsReason = seatsReason.isEmpty ? nil : seatsReason
     }
 }

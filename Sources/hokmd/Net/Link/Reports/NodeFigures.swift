@@ -161,7 +161,7 @@ public struct NodeFigures: Equatable, Sendable {
         if try reader.count(max: 1) == 1 {
             disk = Traffic(read: try reader.figure(), written: try reader.figure())
         }
-        // Release 0.2.0 ends here.
+        // `encode` leaves out the last fields if they are empty.
         guard reader.remaining > 0 else { return }
         for _ in 0..<(try reader.count(max: Self.awaitedServersMax)) {
             awaitedServers.append(NodeID(rawValue: try reader.fixed()))

@@ -22,7 +22,7 @@ enum TLSCallbacks {
             guard let ssl, let name, let vector, let cipher, let mac,
                 case .players(let tickets)? = TLSCallbacks.context(of: ssl)?.role
             else { return -1 }
-            // A client may still have a TLS 1.2 ticket of an earlier release: 0 ignores it.
+            // A client may offer a ticket with TLS 1.2, which has none here: 0 ignores it.
             guard SSL_version(ssl) >= TLS1_3_VERSION else { return 0 }
             return tickets.prepare(
                 seals: seals == 1, name: name, vector: vector, cipher: cipher, mac: mac)

@@ -162,7 +162,7 @@ struct ClusterRecords: Sendable {
             fallback: machine.planner.decisions.latest?.fallback(in: policy).map {
                 .init(policy: $0.name, reason: $0.reason)
             })
-        figures.steering?.seatsReason = machine.planner.sizer.reason
+        figures.steering.seatsReason = machine.planner.sizer.reason
         guard let cost = policy.cost else { return figures }
         let spent = max(today[.cost] ?? 0, budgetUse.day == now.day ? budgetUse.spent : 0)
         let price = cost.blendedPrice / 60

@@ -17,8 +17,7 @@ public enum PeerFrame: Equatable, Sendable {
     case offer(RoomOffer)
     /// The sender has offered all of its copies for the view that this frame names.
     case offered
-    /// From a room's new owner to a former holder that has offered no copy. The receiver must have
-    /// `Capabilities.tombstones`.
+    /// From a room's new owner to a former holder that has offered no copy.
     case tombstoneRequested(RoomCode)
     case tombstone(RoomCode, Tombstone)
     /// Requests the views with these numbers, as far as the receiver has them.

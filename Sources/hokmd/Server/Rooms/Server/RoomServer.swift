@@ -206,7 +206,6 @@ public struct RoomServer {
             register(GatewayID(link: link.id), on: link.peer.id)
             announceIfReady()
         case .scaler: reporter.addScaler(link.id)
-        case .formerStore: break
         case .store:
             store.linkUp(link.id, from: link.peer.id)
             finishTurn(now)
@@ -225,7 +224,6 @@ public struct RoomServer {
         switch link.purpose {
         case .gateway: unregister(GatewayID(link: link.id))
         case .scaler: reporter.removeScaler(link.id)
-        case .formerStore: break
         case .store:
             store.linkDown(link.id)
             finishTurn(now)

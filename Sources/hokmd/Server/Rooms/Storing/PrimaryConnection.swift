@@ -113,7 +113,7 @@ struct PrimaryConnection<Purpose> {
             let hasCaughtUp = unanswered.isEmpty || unanswered.first?.sentAt == now
             if hasCaughtUp || now - command.sentAt < Self.patience { isStalled = false }
             return (command.purpose, reply)
-        case .reply, .check, .command, .peers, .flushed, .leaving: break
+        case .reply, .check, .command, .peers, .flushed: break
         }
         return nil
     }

@@ -15,7 +15,6 @@ extension StoreFrame: BatchedFrame {
         case .relayed(let peer, let message):
             writer.put(case: 6, peer.rawValue)
             writer.bytes(message)
-        case .leaving(let step): writer.raw([7, step])
         }
     }
 
@@ -32,7 +31,6 @@ extension StoreFrame: BatchedFrame {
             self = try .relayed(
                 peer: NodeID(rawValue: reader.next()),
                 reader.bytes(max: SessionLimits.messageBytesMax))
-        case 7: self = try .leaving(step: reader.byte())
         default: throw .badValue
         }
     }
@@ -85,11 +83,6 @@ extension StoreCommand: WireValue {
         case 7: self = try .resend(reader.next(), isFirst: reader.next())
         case 8: self = try .giveUp(reader.next())
         case 9: self = .barrier
-        case 10:
-            // A server of release 0.4.0 that tries to leave the store asks for an export, and gets none.
-            guard try reader.byte() == 1 else { throw .badValue }
-            _ = try ReplicaProgress.Draft?(from: &reader)
-            self = .barrier
         case 11: self = try .adopt(reader.next())
         case 12: self = try .revoke(reader.next())
         case 13:

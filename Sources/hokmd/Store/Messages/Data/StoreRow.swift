@@ -89,7 +89,7 @@ public struct Revocation: Codable, Equatable, Sendable {
     public var storedAt: StoreTime
 
     /// The row that the primary stores anew at the end of each erasure. It names no user, and tells each
-    /// replica to destroy the earlier copies of its rows. A replica of release 0.4.0 only stores it.
+    /// replica to destroy the earlier copies of its rows.
     package static let erasureMark = Revocation(user: 0, time: 0)
 
     package var isErasureMark: Bool { user == Self.erasureMark.user }

@@ -67,7 +67,7 @@ struct Couriers {
     }
 
     private static func mayPost(_ node: NodeID, in turn: StoreTurn) -> Bool {
-        turn.roster.nodes[node]?.isCourier == true && turn.roster.isPresent(node)
+        turn.roster.nodes[node]?.hasWebhook == true && turn.roster.isPresent(node)
             && !turn.roster.isLeaving(node) && turn.links.reaches(node)
     }
 

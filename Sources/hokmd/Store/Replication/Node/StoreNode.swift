@@ -187,7 +187,7 @@ public struct StoreNode {
                 if let message = try? ReplicaMessage(from: &reader) {
                     handle(message, from: peer, on: link)
                 }
-            case .primary, .reply, .check, .leaving: break
+            case .primary, .reply, .check: break
             }
         }
         advance(to: now)

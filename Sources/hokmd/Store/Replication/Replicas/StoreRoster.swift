@@ -17,7 +17,6 @@ public struct StoreRoster: Equatable, Sendable {
         let disk: UInt64
         let isDiskHung: Bool
         let hasWebhook: Bool
-        let isCourier: Bool
         let region: String
         let zone: String
         let machine: String
@@ -53,7 +52,6 @@ public struct StoreRoster: Equatable, Sendable {
             isDraining: metadata.state == .draining,
             hasDisk: metadata.hasStoreDisk, disk: metadata.disk,
             isDiskHung: metadata.diskPace == .hung, hasWebhook: metadata.deliversResults,
-            isCourier: metadata.deliversResults && metadata.capabilities.contains(.courier),
             region: metadata.region, zone: metadata.location.name,
             machine: FailureDomain.machine.name(of: metadata) ?? "\(id)")
     }

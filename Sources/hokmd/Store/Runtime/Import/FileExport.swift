@@ -113,25 +113,24 @@ package final class FileExport: Sendable {
         guard hasUnsent || view.awaitsImport else { return true }
         var name = FormerFiles.resultsName
         do throws(StoreProblem) {
-            if !hasSentResults(in: view), try sendResults() {
+            if !hasSentResults(in: view) {
+                try sendResults()
                 state.withLock { $0.resultsSentSince = view }
             }
             guard !view.awaitsImport else { return true }
-            var isComplete = hasSentResults(in: view)
-            if isComplete { try former.putResultsAside() }
+            try former.putResultsAside()
             name = FormerFiles.roomsName
             try former.putRoomsAside()
             MoveMarker(in: disk.meter.totals.folder).remove()
             for path in foreign {
                 name = path
-                if try !sendForeignFile(path) { isComplete = false }
+                try sendForeignFile(path)
             }
-            if isComplete { log.notice("import complete") }
-            state.withLock { [isComplete] in
+            log.notice("import complete")
+            state.withLock {
                 $0.rooms = []
-                $0.hasUnsent = !isComplete
-                $0.obstacle =
-                    isComplete ? nil : "a primary of release \(queries.gossip.snapshot.own.version)"
+                $0.hasUnsent = false
+                $0.obstacle = nil
             }
             return true
         } catch {
@@ -145,8 +144,7 @@ package final class FileExport: Sendable {
         log.error("import waits", metadata: ["reason": "\(obstacle)"])
     }
 
-    /// Returns whether the store has all entries.
-    private func sendResults() throws(StoreProblem) -> Bool {
+    private func sendResults() throws(StoreProblem) {
         var sender = makeSender(for: FormerFiles.resultsName)
         var loss: StoreProblem?
         do throws(StoreProblem) {
@@ -162,15 +160,14 @@ package final class FileExport: Sendable {
         if let reason = loss?.description(for: FormerFiles.resultsName) {
             disk.meter.record(loss: "\(reason); \(sender.count) entries could be read")
         }
-        return finish(&sender)
+        finish(&sender)
     }
 
-    private func sendForeignFile(_ path: String) throws(StoreProblem) -> Bool {
+    private func sendForeignFile(_ path: String) throws(StoreProblem) {
         var sender = makeSender(for: path)
         try ForeignFile.read(path) { sender.add($0) }
-        guard finish(&sender) else { return false }
+        finish(&sender)
         try DatabaseFiles(path: path).putAside()
-        return true
     }
 
     private func makeSender(for file: String) -> RowSender {
@@ -180,13 +177,12 @@ package final class FileExport: Sendable {
         }
     }
 
-    private func finish(_ sender: inout RowSender) -> Bool {
-        let isComplete = sender.finish()
+    private func finish(_ sender: inout RowSender) {
+        sender.finish()
         state.withLock { $0.obstacle = nil }
         if sender.count > 0 {
             log.notice("results imported", metadata: ["entries": "\(sender.count)"])
         }
-        return isComplete
     }
 
     // MARK: At the primary

@@ -8,12 +8,10 @@ package struct ImportReport: Codable, Equatable {
         /// The view has no store yet.
         case keepers
         case entering
-        /// Nodes of release 0.4.0 try to go back to the files of 0.3.0.
-        case leaving
     }
 
     var state: State
-    /// The nodes that run a release before 0.4.0, or have got `hokmd downgrade` of that release.
+    /// The nodes that run an incompatible release.
     var heldBy: [String]
     var waitsFor: String?
 
@@ -26,13 +24,7 @@ package struct ImportReport: Codable, Equatable {
     /// - Parameter obstacle: that of this node's `Importer`.
     package init?(_ snapshot: ClusterSnapshot, obstacle: String?) {
         guard let view = snapshot.view else { return nil }
-        heldBy = snapshot.participants.filter(\.metadata.holdsFormerFormat).map(\.name)
-        if view.store?.phase == .leaving {
-            state = .leaving
-            waitsFor =
-                "release 0.4.0 on all nodes, or the stop of \(heldBy.joined(separator: ", "))"
-            return
-        }
+        heldBy = snapshot.participants.filter { !$0.metadata.canLink }.map(\.name)
         guard view.awaitsImport || obstacle != nil else { return nil }
         state = view.store == nil ? .keepers : .entering
         waitsFor =
@@ -57,17 +49,15 @@ package struct ImportReport: Codable, Equatable {
             switch state {
             case .keepers: "that of 0.3.0"
             case .entering: "migrating from that of 0.3.0"
-            case .leaving: "migrating back to that of 0.3.0"
             }
         return format + (heldBy.isEmpty ? "" : ", for \(heldBy.joined(separator: " "))")
             + (waitsFor.map { "; the migration waits for \($0)" } ?? "")
     }
 
     package var cause: AlarmCause? {
-        let direction = state == .leaving ? "back to" : "from"
-        return waitsFor.map {
+        waitsFor.map {
             .advising(
-                .migrationSlow, "The migration \(direction) the format of 0.3.0 waits for \($0).")
+                .migrationSlow, "The migration from the format of 0.3.0 waits for \($0).")
         }
     }
 }

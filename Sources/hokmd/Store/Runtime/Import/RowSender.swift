@@ -7,8 +7,8 @@ internal import StoreMessages
 struct RowSender {
     private struct Page {
         let rows: [StoreRow]
-        /// The number of rows that the primary could not take; nil if the page has to be repeated.
-        let skipped: EventLoopFuture<Int?>
+        /// False if the page has to be repeated.
+        let isCommitted: EventLoopFuture<Bool>
     }
 
     /// The number of all rows, if it is known.
@@ -20,7 +20,6 @@ struct RowSender {
     private var rows: [StoreRow] = []
     private var bytes = 0
     private var pages: [Page] = []
-    private var skipped = 0
     private var shownAt: ContinuousClock.Instant?
 
     /// A change of the primary takes about this long.
@@ -47,19 +46,15 @@ struct RowSender {
         if bytes >= Self.pageBytesMax { flush(leaving: Self.pagesMax - 1) }
     }
 
-    /// Returns when all pages have committed; false if a later primary must get the rows again.
-    mutating func finish() -> Bool {
-        flush(leaving: 0)
-        return skipped == 0
-    }
+    /// Returns when all pages have committed.
+    mutating func finish() { flush(leaving: 0) }
 
     private mutating func flush(leaving limit: Int) {
         if !rows.isEmpty { pages.append(send(rows)) }
         rows = []
         bytes = 0
         while pages.count > limit {
-            if let more = try? pages[0].skipped.wait() {
-                skipped += more
+            if (try? pages[0].isCommitted.wait()) == true {
                 pages.removeFirst()
             } else {
                 try? queries.gossip.eventLoop.scheduleTask(in: Self.retryDelay) {}.futureResult
@@ -70,19 +65,14 @@ struct RowSender {
     }
 
     private func send(_ rows: [StoreRow]) -> Page {
-        let skipped = queries.gossip.eventLoop.makeFutureWithTask { [queries] () -> Int? in
-            guard let primary = queries.gossip.snapshot.establishedPrimary else { return nil }
-            // A primary of release 0.4.0 would send the site an event that was given up.
-            let takesAll = primary.metadata.capabilities.contains(.importer)
-            let taken = rows.filter { row in
-                if case .entry(_, let stored?) = row { takesAll || !stored.isGivenUp } else { true }
-            }
+        let isCommitted = queries.gossip.eventLoop.makeFutureWithTask { [queries] () -> Bool in
+            guard let primary = queries.gossip.snapshot.establishedPrimary else { return false }
             let answer = try await queries.send(
-                .adopt(taken.plainBytes), to: primary, within: QueryLimits.answerTimeMax)
-            guard case .json = answer else { return nil }
-            return rows.count - taken.count
+                .adopt(rows.plainBytes), to: primary, within: QueryLimits.answerTimeMax)
+            guard case .json = answer else { return false }
+            return true
         }
-        return Page(rows: rows, skipped: skipped)
+        return Page(rows: rows, isCommitted: isCommitted)
     }
 }
 

@@ -41,7 +41,7 @@ struct HandoverHello: Equatable {
 
 extension HandoverHello {
     init(_ settings: Settings) {
-        // Release 0.4.0 compares these texts with its own defaults, which were for IPv4 only.
+        // The previous release compares these texts with its own, so those of the defaults can't change.
         let players = settings.playersAddress.map { _ in settings.players?.text ?? "0.0.0.0:8080" }
         options = [
             "mode": settings.mode.text, "name": settings.nodeName, "cluster": settings.cluster.text,

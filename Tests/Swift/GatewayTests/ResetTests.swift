@@ -106,7 +106,7 @@ import Testing
     @Test func `a client that does not read its responses gets no further ones`() async throws {
         try await withListener(routes: Routes(files: WebFile.client)) { listener in
             let client = try await RawClient.connect(to: listener.address, reading: false)
-            let request = Array("GET /js/app.js HTTP/1.1\r\nHost: a\r\n\r\n".utf8)
+            let request = Array("GET /js/en.js HTTP/1.1\r\nHost: a\r\n\r\n".utf8)
             try await client.send(Array(repeatElement(request, count: 1_000).joined()))
             // When the loop answers the second client, it has handled all that the first one sent.
             let other = try await RawClient.connect(to: listener.address)

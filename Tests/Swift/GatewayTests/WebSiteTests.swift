@@ -84,7 +84,15 @@ import Testing
         let sdk = try get("/sdk/hokm.js", from: WebSite())
         #expect(sdk["Access-Control-Allow-Origin"] == "*")
         #expect(!String(buffer: sdk.body).contains("\nimport "))
-        #expect(try get("/js/app.js", from: WebSite())["Access-Control-Allow-Origin"] == nil)
+        #expect(try get("/js/en.js", from: WebSite())["Access-Control-Allow-Origin"] == nil)
+    }
+
+    @Test func `of the page's sources, only its texts are served alone`() {
+        #expect(
+            WebSite().all.keys.filter { !$0.hasPrefix("/img/") }.sorted() == [
+                "/", "/icon.svg", "/js/en.js", "/js/fa.js", "/manifest.webmanifest",
+                "/sdk/hokm.d.ts", "/sdk/hokm.js", "/worker.js",
+            ])
     }
 
     @Test func `a brand's texts add no markup, and its images run no script`() throws {

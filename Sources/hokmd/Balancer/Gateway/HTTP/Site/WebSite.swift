@@ -44,13 +44,13 @@ public final class WebSite: Sendable {
         } catch { preconditionFailure("the embedded web client is invalid: \(error)") }
     }
 
-    /// The page's sources are also served one by one, because the page of release 0.1.0 loads them
-    /// so. Only that page uses `img/girih.svg`.
     private func build(_ brand: Brand) throws(WebSourceError) -> [String: WebFile] {
         var sources = Embedded.webClient
         let page = sources.removeValue(forKey: "/index.html") ?? []
         var files: [String: WebFile] = [:]
-        for (path, bytes) in sources { files[path] = WebFile(path: path, bytes: bytes) }
+        for (path, bytes) in sources where Self.isServedAlone(path) {
+            files[path] = WebFile(path: path, bytes: bytes)
+        }
         for image in [brand.logo, brand.cardBack] {
             if let image { files[image.path] = image.file }
         }
@@ -64,6 +64,13 @@ public final class WebSite: Sendable {
         files["/"] = WebFile(
             try WebPage(template: template, sources: sources), embedOrigins: embedOrigins)
         return files
+    }
+
+    /// The page contains its scripts and styles. The texts are served too, because they list the keys
+    /// that a brand can replace.
+    private static func isServedAlone(_ path: String) -> Bool {
+        if ["/js/en.js", "/js/fa.js"].contains(path) { return true }
+        return !["/js/", "/css/", "/outdated.js"].contains(where: path.hasPrefix)
     }
 
     private func url(_ path: String, _ file: WebFile) -> String {

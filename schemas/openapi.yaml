@@ -580,22 +580,6 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Refusal"}
-  /v1/downgrade:
-    post:
-      operationId: downgrade
-      tags: [actions]
-      summary: Prepares the return to the previous minor release.
-      description: Release 0.4.0 reads all files of this release, so the request changes nothing.
-      requestBody:
-        content:
-          application/json:
-            schema:
-              type: object
-              properties:
-                by: {$ref: "#/components/schemas/By"}
-      responses:
-        "200": {$ref: "#/components/responses/Done"}
-        default: {$ref: "#/components/responses/Refusal"}
   /v1/keys/add:
     post:
       operationId: addKey

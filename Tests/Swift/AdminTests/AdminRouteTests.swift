@@ -48,7 +48,6 @@ import Testing
             ("/v1/drain", "{\"node\":\"s3\"}", .drain(node: "s3")),
             ("/v1/announce", "{\"text\":\"back at ten\"}", .announce("back at ten")),
             ("/v1/forget", "{\"node\":\"s3\",\"new\":1}", .forget(node: "s3")),
-            ("/v1/downgrade", "", .downgrade),
             ("/v1/keys/add", "{\"key\":\"abc\"}", .addKey("abc")),
             ("/v1/keys/use", "{\"id\":\"01\"}", .useKey(id: "01")),
             ("/v1/keys/remove", "{\"id\":\"01\"}", .removeKey(id: "01")),

@@ -34,7 +34,6 @@ package enum AdminPath: String, CaseIterable, Sendable {
     case announce = "/v1/announce"
     case forget = "/v1/forget"
     case recover = "/v1/recover"
-    case downgrade = "/v1/downgrade"
     case invite = "/v1/invite"
     case addKey = "/v1/keys/add"
     case useKey = "/v1/keys/use"
@@ -95,8 +94,6 @@ package enum AdminAction: Hashable, Sendable {
     case recover(lost: [String])
     /// Goes on with a database that the store has refused.
     case recoverDatabase
-    /// Prepares the return to the previous release, which needs nothing.
-    case downgrade
     /// Issues an invitation for one new node. The answer is secret and never logged.
     case invite(expires: String?)
     /// Accepts an additional cluster key, given as a line of a key file. The line is secret and
@@ -143,7 +140,6 @@ package enum AdminAction: Hashable, Sendable {
         case .recover(let lost):
             ("recover", ["subject": lost.isEmpty ? nil : lost.joined(separator: ",")])
         case .recoverDatabase: ("recover --database", [:])
-        case .downgrade: ("downgrade", [:])
         case .invite(let expires): ("invite", ["expires": expires])
         case .addKey: ("keys add", [:])
         case .useKey(let id): ("keys use", ["subject": id])
@@ -243,7 +239,6 @@ enum AdminRoute: Hashable, Sendable {
         case .announce: return .perform(.announce(try body().announcement()))
         case .forget: return .perform(.forget(node: try body().required("node")))
         case .recover: return .perform(try body().recovery())
-        case .downgrade: return .perform(.downgrade)
         case .invite:
             return .perform(.invite(expires: try body().line("expires", "a time")))
         case .addKey: return .perform(.addKey(try body().required("key")))

@@ -23,7 +23,7 @@ struct Hokmd: AsyncParsableCommand {
                 "data", BackupCommand.self, RestoreCommand.self, VerifyCommand.self,
                 StoreMoveCommand.self),
             group("scaling", PolicyCommand.self, CostCommand.self, LoadCommand.self),
-            group("releases", UpgradeCommand.self, RolloutCommand.self, DowngradeCommand.self),
+            group("releases", UpgradeCommand.self, RolloutCommand.self),
             group("players", AnnounceCommand.self, UsersCommand.self, WebhooksCommand.self),
         ],
         defaultSubcommand: RunCommand.self)

@@ -43,10 +43,6 @@ final class OperatorActions: Sendable {
             let action = RecoverAction(gossip: gossip, reports: reports, meter: game.store?.meter)
             return try await action.perform(lost: lost)
         case .recoverDatabase: return try await orderStore(NodeQuery(.recoverDatabase))
-        case .downgrade:
-            return
-                "nothing to do: release 0.4.0 reads all files of this release. To go back further, "
-                + "install 0.4.0 on all nodes, and run its hokmd downgrade"
         case .announce(let text): return announce(text)
         case .invite(let expires):
             return try await invitations.issue(

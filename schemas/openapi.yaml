@@ -1181,17 +1181,17 @@ components:
             unreplicated: {type: integer}
             paused: {type: integer}
         players: {type: integer}
-        players_paused: {type: [integer, "null"]}
-        spectators: {type: [integer, "null"]}
+        players_paused: {type: integer}
+        spectators: {type: integer}
         connections: {type: integer}
         queue: {type: integer}
         capacity: {type: integer}
-        seats: {type: [integer, "null"]}
+        seats: {type: integer}
         seats_per_server: {type: [integer, "null"]}
         commit_p99_seconds: {type: [number, "null"]}
-        commit_alarm_seconds: {type: [number, "null"], description: The limit of commit_p99_seconds.}
+        commit_alarm_seconds: {type: number, description: The limit of commit_p99_seconds.}
         servers:
-          type: [object, "null"]
+          type: object
           properties:
             ready: {type: integer}
             wanted: {type: [integer, "null"]}
@@ -1228,7 +1228,7 @@ components:
             budget: {type: [number, "null"]}
         matches_today:
           description: Since midnight, or without an acting scaler since the node's start.
-          type: [object, "null"]
+          type: object
           properties:
             started: {type: integer}
             completed: {type: integer}
@@ -1237,7 +1237,7 @@ components:
             ended: {type: integer}
         availability_today:
           description: For the same time as matches_today.
-          type: [object, "null"]
+          type: object
           properties:
             share: {type: [number, "null"]}
             requests_in_time: {type: integer}
@@ -1262,12 +1262,12 @@ components:
                 connected: {$ref: "#/components/schemas/Names"}
                 failing: {$ref: "#/components/schemas/Names"}
         migration:
-          description: It is null unless the files of release 0.3.0 are being imported, or nodes of 0.4.0 try to go back.
+          description: It is null unless the files of release 0.3.0 are being imported.
           type: [object, "null"]
           properties:
-            state: {type: string, enum: [keepers, entering, leaving]}
+            state: {type: string, enum: [keepers, entering]}
             held_by:
-              description: The nodes that run a release before 0.4.0, or have got its `hokmd downgrade`.
+              description: The nodes that run an incompatible release.
               type: array
               items: {type: string}
             waits_for: {type: [string, "null"]}

@@ -157,7 +157,7 @@ tests:
       - {series: 'hokmd_scaler_actions_total{instance="a",outcome="failed"}', values: '0x60 1x20'}
       - {series: 'hokmd_scaler_alarms{instance="a",alarm="launches_fail"}', values: '1x80'}
       - {series: 'hokmd_scaler_alarms{instance="a",alarm="drain_slow"}', values: '0x80'}
-      - {series: 'hokmd_scaler_acting{instance="a"}', values: '0x80'}
+      - {series: 'hokmd_alarm_active{instance="a",alarm="no_scaler",severity="critical"}', values: '1x80'}
       - {series: 'hokmd_policy_loads_total{instance="a",outcome="loaded"}', values: '1x80'}
       - {series: 'hokmd_policy_loads_total{instance="a",outcome="refused"}', values: '0x60 1x20'}
       - {series: 'hokmd_commit_seconds_bucket{instance="a",le="0.05"}', values: '0+90x80'}
@@ -254,8 +254,8 @@ tests:
       - {series: 'up{job="hokmd",cluster="small"}', values: '1x10'}
       - {series: 'up{job="hokmd",namespace="down"}', values: '0x10'}
       - {series: 'up{job="hokmd",namespace="gone"}', values: '1x3 stale'}
-      - {series: 'hokmd_scaler_acting{job="hokmd",cluster="large"}', values: '1x10'}
-      - {series: 'hokmd_scaler_acting{job="hokmd",cluster="small"}', values: '0x10'}
+      - {series: 'hokmd_alarm_active{job="hokmd",cluster="large",alarm="no_scaler",severity="critical"}', values: '0x10'}
+      - {series: 'hokmd_alarm_active{job="hokmd",cluster="small",alarm="no_scaler",severity="critical"}', values: '1x10'}
       - {series: 'hokmd_players{job="hokmd",cluster="large"}', values: '100x10'}
       - {series: 'hokmd_players{job="hokmd",cluster="small"}', values: '99x10'}
       - {series: 'hokmd_players_max{job="hokmd",cluster="large"}', values: '5000x10'}

@@ -77,7 +77,8 @@ enum Sample {
             capacity: 10_000, connections: 440, queue: 3,
             addresses: .init(
                 players: "0.0.0.0:8080", gossip: "0.0.0.0:7946", link: "0.0.0.0:7947",
-                admin: "127.0.0.1:7801"), alarms: [])
+                admin: "127.0.0.1:7801"), alarms: [], now: "2026-11-25T13:00:12.000Z",
+            seats: 10_000)
         status.view = .init(
             number: 12, serving: ["s1", "s2"], draining: [], voters: ["b1", "s1", "s2"])
         status.nodes = [

@@ -228,12 +228,7 @@ groups:
           description: The one before stays in force. `hokmd policy check FILE` says the line and the reason.
 
       - alert: HokmdNoScaler
-        # Every node has the first metric. The second is for clusters with nodes of version 0.1.0, and only
-        # nodes with a scaler have it.
-        expr: >-
-          max by (job, namespace, cluster) (hokmd_alarm_active{alarm="no_scaler"}) > 0
-          or (count by (job, namespace, cluster) (hokmd_scaler_acting) > 0
-          and sum by (job, namespace, cluster) (hokmd_scaler_acting) == 0)
+        expr: max by (job, namespace, cluster) (hokmd_alarm_active{alarm="no_scaler"}) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -277,7 +272,7 @@ groups:
           description: Raise LimitNOFILE of the unit.
 
       - alert: HokmdMemory
-        # The scaler aims at up to 75 % of the limit. Nodes before version 0.3.0 report no limit.
+        # The scaler aims at up to 75 % of the limit.
         expr: >-
           process_resident_memory_bytes{job="hokmd"} > 0.85 * hokmd_memory_limit_bytes
           or process_resident_memory_bytes{job="hokmd"} > 1.5e9

@@ -265,8 +265,7 @@ spec:
           reason.
         summary: No scaler acts
       expr: max by (job, namespace, cluster) (hokmd_alarm_active{alarm="no_scaler"})
-        > 0 or (count by (job, namespace, cluster) (hokmd_scaler_acting) > 0 and sum
-        by (job, namespace, cluster) (hokmd_scaler_acting) == 0)
+        > 0
       for: 5m
       labels:
         severity: critical

@@ -30,7 +30,7 @@ struct ScalingReport: Codable {
     /// Newest first.
     var decisions: [DecisionReport] = []
     /// Whether there are older changes than those in `decisions`.
-    var more: Bool? = false
+    var more = false
     var override: Override?
 }
 

@@ -7,9 +7,6 @@ extension StatusReport {
         let members = ReportedStatus.allCases.map { status in
             (status.rawValue, Double(nodes.count { $0.status == status }))
         }
-        let severities = Alarm.Severity.allCases.map { severity in
-            (severity.rawValue, Double(alarms.count { $0.severity == severity }))
-        }
         let kinds = AlarmKind.allCases.map { kind in
             MetricFamily.Sample(
                 alarms.contains { $0.name == kind.rawValue } ? 1 : 0,
@@ -19,9 +16,9 @@ extension StatusReport {
             1, labels: [.init("version", version), .init("mode", mode)])
         let gauges: [(String, String, Int)] = [
             ("players", "Players with a seat on all servers.", players),
-            ("seats", "Seats on all ready servers.", seats ?? 0),
+            ("seats", "Seats on all ready servers.", seats),
             ("waiting_players", "Players who wait for a seat.", queue),
-            ("ready_servers", "Servers that take players.", servers?.ready ?? 0),
+            ("ready_servers", "Servers that take players.", servers.ready),
             ("rooms", "Rooms on all servers.", rooms.total),
             ("rooms_stored", "Rooms in the fullest store of the cluster.", storage?.rooms ?? 0),
             (
@@ -30,7 +27,7 @@ extension StatusReport {
             ),
             (
                 "down_today_seconds", "Time without a balancer or a server since midnight UTC.",
-                availabilityToday?.downSeconds ?? 0
+                availabilityToday.downSeconds
             ),
         ]
         let others = [
@@ -46,8 +43,6 @@ extension StatusReport {
             MetricFamily(
                 "hokmd_members", .gauge, "Members as this node sees them.", by: "status", members),
             MetricFamily(
-                "hokmd_alarms", .gauge, "Active alarms, by severity.", by: "severity", severities),
-            MetricFamily(
                 "hokmd_alarm_active", .gauge,
                 "Whether an alarm is active in the cluster, as this node sees it.", samples: kinds),
             MetricFamily(
@@ -55,7 +50,7 @@ extension StatusReport {
             MetricFamily(
                 "hokmd_cluster_availability_ratio", .gauge,
                 "The share of today's moves and requests for a seat that were served within a second.",
-                availabilityToday?.share ?? 1),
+                availabilityToday.share ?? 1),
         ]
         return others
             + gauges.map { MetricFamily("hokmd_cluster_\($0.0)", .gauge, $0.1, Double($0.2)) }

@@ -79,20 +79,20 @@ struct StatusReport: Codable {
     }
 
     struct Matches: Codable {
-        var started: Int
-        var completed: Int
-        var abandoned: Int
-        var lost: Int
-        var ended: Int
+        var started = 0
+        var completed = 0
+        var abandoned = 0
+        var lost = 0
+        var ended = 0
     }
 
     /// Players' requests, by whether they were answered within a second.
     struct Availability: Codable {
         var share: Double?
-        var requestsInTime: Int
-        var requestsMissed: Int
+        var requestsInTime = 0
+        var requestsMissed = 0
         /// The time without a balancer or a server, in which no request could be counted.
-        var downSeconds: Int?
+        var downSeconds = 0
     }
 
     struct Cost: Codable {
@@ -126,18 +126,18 @@ struct StatusReport: Codable {
     var alarms: [Alarm]
     var lastAlarm: EndedAlarm?
     /// When the report was made. Like all times in reports, it is RFC 3339 in UTC.
-    var now: String?
+    var now: String
     /// The players for whom both the ready servers and the balancers have room.
-    var seats: Int?
+    var seats = 0
     var seatsPerServer: Int?
-    var spectators: Int?
-    var playersPaused: Int?
+    var spectators = 0
+    var playersPaused = 0
     /// That of the slowest server; nil if there was no commit in the last ten seconds.
     var commitP99Seconds: Double?
-    var commitAlarmSeconds: Double?
-    var servers: Servers?
-    var matchesToday: Matches?
-    var availabilityToday: Availability?
+    var commitAlarmSeconds = AlarmKind.slowAnswerSeconds
+    var servers = Servers(ready: 0)
+    var matchesToday = Matches()
+    var availabilityToday = Availability()
     var scalerMode: String?
     var policyFallback: String?
     var policyFallbackReason: String?
@@ -164,7 +164,6 @@ struct StatusReport: Codable {
         spectators = reading.figures.reduce(0) { $0 + $1.spectators }
         playersPaused = reading.figures.reduce(0) { $0 + $1.pausedPlayers }
         commitP99Seconds = reading.slowest?.seconds
-        commitAlarmSeconds = AlarmKind.slowAnswerSeconds
         servers = Servers(
             ready: ready, wanted: scaling?.wanted, starting: scaling?.starting, min: scaling?.min,
             max: scaling?.max)

@@ -131,7 +131,7 @@ struct StatusScreen {
     }
 
     private var players: String {
-        let seats = status.seats ?? status.capacity
+        let seats = status.seats
         return "\(status.players) of \(seats) seats"
             + (detail == .reasons && seats < status.capacity
                 ? " (the servers take up to \(status.capacity) players), " : ", ")
@@ -147,12 +147,11 @@ struct StatusScreen {
 
     /// Nil until a player has sent a request, or the cluster has been down.
     private var availability: String? {
-        guard let today = status.availabilityToday else { return nil }
+        let today = status.availabilityToday
         let good = Double(today.requestsInTime)
         let missed = Double(today.requestsMissed)
-        let down = today.downSeconds.flatMap {
-            $0 > 0 ? "down for \(Quantities.time(seconds: $0))" : nil
-        }
+        let down =
+            today.downSeconds > 0 ? "down for \(Quantities.time(seconds: today.downSeconds))" : nil
         guard good + missed > 0 else { return down.map { "\($0) today" } }
         // Rounded down, so that 100 % means all.
         let share = (good * 10_000 / (good + missed)).rounded(.down) / 100

@@ -79,7 +79,6 @@ def test_an_import_replaces_no_data_and_an_outdated_one_is_refused(world: World)
     assert "store.db has data that PostgreSQL" in set_url(node, url).refusal()
     command(node, "store", "import")
     assert node.run().results() == set(own) and "store.db.old" in node.former_files()
-    assert "nothing to do" in command(node, "downgrade")
 
 
 def test_nodes_that_lack_the_option_wait_instead_of_starting_empty(world: World) -> None:

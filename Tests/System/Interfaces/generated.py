@@ -15,12 +15,10 @@ examples = os.environ.get("EXAMPLES")
 phases = "examples,coverage,fuzzing" + ",stateful" * bool(examples)
 
 with site_node("--auth", "optional") as node:
-    # After a downgrade, the routes for users are unavailable, so it comes last.
-    for choice in ("--exclude-operation-id", "--include-operation-id"):
-        subprocess.run([
-            Path(sys.executable).with_name("schemathesis"), "--config-file", HERE / "schemathesis.toml",
-            "run", ROOT / "schemas/openapi.yaml", "--url", f"http://{node.admin_address}",
-            "--header", f"Authorization: Bearer {node.token}", "--phases", phases, "--max-examples", examples or "10",
-            "--seed", os.environ.get("SEED", "1"), choice, "downgrade",
-        ], cwd=node.folder, env={"PYTHONHASHSEED": "0", "PYTHONPATH": str(HERE)}, check=True)
+    subprocess.run([
+        Path(sys.executable).with_name("schemathesis"), "--config-file", HERE / "schemathesis.toml",
+        "run", ROOT / "schemas/openapi.yaml", "--url", f"http://{node.admin_address}",
+        "--header", f"Authorization: Bearer {node.token}", "--phases", phases, "--max-examples", examples or "10",
+        "--seed", os.environ.get("SEED", "1"),
+    ], cwd=node.folder, env={"PYTHONHASHSEED": "0", "PYTHONPATH": str(HERE)}, check=True)
 print("generated: schemathesis has found nothing")

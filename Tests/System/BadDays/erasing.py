@@ -62,8 +62,7 @@ def reports(world: World, count: int) -> list[dict]:
 async def sit(world: World, node: SiteNode, user: str, name: str, room: str | None = None) -> Player:
     player = await player_at(node).connect()
     fields = {"room": room} if room else {"options": {"hosted": True}}
-    player.entered = await player.ask("join" if room else "create", auth=world.signer.token(user, name=name), level=2,
-                                      extras=True, **fields)
+    player.entered = await player.ask("join" if room else "create", auth=world.signer.token(user, name=name), **fields)
     assert player.entered["type"] == "joined", player.entered
     return player
 
@@ -171,7 +170,7 @@ def test_lists_filter_by_pool_and_name_the_parameters_that_they_ignore(world: Wo
     async def seek(user: str, pool: str) -> Player:
         player = await player_at(node).connect()
         claim = {"pool": pool, "options": {"players": 2}, "bots": False}
-        await player.send("quick", auth=world.signer.token(user, hokm=claim), level=2)
+        await player.send("quick", auth=world.signer.token(user, hokm=claim))
         await until(player, "joined")
         return player
 

@@ -20,7 +20,7 @@ PAIRS = {"options": {"players": 2}, "bots": False}
 async def queue(world: World, node: SiteNode, user: str, pool: str, **hokm: object) -> Player:
     player = await player_at(node, close_timeout=0).connect()
     token = world.signer.token(user, iat=int(time.time()), hokm={"pool": pool, **hokm})
-    await player.expect("queued", "quick", auth=token, level=2)
+    await player.expect("queued", "quick", auth=token)
     return player
 
 
@@ -96,7 +96,7 @@ def test_a_removal_covers_the_tokens_of_a_site_whose_clock_is_ahead(world: World
 
     async def remove_from_table(user: str, ahead: int) -> None:
         async with player_at(nodes[0]) as player:
-            await player.expect("joined", "create", auth=token(user, ahead), level=2)
+            await player.expect("joined", "create", auth=token(user, ahead))
             remove(user)
             assert (await until(player, "notice"))["code"] == "auth_revoked"
 

@@ -33,7 +33,7 @@ class Match:
 
     async def enter(self, player: Player, user: str) -> Player:
         token = self.world.signer.token(user)
-        player.entered = await player.ask("join", room=self.room, auth=token, level=2, extras=True)
+        player.entered = await player.ask("join", room=self.room, auth=token)
         assert player.entered["type"] == "joined", player.entered
         return player
 
@@ -154,7 +154,7 @@ def test_a_full_address_lets_only_signed_users_return(world: World) -> None:
         assert page.recv(12) == b"HTTP/1.1 200"
         bob = await match.join("bob", **carrier)
         again = await connect(node, **carrier)
-        await again.expect("joined", "resume", token=ann.token, version=0, level=2)
+        await again.expect("joined", "resume", token=ann.token, version=0)
         await again.expect("ok", "leave")
         await until(bob, lambda message: message.get("code") == "forfeit")
     asyncio.run(come_back())
@@ -192,7 +192,7 @@ def test_two_of_three_players_play_on_after_the_third_has_left(world: World) -> 
         *others, leaver = [await match.join(user) for user in ("ann", "bob", "cy")]
         await leaver.expect("ok", "leave")
         again = await connect(node)
-        await again.expect("match_over", "join", room=match.room, auth=world.signer.token("cy"), level=2)
+        await again.expect("match_over", "join", room=match.room, auth=world.signer.token("cy"))
         assert node.get(match.path)["state"] == "playing"
         await asyncio.gather(*(player.play() for player in others), return_exceptions=True)
     asyncio.run(leave())

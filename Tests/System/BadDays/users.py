@@ -50,7 +50,7 @@ def test_a_removed_user_leaves_all_tables_and_stays_out_after_restarts(world: Wo
     async def remove() -> list[str]:
         players = [await player_at(node).connect() for node in nodes * 2]
         for player in players:
-            await player.expect("joined", "create", auth=old, level=2, options={"hosted": True})
+            await player.expect("joined", "create", auth=old, options={"hosted": True})
         assert nodes[0].request("/v1/users/remove", {"user": "cheat"})[0] == 200
         for player in players:
             assert (await until(player, "notice"))["code"] == "auth_revoked"
@@ -99,7 +99,7 @@ def test_a_second_device_gets_the_running_match_of_its_pool_which_the_site_can_f
 
     async def seek(node: SiteNode, user: str) -> tuple[Player, str]:
         player = await player_at(node).connect()
-        await player.send("quick", auth=world.signer.token(user, hokm=pool), level=2)
+        await player.send("quick", auth=world.signer.token(user, hokm=pool))
         return player, (await until(player, "joined"))["room"]
 
     async def play() -> None:

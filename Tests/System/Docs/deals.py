@@ -96,10 +96,10 @@ def check_table(port: int, players: int, redeals: bool) -> bool:
     """Verifies all seats' cards in one hand. Returns False if its hakem may not ask for the required new deal."""
     with ExitStack() as stack:
         clients = [stack.enter_context(Client(port, None)) for _ in range(players)]
-        options = {"players": players, "redeal": redeals, "stand_in": True, "turn_seconds": 0}
-        room = clients[0].ask("create", name="Seat 0", level=2, options=options)["room"]
+        options = {"players": players, "redeal": redeals, "turn_seconds": 0}
+        room = clients[0].ask("create", name="Seat 0", options=options)["room"]
         for seat in range(1, players):
-            clients[seat].ask("join", name=f"Seat {seat}", level=2, room=room, seat=seat)
+            clients[seat].ask("join", name=f"Seat {seat}", room=room, seat=seat)
         hakem = first_event(clients[0], "hakem")["seat"]
         first_five = first_event(clients[hakem], "cards")["cards"]
         if redeals:

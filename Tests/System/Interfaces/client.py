@@ -95,8 +95,8 @@ async def reads_a_played_match(site: Site, models: ModuleType, node: SiteNode) -
 
 async def has_a_player_reported(node: SiteNode) -> None:
     async with Player(node.play_url) as host, Player(node.play_url) as guest:
-        room = (await host.ask("create", name="Host", level=2, options={"hosted": True}))["room"]
-        await guest.expect("joined", "join", room=room, name="Guest", level=2)
+        room = (await host.ask("create", name="Host", options={"hosted": True}))["room"]
+        await guest.expect("joined", "join", room=room, name="Guest")
         await host.expect("ok", "say", text="Salaam")
         await guest.expect("ok", "report", seat=0)
 

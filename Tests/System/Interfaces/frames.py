@@ -1,10 +1,14 @@
 """Players whose frames are validated in both directions, and a tour through the protocol."""
 
 import asyncio
+import json
+import re
 from typing import Any
 
 from described import DOCUMENTS, require, validator
+from jsonschema import Draft202012Validator
 
+from support.paths import ROOT
 from support.player import Message, Player
 
 CLIENT, SERVER = "client-message.schema.json", "server-message.schema.json"
@@ -73,20 +77,61 @@ class HousePlayer(CheckedPlayer):
                 await super()._handle(event)
 
 
+class SlowPlayer(HousePlayer):
+    """Makes its first move only when its clock runs. `clocks` are those of that frame `forfeit`."""
+
+    clocks: list[Message] | None = None
+
+    async def _handle(self, event: Message) -> None:
+        if self.clocks is None and event["type"] == "turn" and event["seat"] == self.entered["seat"]:
+            self.clocks = (await self.until("forfeit"))["seats"]
+        await super()._handle(event)
+
+
+async def first_example(url: str) -> None:
+    """Sends the messages of the manual's first example, and plays on to the end of the match."""
+    create, bots, play = re.findall(r"(?m)^C  (\{.*)$", (ROOT / "docs/protocol.md").read_text())
+    # The player's own moves have this form, with the cards of its deal.
+    assert json.loads(play).keys() == {"type", "id", "card", "hand", "ply"}
+    async with CheckedPlayer(url) as player:
+        await player.socket.send(create)
+        player.entered = await player.receive()
+        await player.socket.send(bots)
+        player.number = json.loads(bots)["id"]
+        await player.play()
+        assert player.plays >= 7
+
+
+async def levels_change_nothing(url: str) -> None:
+    """Clients of release 0.5.0 send `level` and `extras`. The published schema and the server ignore both."""
+    request = {"name": "Ana", "picture": 3, "options": {"players": 2, "hosted": True}}
+    states = []
+    for fields in {}, {"level": 1}, {"level": "x"}, {"level": 2, "extras": False}, {"level": 2, "extras": True}:
+        Draft202012Validator(DOCUMENTS[CLIENT]).validate({"type": "create", **request, **fields})
+        async with CheckedPlayer(url) as player:
+            await Player.send(player, "create", **request, **fields)
+            joined = await player.receive()
+            assert joined.get("level") == 2, (fields, joined)
+            states.append(joined["state"])
+            await player.send("strength", bots="easy")
+            await player.until("table")
+    assert states == [states[0]] * len(states) and states[0]["seats"][0]["picture"] == 3, states
+
+
 async def tour(url: str) -> None:
-    """Sends each message of level 2 and of the house rules."""
+    """Sends each message of the protocol."""
     options = {"target": 1, "players": 2, "no_trump": True, "redeal": True, "hosted": True, "stand_in": True}
     async with HousePlayer(url) as host, HousePlayer(url) as guest, CheckedPlayer(url) as watcher:
         await host.expect("ok", "visit", visitor="a" * 16, days=None)
         await host.expect("pong", "ping")
-        await host.enter("create", name="Host", level=2, extras=True, key=1, picture=3, options=options)
+        await host.enter("create", name="Host", key=1, picture=3, options=options)
         room = host.entered["room"]
         async with CheckedPlayer(url) as unwanted:
-            await unwanted.enter("join", room=room, name="Unwanted", seat=1, level=2)
+            await unwanted.enter("join", room=room, name="Unwanted", seat=1)
             await host.expect("ok", "remove", seat=1)
             await unwanted.until("notice")
-        await guest.enter("join", room=room, name="Guest", level=2, key=2)
-        await watcher.enter("watch", room=room, level=2, key=3, name="Late")
+        await guest.enter("join", room=room, name="Guest", key=2)
+        await watcher.enter("watch", room=room, key=3, name="Late")
         await watcher.expect("ok", "say", text="Good luck")
         await guest.expect("ok", "say", text="Salaam")
         await guest.expect("ok", "emote", emote="👏")
@@ -110,17 +155,17 @@ async def tour(url: str) -> None:
         async with CheckedPlayer(url) as returned:
             await guest.socket.close()
             await host.until("presence")
-            await returned.enter("resume", token=guest.token, version=0, level=2)
+            await returned.enter("resume", token=guest.token, version=0)
             await host.send("leave")
             await returned.until("host")
     async with CheckedPlayer(url) as loser:
-        await loser.enter("create", name="Loser", level=2, extras=True, options={"hosted": True})
+        await loser.enter("create", name="Loser", options={"hosted": True})
         await loser.expect("not_started", "claim")
         await loser.expect("ok", "strength", bots="easy")
         await loser.expect("ok", "draw_partners")
         await loser.expect("ok", "concede", agree=True)
     async with CheckedPlayer(url) as stranger:
-        await stranger.expect("queued", "quick", name="Stranger", level=2, extras=True, late=True, short=True)
+        await stranger.expect("queued", "quick", name="Stranger", late=True, short=True)
         await stranger.until("joined")
         await stranger.expect("ok", "bots")
         # The reply depends on the deal.

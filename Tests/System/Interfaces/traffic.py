@@ -64,7 +64,7 @@ async def ordered_matches(node: SiteNode) -> None:
 
     room = expect(node, 201, "PUT", "/v1/matches/cancelled", {"seats": [{"user": "u1"}, {"user": 2}]})["room"]
     async with frames.CheckedPlayer(node.play_url) as player:
-        await player.enter("join", room=room, auth=token, level=2)
+        await player.enter("join", room=room, auth=token)
         expect(node, 200, "GET", f"/v1/rooms/{room}")
         expect(node, 200, "DELETE", "/v1/matches/cancelled")
         await player.until("notice")
@@ -72,11 +72,22 @@ async def ordered_matches(node: SiteNode) -> None:
     assert expect(node, 200, "GET", "/v1/matches?limit=1")["cursor"]
 
 
+async def an_order_for_two(node: SiteNode) -> None:
+    options = {"target": 1, "turn_seconds": 1, "no_trump": True}
+    order = {"seats": [{"user": "slow"}, {"bot": "easy"}], "options": options, "on_absence": "forfeit"}
+    room = expect(node, 201, "PUT", "/v1/matches/two", order)["room"]
+    async with frames.SlowPlayer(node.play_url) as player:
+        await player.enter("join", room=room, auth=node.signers["EdDSA"].token("slow"))
+        await player.play()
+    assert player.clocks and player.clocks[0]["seat"] == 0, player.clocks
+    assert expect(node, 200, "GET", "/v1/matches/two")["result"]["reason"] == "completed"
+
+
 async def a_user_who_stalls_and_is_removed(node: SiteNode) -> None:
     order = {"seats": [{"user": "idle"}, {"bot": "easy"}], "options": {"turn_seconds": 1}, "on_absence": "forfeit"}
     room = expect(node, 201, "PUT", "/v1/matches/stalled", order)["room"]
     async with frames.CheckedPlayer(node.play_url) as player:
-        await player.enter("join", room=room, auth=node.signers["EdDSA"].token("idle"), level=2, extras=True)
+        await player.enter("join", room=room, auth=node.signers["EdDSA"].token("idle"))
         await player.until("forfeit")
         assert expect(node, 200, "GET", "/v1/matches?state=running&user=idle")["matches"]
         expect(node, 409, "GET", "/v1/matches/stalled/record")
@@ -119,9 +130,12 @@ async def main() -> None:
     configuration_files_fit()
     released_reports_fit()
     with site_node("--auth", "optional") as node:
+        await frames.first_example(node.play_url)
+        await frames.levels_change_nothing(node.play_url)
         await frames.tour(node.play_url)
         await frames.refused_by_both(node.play_url)
         await ordered_matches(node)
+        await an_order_for_two(node)
         await a_user_who_stalls_and_is_removed(node)
         frames.require_all_seen()
         reports_fit(node)

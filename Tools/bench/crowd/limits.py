@@ -25,7 +25,7 @@ def lobby(workspace: Workspace, program: Path, _tool: Path) -> Figures:
         # One after the other, the first would be closed as idle before the last has connected.
         with ThreadPoolExecutor(CONNECTING_MAX) as pool:
             clients = list(pool.map(lambda _: stack.enter_context(connect("ws", port, "/v1/play")), range(SEEKERS)))
-        requests = [client.request("quick", name=f"p{number}", level=2) for number, client in enumerate(clients)]
+        requests = [client.request("quick", name=f"p{number}") for number, client in enumerate(clients)]
         clocks = [server.process.cpu_clock() for server in cluster.servers]
         before, start = [clock() for clock in clocks], time.monotonic()
         for client, request in zip(clients, requests, strict=True):

@@ -128,9 +128,9 @@ async def seat_with_claim(url: str) -> Message:
     # The pause keeps four players in turn below the rate limit.
     players = [await Hoarder(url, pause=0.015).connect() for _ in range(4)]
     first, options = players[0], {"hosted": True, "target": 25, "turn_seconds": 0}
-    first.entered = await first.ask("create", name="Mina", level=2, extras=True, options=options)
+    first.entered = await first.ask("create", name="Mina", options=options)
     for player, name in zip(players[1:], ("Omid", "Sara", "Kian"), strict=True):
-        player.entered = await player.ask("join", name=name, level=2, extras=True, room=first.entered["room"])
+        player.entered = await player.ask("join", name=name, room=first.entered["room"])
     await first.send("start")
     done, waiting = await asyncio.wait([asyncio.create_task(player.play()) for player in players],
                                        return_when=asyncio.FIRST_COMPLETED)

@@ -17,8 +17,8 @@ from world import SiteNode, new_world
 
 async def report_and_stop(node: SiteNode) -> None:
     async with connect(node) as host, connect(node) as guest:
-        table = await host.ask("create", name="Ana", level=2, options={"hosted": True})
-        await guest.expect("joined", "join", room=table["room"], name="Bijan", level=2)
+        table = await host.ask("create", name="Ana", options={"hosted": True})
+        await guest.expect("joined", "join", room=table["room"], name="Bijan")
         await guest.expect("ok", "report", seat=table["seat"])
         wait("the report is counted", lambda: node.get("/v1/history?range=live")["totals"]["names_reported"])
         node.stop()

@@ -101,8 +101,7 @@ let sources: [Target] = [
         "Platform", "Sources/Base/Platform", ["CKernel", "Core", "Text", "SystemPackage"] + io),
 
     .module("Game", "Sources/Game/Game", ["CSodium", "Core"]),
-    .module("Requests", "Sources/Game/Requests", ["Game"]),
-    .module("PlayerProtocol", "Sources/Game/PlayerProtocol", ["CSodium", "JSON", "Requests"]),
+    .module("PlayerProtocol", "Sources/Game/PlayerProtocol", ["CSodium", "Game", "JSON"]),
 
     .module("Keys", "Sources/Gossip/Keys", ["CSodium", "Core"]),
     .module("ClusterModel", "Sources/Gossip/Model", ["CLZ4", "Core"]),
@@ -203,7 +202,7 @@ var tools: [Target] = [
 if Context.environment["HOKMD_RELEASE"] != nil {
     let inlined = [
         "Core", "JSON", "Game", "PlayerProtocol", "Gossip", "Sockets", "Link", "Rooms", "Gateway",
-        "Referee", "Platform", "Requests", "Keys", "RoomMessages", "ClusterModel",
+        "Referee", "Platform", "Keys", "RoomMessages", "ClusterModel",
     ]
     for target in sources where inlined.contains(target.name) {
         target.swiftSettings?.append(.unsafeFlags(["-cross-module-optimization"]))

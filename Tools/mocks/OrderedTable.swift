@@ -7,7 +7,6 @@ package import Referee
 package struct OrderedTable: TableOrder {
     package let room: String
     package let tokens: [String]
-    package let level: Int
 
     /// The seat of each player.
     package private(set) var seats: [Int?] = []
@@ -19,10 +18,9 @@ package struct OrderedTable: TableOrder {
     /// The present hand, as each player knows it.
     private var deals: [JSONValue]
 
-    init(room: String, tokens: [String], level: Int) {
+    init(room: String, tokens: [String]) {
         self.room = room
         self.tokens = tokens
-        self.level = level
         deals = tokens.map { _ in .object([]) }
     }
 

@@ -76,12 +76,12 @@ package final class SiteOffice: Sendable {
     }
 
     /// Orders a match, and lets its users play it.
-    package func play(_ id: String, target: Int = 1, level: Int = 1, on players: SimulatedClients)
+    package func play(_ id: String, target: Int = 1, on players: SimulatedClients)
         async throws -> OrderedTable
     {
         let room = try await order(id, target: target)
         try Task.checkCancellation()
-        let table = OrderedTable(room: room, tokens: Self.users(of: id).map(token), level: level)
+        let table = OrderedTable(room: room, tokens: Self.users(of: id).map(token))
         guard let played = try await players.play(table) as? OrderedTable else {
             preconditionFailure("the players return the order that they got")
         }

@@ -14,16 +14,12 @@ public struct ClientProfile: Equatable, Sendable {
     }
 
     private var box: Box?
-    /// The level of the protocol that the client understands: 1 or 2.
-    public var level: Int
     /// A random number above 0 that the client keeps, by which a room recognises its player.
     public var key: UInt64?
     /// The number of the player's picture.
     public var picture: UInt8?
     /// The tables that a `quick` asks for.
     public var preferences = QuickPreferences()
-    /// Whether the client asked for the frames that `extras` adds to level 2.
-    public var hasExtras = false
     /// Whether the connection is beyond a limit, so that only a signed user who has a seat may enter.
     /// It is no part of the binary form.
     package var mayOnlyReturn = false
@@ -46,18 +42,18 @@ public struct ClientProfile: Equatable, Sendable {
         set { box = Box(user, spectatorName, newValue) }
     }
 
-    /// Creates a profile; by default that of a client of level 1.
-    public init(level: Int = 1, picture: UInt8? = nil, key: UInt64? = nil) {
-        self.level = level
+    /// Creates the profile of a guest.
+    public init(picture: UInt8? = nil, key: UInt64? = nil) {
         self.picture = picture
         self.key = key
     }
 
     /// Writes the profile in the binary form that nodes exchange.
     public func encode(into writer: inout WireWriter) {
+        // The first and the last flag ask a server of release 0.5.0 for the whole protocol.
         writer.flags([
-            level > 1, picture != nil, key != nil, user != nil, spectatorName != nil,
-            preferences.acceptsRunning, preferences.isShort, hasExtras,
+            true, picture != nil, key != nil, user != nil, spectatorName != nil,
+            preferences.acceptsRunning, preferences.isShort, true,
         ])
         if let picture { writer.byte(picture) }
         if let key { writer.fixed(key) }
@@ -68,13 +64,11 @@ public struct ClientProfile: Equatable, Sendable {
     /// Reads what ``encode(into:)`` wrote.
     public init(from reader: inout WireReader) throws(WireError) {
         let flags = try reader.flags(count: 8)
-        level = flags[0] ? 2 : 1
         if flags[1] { picture = try reader.picture() }
         if flags[2] { key = try reader.fixed(UInt64.self) }
         if flags[3] { user = try SignedUser(from: &reader) }
         if flags[4] { spectatorName = try reader.text(maxBytes: PlayerText.nameBytesMax) }
         preferences = QuickPreferences(acceptsRunning: flags[5], isShort: flags[6])
-        hasExtras = flags[7]
     }
 }
 

@@ -11,12 +11,11 @@ public enum EventFrame {
     ///   - viewer: the seat or spectator that receives the message.
     ///   - remaining: the time left for the current turn. A `turn` event shows it instead of the
     ///     whole limit.
-    ///   - level: the level of the viewer's client.
     ///   - startsIn: the time until the rematch, for a `ready` event.
     /// - Returns: `nil` if the viewer may see none of the events.
     public static func json(
         _ events: [Event], version: UInt64, for viewer: Viewer, remaining: RunningTurn? = nil,
-        level: Int = 1, startsIn: Milliseconds? = nil
+        startsIn: Milliseconds? = nil
     ) -> [UInt8]? {
         var writer = JSONWriter(reserving: 256)
         writer.beginObject()
@@ -28,12 +27,8 @@ public enum EventFrame {
         var count = 0
         for event in events {
             guard let shown = event.visible(to: viewer) else { continue }
-            if level == 1, case .company(let change) = shown {
-                count += writer.eventsAtLevel1(change, remaining)
-            } else {
-                writer.event(shown, remaining, startsIn: startsIn)
-                count += 1
-            }
+            writer.event(shown, remaining, startsIn: startsIn)
+            count += 1
         }
         guard count > 0 else { return nil }
         writer.endArray()

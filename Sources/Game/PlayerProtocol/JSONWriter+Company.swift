@@ -1,7 +1,7 @@
 internal import Game
 internal import JSON
 
-// The events and fields of level 2.
+// The events and fields about the people at a table.
 extension JSONWriter {
     mutating func members(of event: CompanyEvent, _ running: RunningTurn?, startsIn: Milliseconds?)
     {
@@ -12,7 +12,7 @@ extension JSONWriter {
             string(name)
             flag("bot", false)
             number("picture", picture)
-        case .presence(let seat, let online, let absence, _):
+        case .presence(let seat, let online, let absence):
             head("presence", seat)
             flag("online", online)
             flag("stand_in", absence != .present)
@@ -20,7 +20,7 @@ extension JSONWriter {
         case .host(let host):
             type("host")
             seat("seat", host)
-        case .moved(let order, _):
+        case .moved(let order):
             type("moved")
             seats("seats", order.oldSeats)
         case .options(let changed):
@@ -40,7 +40,7 @@ extension JSONWriter {
         }
     }
 
-    /// The members that `state` has at level 2.
+    /// The members that a company adds to `state`.
     mutating func members(of company: CompanyView) {
         seat("host", company.host)
         number("match", company.match)
@@ -63,7 +63,7 @@ extension JSONWriter {
         endArray()
     }
 
-    /// The members that a seat in `state` has at level 2.
+    /// The members that a company adds to a seat in `state`.
     mutating func companyMembers(of occupant: Occupant) {
         number("picture", occupant.guest?.picture)
         flag("stand_in", occupant.isPlayedByBot && !occupant.isBot)

@@ -16,7 +16,7 @@ public struct JoinedMessage {
     public var state: TableView?
     /// The time left for the current turn.
     public var remaining: Milliseconds?
-    /// Set if client and room have level 2.
+    /// The host, the options and the finished hands.
     public var company: CompanyView?
     /// The ID of the match, if a site ordered it.
     public var ordered: String?
@@ -50,6 +50,7 @@ public struct JoinedMessage {
         if let token { writer.string(token) } else { writer.null() }
         writer.key("version")
         writer.int(version)
+        // Clients may check this constant, as the manual of release 0.5.0 told them to.
         if company != nil { writer.number("level", 2) }
         if let ordered {
             writer.key("ordered")

@@ -1,6 +1,5 @@
 public import Game
 internal import JSON
-internal import Requests
 
 /// The `latecomers` message: the spectators who wait for a seat, and those who got one during the
 /// match and so have seen its cards.

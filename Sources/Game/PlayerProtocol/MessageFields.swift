@@ -1,6 +1,5 @@
 internal import Game
 internal import JSON
-internal import Requests
 
 /// The types of a client's messages. The raw value is the `type` in JSON.
 ///
@@ -113,8 +112,7 @@ struct MessageFields {
         case .again:
             if scanner.key(is: "ready") { isReady = try scanner.bool() }
         case .replay:
-            guard scanner.key(is: "hand") else { return }
-            hand = min(try scanner.int(in: Self.handRange), RoomRequest.handMax)
+            if scanner.key(is: "hand") { hand = try scanner.int(in: Self.handRange) }
         case .concede:
             if scanner.key(is: "agree") { agrees = try scanner.bool() }
         case .strength:
@@ -140,9 +138,7 @@ struct MessageFields {
         try scanner.enterObject()
         isInOptions = true
         while scanner.nextMember() {
-            if !scanner.null() {
-                try TableOption.read(from: &scanner, level: profile.level, into: &read)
-            }
+            if !scanner.null() { try TableOption.read(from: &scanner, into: &read) }
         }
         isInOptions = false
         options = read

@@ -1,29 +1,57 @@
-package import Game
+public import Game
 internal import JSON
-package import Requests
 
-/// A message from a client, as a gateway handles it. `ClientMessage` is its released form, which
-/// describes the fields.
-package struct PlayerMessage {
-    package enum Body: Equatable, Sendable {
+/// A message from a client. Its fields are valid, but the table may still refuse it.
+public struct PlayerMessage: Equatable, Sendable {
+    /// The request, with the fields of its type. A later release may add cases.
+    public enum Body: Equatable, Sendable {
+        /// Opens a room and takes a seat in it.
         case create(name: String, TableOptions)
+        /// Takes a seat in a room; any free one without a `Seat`.
         case join(RoomCode, name: String, Seat?)
+        /// Asks the lobby for a seat at any table.
         case quick(name: String)
+        /// Returns to the seat of a token.
+        ///
+        /// - Parameter version: the last version that the client received.
         case resume(token: String, version: UInt64)
+        /// Enters a room as a spectator.
         case watch(RoomCode)
+        /// A message for the room that the client is in.
         case input(RoomInput)
+        /// Asks for a `pong` with the gateway's time.
         case ping
+        /// A browser opened the page. The gateway counts its visitors.
         case visit(id: String, daysSinceLast: Int?)
     }
 
-    package let id: Int64?
-    package var body: Body
-    package var profile: ClientProfile
-    package let auth: String?
+    /// The number that the reply repeats; `nil` if the client expects no reply.
+    public var id: Int64?
+    /// What the client asks for.
+    public var body: Body
+    /// What the client sent about itself. Only the messages that enter a room set it.
+    public var profile: ClientProfile
+    /// The site's token, not yet checked.
+    public var auth: String?
+
+    /// Creates a message without checking its fields.
+    public init(
+        id: Int64?, body: Body, profile: ClientProfile = ClientProfile(), auth: String? = nil
+    ) {
+        self.id = id
+        self.body = body
+        self.profile = profile
+        self.auth = auth
+    }
 }
 
 extension PlayerMessage {
-    package init(json bytes: RawSpan, readsAuth: Bool) throws(ClientMessageError) {
+    /// Parses one text frame. It allocates only the strings that the message holds.
+    ///
+    /// - Parameter readsAuth: whether `create`, `join`, `quick` and `watch` have the field `auth`.
+    ///   In a message with a token, a missing or invalid `name` is read as an empty one.
+    /// - Throws: the error that a server would send back for this frame.
+    public init(json bytes: RawSpan, readsAuth: Bool = false) throws(ClientMessageError) {
         let scanner: JSONScanner
         do throws(JSONError) {
             scanner = try JSONScanner(bytes)

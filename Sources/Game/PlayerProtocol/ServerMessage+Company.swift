@@ -1,7 +1,7 @@
 public import Game
 internal import JSON
 
-// The server's messages of level 2.
+// The server's messages about the people at a table.
 extension ServerMessage {
     /// Tells a client its new seat and token; both are `nil` if it watches now.
     public static func seat(_ seat: Seat?, token: String?) -> [UInt8] {

@@ -10,7 +10,7 @@ package struct TableOption: Sendable {
 
     /// Who may set an option.
     private enum Setters: Sendable {
-        case playersAndSites, players, playersOfLevel2
+        case playersAndSites, players
     }
 
     private let name: StaticString
@@ -32,8 +32,8 @@ package struct TableOption: Sendable {
             "bots_after", by: .players,
             .number(TableOptions.botsAfterSecondsRange) { $0.botsAfterSeconds = $1 }),
         Self("public", by: .players, .flag { $0.isPublic = $1 }),
-        Self("hosted", by: .playersOfLevel2, .flag { $0.isHosted = $1 }),
-        Self("stand_in", by: .playersOfLevel2, .flag { $0.hasStandIn = $1 }),
+        Self("hosted", by: .players, .flag { $0.isHosted = $1 }),
+        Self("stand_in", by: .players, .flag { $0.hasStandIn = $1 }),
         Self(
             "players", by: .playersAndSites,
             .number(HouseRules.playersRange) { $0.houseRules.players = $1 }),
@@ -45,12 +45,11 @@ package struct TableOption: Sendable {
 
     package static let namesOfSites = ofSites.map(\.name.description)
 
-    /// Reads the member of a player's options at which the scanner stands. It skips one that the player can't set.
-    static func read(from scanner: inout JSONScanner, level: Int, into options: inout TableOptions)
+    /// Reads the member of a player's options at which the scanner stands. It skips an unknown one.
+    static func read(from scanner: inout JSONScanner, into options: inout TableOptions)
         throws(JSONError)
     {
-        for option in all
-        where scanner.key(is: option.name) && (level > 1 || option.setters != .playersOfLevel2) {
+        for option in all where scanner.key(is: option.name) {
             switch option.value {
             case .number(let range, let set): set(&options, try scanner.int(in: range))
             case .flag(let set): set(&options, try scanner.bool())

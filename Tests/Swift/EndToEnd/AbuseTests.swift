@@ -6,7 +6,7 @@ import Testing
 extension EndToEnd {
     @Suite struct AbuseTests {
         private let create =
-            #""type":"create","name":"Ana","level":2,"extras":true,"options":{"hosted":true}"#
+            #""type":"create","name":"Ana","options":{"hosted":true}"#
 
         private func withNode(_ flags: [String], _ body: (ClusterNode) async throws -> Void)
             async throws
@@ -32,7 +32,7 @@ extension EndToEnd {
                 let room = try await ana.ask(create).text("room")
                 let guest = try await Caller(node)
                 _ = try await guest.ask(
-                    #""type":"watch","room":"\#(room)","level":2,"name":"Idiot""#)
+                    #""type":"watch","room":"\#(room)","name":"Idiot""#)
                 let shown = try await ana.next("the spectator") { $0["type"] == "spectators" }
                 #expect(shown["count"] == 1 && shown["named"] == [])
                 #expect(try await guest.outcome(#""type":"sit","name":"Idiot""#) == "name_refused")
@@ -84,7 +84,7 @@ extension EndToEnd {
                 let visit = #""type":"visit","visitor":"0123456789abcdef","days":1"#
                 for _ in 0..<2 { #expect(try await guest.outcome(visit) == "ok") }
                 _ = try await guest.ask(#""type":"resume","token":"wrong","version":0"#)
-                _ = try await guest.ask(#""type":"watch","room":"\#(room)","level":2"#)
+                _ = try await guest.ask(#""type":"watch","room":"\#(room)""#)
                 #expect(try await guest.outcome(#""type":"report","seat":0"#) == "ok")
                 try await node.wait("name reported", "name=Ana", "room=\(room)")
                 _ = try await Caller(node).ask(#""type":"resume","token":"\#(token)","version":0"#)

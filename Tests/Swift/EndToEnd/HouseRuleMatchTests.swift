@@ -48,7 +48,7 @@ extension EndToEnd {
                     "hosted": true, "target": 1, "no_trump": true, "redeal": true,
                 ]
                 try await party.ask(
-                    host, ["type": "create", "name": "Mina", "level": 2, "options": options])
+                    host, ["type": "create", "name": "Mina", "options": options])
                 for players: JSONValue in [2, 3] {
                     options["players"] = players
                     try await party.ask(host, ["type": "options", "options": options])

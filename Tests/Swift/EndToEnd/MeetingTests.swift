@@ -10,7 +10,7 @@ extension EndToEnd {
             -> (caller: Caller, joined: JSONValue)
         {
             let caller = try await Caller(port: port)
-            _ = try await caller.ask(#""type":"quick","level":2,"name":"\#(name)",\#(fields)"#)
+            _ = try await caller.ask(#""type":"quick","name":"\#(name)",\#(fields)"#)
             return (caller, try await caller.next("a place") { $0["type"] == "joined" })
         }
 
@@ -33,7 +33,7 @@ extension EndToEnd {
                 let ana = try await Caller(port: ports[0])
                 let options = #"{"public":true,"stand_in":true,"turn_seconds":300,"bots_after":0}"#
                 let room = try await ana.ask(
-                    #""type":"create","level":2,"name":"Ana","options":\#(options)"#)["room"]
+                    #""type":"create","name":"Ana","options":\#(options)"#)["room"]
                 try await waitForList([3], online: 1, at: ports[1])
                 let omid = try await quick("Omid", #""late":true"#, at: ports[1])
                 #expect(omid.joined["room"] == room && omid.joined["seat"]?.isNull == true)
@@ -52,7 +52,7 @@ extension EndToEnd {
                 let watchers = [try await Caller(port: ports[0]), try await Caller(port: ports[0])]
                 for watcher in watchers {
                     let code = try #require(room?.string)
-                    _ = try await watcher.ask(#""type":"watch","level":2,"room":"\#(code)""#)
+                    _ = try await watcher.ask(#""type":"watch","room":"\#(code)""#)
                     #expect(try await watcher.outcome(#""type":"sit","name":"Sara""#) == "queued")
                 }
                 try await waitForList([1], online: 1, at: ports[1])

@@ -131,7 +131,7 @@ extension EndToEnd {
                     }
                     progress.started.add(1, ordering: .relaxed)
                     return try await office.play(
-                        "\(number)", target: number % 5 == 0 ? 2 : 1, level: 1 + number % 2,
+                        "\(number)", target: number % 5 == 0 ? 2 : 1,
                         on: players)
                 }
             }

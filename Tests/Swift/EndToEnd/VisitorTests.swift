@@ -34,12 +34,12 @@ extension EndToEnd {
         @Test func `a second connection gets no bot's cards in a quick match`() async throws {
             try await withServer { server in
                 let player = try await Page(server)
-                player.client.send(["type": "quick", "name": "Ana", "level": 2])
+                player.client.send(["type": "quick", "name": "Ana"])
                 let room = try await player.next("a seat") { $0["type"] == "joined" }.text("room")
                 try await player.ask(#""type":"bots""#)
                 for seat in 1...3 {
                     let visitor = try await Page(server)
-                    try await visitor.ask(#""type":"watch","room":"\#(room)","level":2"#)
+                    try await visitor.ask(#""type":"watch","room":"\#(room)""#)
                     let reply = try await visitor.ask(#""type":"sit","name":"V","seat":\#(seat)"#)
                     #expect(reply["type"] == "queued")
                     try await visitor.ask(#""type":"leave""#)

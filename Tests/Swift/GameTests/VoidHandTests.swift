@@ -9,7 +9,7 @@ import Testing
 @Suite struct VoidHandTests {
     private static let everyRule = (0...UInt8.max).compactMap(HouseRules.init(rawValue:))
 
-    /// A table of level 2 whose match has begun.
+    /// A table with a company whose match has begun.
     private func hosted(
         target: Int, rules: HouseRules = HouseRules(), using generator: inout SplitMix64
     ) throws -> Table {
@@ -44,11 +44,11 @@ import Testing
 
     @Test(.tier(.check), arguments: everyRule, [false, true])
     func `the hand is dealt anew, and the match goes on from its snapshots`(
-        rules: HouseRules, isLevel2: Bool
+        rules: HouseRules, hasCompany: Bool
     ) throws {
         var generator = SplitMix64(seed: testSeed &+ UInt64(rules.rawValue))
         var table =
-            try isLevel2
+            try hasCompany
             ? hosted(target: 4, rules: rules, using: &generator)
             : Table.started(target: 4, rules: rules, using: &generator)
         for hand in [1, 6] {

@@ -116,6 +116,11 @@ import Testing
         }
     }
 
+    @Test func `a brand may replace a text that the page no longer has`() throws {
+        let json = #"{"texts":{"en":{"rematch.new":"x","error.seat_fixed":"y"}}}"#
+        #expect(try brand(["brand.json": json]) == Brand())
+    }
+
     @Test(arguments: [
         ("{", "not JSON"), ("[]", "the file must be an object"),
         (#"{"colours":{}}"#, #"unknown member "colours"; it may have title, colors"#),

@@ -3,7 +3,6 @@ import FaultInjection
 import Game
 import Glibc
 import PlayerProtocol
-import Requests
 import RoomMessages
 
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.
@@ -51,9 +50,8 @@ struct FrameDraw {
         var profile = ClientProfile()
         if coin() {
             profile = ClientProfile(
-                level: 2, picture: UInt8(number(0...6)), key: coin() ? word() : nil)
+                picture: UInt8(number(0...6)), key: coin() ? word() : nil)
             profile.preferences = QuickPreferences(acceptsRunning: coin(), isShort: coin())
-            profile.hasExtras = coin()
             profile.spectatorName = coin() ? name() : nil
         }
         profile.user = user()
@@ -138,8 +136,7 @@ struct FrameDraw {
         switch number(0...12) {
         case 0:
             let attached = Attached(
-                room: room(), seat: seat(), roomInstance: word(), version: word(),
-                level: number(1...2))
+                room: room(), seat: seat(), roomInstance: word(), version: word())
             return .attached(session(), attached, message: coin() ? bytes() : nil)
         case 1: return .refused(session(), ErrorCode.allCases.randomElement(using: &generator)!)
         case 2: return .moved(session())

@@ -5,9 +5,9 @@ import Testing
 
 @Suite struct PagePingsTests {
     /// The seconds at which a page pings that gets only pongs.
-    private func pings(_ release: PageRelease, isUrgent: Bool, seconds: Int64) -> [Int64] {
+    private func pings(isUrgent: Bool, seconds: Int64) -> [Int64] {
         let start = NIODeadline.uptimeNanoseconds(0) + .hours(1)
-        var (page, now, times) = (PagePings(release), start, [Int64]())
+        var (page, now, times) = (PagePings(), start, [Int64]())
         page.lastFrame = start
         while now <= start + .seconds(seconds) {
             let step = page.tick(isUrgent: isUrgent, now: now)
@@ -20,9 +20,8 @@ import Testing
         return times
     }
 
-    @Test func `each release pings as its page does`() {
-        #expect(pings(.current, isUrgent: false, seconds: 45) == [20, 40])
-        #expect(pings(.current, isUrgent: true, seconds: 25) == [4, 14, 24])
-        #expect(pings(.release03, isUrgent: false, seconds: 4) == [1, 2, 3])
+    @Test func `a player pings as the page does`() {
+        #expect(pings(isUrgent: false, seconds: 45) == [20, 40])
+        #expect(pings(isUrgent: true, seconds: 25) == [4, 14, 24])
     }
 }

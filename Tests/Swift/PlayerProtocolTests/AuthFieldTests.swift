@@ -4,8 +4,8 @@ import PlayerProtocol
 import Testing
 
 @Suite struct AuthFieldTests {
-    private func read(_ text: String) throws(ClientMessageError) -> ClientMessage {
-        try ClientMessage(json: Array(text.utf8).span.bytes, readsAuth: true)
+    private func read(_ text: String) throws(ClientMessageError) -> PlayerMessage {
+        try PlayerMessage(json: Array(text.utf8).span.bytes, readsAuth: true)
     }
 
     @Test func `only a message with a token may omit the name`() throws {
@@ -22,7 +22,7 @@ import Testing
     @Test(arguments: ["9007199254740992", "9223372036854775809", "-1", "1e19"])
     func `a client cannot send a key from the range of users`(key: String) {
         #expect(throws: ClientMessageError.self) {
-            try read(#"{"type":"quick","name":"Ana","level":2,"key":\#(key)}"#)
+            try read(#"{"type":"quick","name":"Ana","key":\#(key)}"#)
         }
     }
 

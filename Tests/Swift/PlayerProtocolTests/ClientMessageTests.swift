@@ -9,7 +9,7 @@ import Testing
 @Suite struct ClientMessageTests {
     private static let room = RoomCode("ABC234")!
 
-    private static let good: [(String, ClientMessage.Body)] = [
+    private static let good: [(String, PlayerMessage.Body)] = [
         (#"{"type":"create","name":"Ana"}"#, .create(name: "Ana", TableOptions())),
         (#"{"type":"create","name":"Ana","options":null}"#, .create(name: "Ana", TableOptions())),
         (#"{"name":" Ana\n","type":"create"}"#, .create(name: "Ana", TableOptions())),
@@ -67,8 +67,8 @@ import Testing
     }
 
     @Test(arguments: good)
-    func `a valid message is parsed`(text: String, body: ClientMessage.Body) throws {
-        #expect(try parse(text) == ClientMessage(id: nil, body: body))
+    func `a valid message is parsed`(text: String, body: PlayerMessage.Body) throws {
+        #expect(try parse(text) == PlayerMessage(id: nil, body: body))
     }
 
     private enum LongKind: String, CaseIterable {
@@ -168,7 +168,7 @@ import Testing
         (#"{"type":"create","options":{"target":7},"name":1}"#, "name"),
         (#"{"type":"create","name":"a","options":[]}"#, "options"),
         (#"{"type":"create","name":"a","options":{"players":5}}"#, "options.players"),
-        (#"{"type":"quick","name":"a","level":2,"key":"x"}"#, "key"),
+        (#"{"type":"quick","name":"a","key":"x"}"#, "key"),
         (#"{"type":"resume","token":"x"}"#, "version"), (#"{"type":"say","text":""}"#, "text"),
         (#"{"type":"play","card":"AS","hand":1}"#, "ply"), (#"{"type":"no_trump"}"#, "call"),
         (#"{"type":"arrange","seats":[0,"1"]}"#, "seats"), (#"{"type":"admit"}"#, "ticket"),
@@ -180,8 +180,8 @@ import Testing
     }
 
     @Test(arguments: [
-        #"{"type":"join","id":1N,"room":"ABC234","name":"a","seat":2N,"level":2N,"picture":3N,"key":9007199254740991N}"#,
-        #"{"type":"create","name":"a","level":2N,"options":{"target":7N,"turn_seconds":0N,"bots_after":5N,"players":3N}}"#,
+        #"{"type":"join","id":1N,"room":"ABC234","name":"a","seat":2N,"picture":3N,"key":9007199254740991N}"#,
+        #"{"type":"create","name":"a","options":{"target":7N,"turn_seconds":0N,"bots_after":5N,"players":3N}}"#,
         #"{"type":"resume","token":"x","version":12N}"#, #"{"type":"replay","hand":1N}"#,
         #"{"type":"play","card":"AS","hand":1N,"ply":0N}"#, #"{"type":"admit","ticket":4N}"#,
         #"{"type":"arrange","seats":[1N,0N]}"#,
@@ -240,7 +240,7 @@ import Testing
                 }
             }
             do throws(ClientMessageError) {
-                let message = try ClientMessage(json: bytes.span.bytes)
+                let message = try PlayerMessage(json: bytes.span.bytes)
                 if let id = message.id, id <= 0 { Issue.record("id \(id)") }
                 readable += 1
             } catch { refused += 1 }

@@ -7,8 +7,8 @@ import Glibc
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.
 let testSeed: UInt64 = TestSeed.value
 
-func parse(_ text: String) throws(ClientMessageError) -> ClientMessage {
-    try ClientMessage(json: Array(text.utf8).span.bytes)
+func parse(_ text: String) throws(ClientMessageError) -> PlayerMessage {
+    try PlayerMessage(json: Array(text.utf8).span.bytes)
 }
 
 func text(_ bytes: [UInt8]?) -> String {

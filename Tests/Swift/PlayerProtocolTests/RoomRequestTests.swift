@@ -1,7 +1,6 @@
 import Core
 import Game
 import PlayerProtocol
-import Requests
 import Testing
 
 @Suite struct RoomRequestTests {
@@ -20,8 +19,8 @@ import Testing
 
     private static let requests: [(String, RoomRequest, [UInt8])] = [
         (
-            #"{"type":"replay","hand":536870912}"#, .replay(hand: 536_870_911),
-            [7, 255, 255, 255, 255, 1]
+            #"{"type":"replay","hand":536870912}"#, .replay(hand: 536_870_912),
+            [7, 128, 128, 128, 128, 2]
         ),
         (#"{"type":"admit","ticket":5}"#, .admit(ticket: 5), [10, 1, 5]),
         (#"{"type":"concede","agree":false}"#, .concede(false), [11, 1, 0]),
@@ -33,20 +32,19 @@ import Testing
     ]
 
     @Test(arguments: requests)
-    func `a request keeps its bytes, and its meaning for release 0_3_0`(
+    func `a request keeps its bytes`(
         text: String, request: RoomRequest, bytes: [UInt8]
     ) throws {
         let json = Array(text.utf8)
         let body = try PlayerMessage(json: json.span.bytes, readsAuth: false).body
         #expect(body == .input(.table(request)) && encode(request) == bytes)
         #expect(try decode(bytes) == request)
-        if let older = request.forRelease03 { #expect(older.fromRelease03 == request) }
     }
 
     @Test(arguments: [[200, 2, 1, 2], [11, 2, 1, 9], [14, 2, 1, 120]] as [[UInt8]])
     func `a later tag, field or value gives an unknown request`(bytes: [UInt8]) throws {
         let request = try decode(bytes)
         #expect(request == .unknown(tag: bytes[0], fields: Array(bytes[2...])))
-        #expect(encode(request) == bytes && request.forRelease03 == nil)
+        #expect(encode(request) == bytes)
     }
 }

@@ -38,9 +38,9 @@ import Testing
             bad_json bad_message unknown_type not_joined already_joined bad_name bad_room \
             no_such_room room_full seat_taken bad_token not_your_turn not_the_hakem \
             card_not_in_hand stale must_follow_suit bad_card bad_suit match_over not_started \
-            rate_limited overloaded unavailable not_allowed not_the_host seat_fixed seats_locked \
+            rate_limited overloaded unavailable not_allowed not_the_host seats_locked \
             removed no_replay name_refused text_refused too_many_rooms too_many_tries \
-            needs_level_2 not_supported
+            not_supported
             """
         #expect(
             Set(ErrorCode.allCases.map(\.rawValue))

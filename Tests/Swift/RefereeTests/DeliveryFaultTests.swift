@@ -230,13 +230,13 @@ import Testing
             .followSuit, .notInHand, .cardTwice,
         ]
         // In `HouseRuleFaultTests` and `TableFaultTests`.
-        let levelTwo: Set<Fault.Requirement> = [
-            .houseRule, .stock, .seatsLocked, .ownSeat, .twoHands, .host, .rematch, .replay, .level,
+        let tables: Set<Fault.Requirement> = [
+            .houseRule, .stock, .seatsLocked, .ownSeat, .twoHands, .host, .rematch, .replay,
         ]
         // In `NewDealTests`.
         let restores: Set<Fault.Requirement> = [.newDeal]
         #expect(
-            delivery.union(rules).union(levelTwo).union(restores) == Set(Fault.Requirement.allCases)
+            delivery.union(rules).union(tables).union(restores) == Set(Fault.Requirement.allCases)
         )
     }
 
@@ -257,9 +257,9 @@ import Testing
         for _ in 0..<5 { _ = referee.addViewer() }
         for step in transcript(seed: 2, target: 25) { referee.handle(step) }
         #expect(referee.faults.isEmpty && referee.isOver)
-        #expect(referee.histories[0].past.count <= LevelHistory.pastMax)
+        #expect(referee.history.past.count <= ViewedRoom.pastMax)
         #expect(referee.dealt.count <= 3)
-        #expect(referee.histories[0].pendingStates.isEmpty && referee.uncheckedStatesTotal == 0)
+        #expect(referee.history.pendingStates.isEmpty && referee.uncheckedStatesTotal == 0)
         #expect(referee.viewers.allSatisfy { $0.backlog.isEmpty && $0.requests.isEmpty })
     }
 

@@ -173,6 +173,6 @@ import Testing
         ]
         try stage.restore(secondHand)
         try stage.rejoin { $0[field] = wrong[field] }
-        #expect(stage.faults == [.stateDiffers])
+        #expect(stage.faults == (field == "seats" ? [.ownSeat, .stateDiffers] : [.stateDiffers]))
     }
 }

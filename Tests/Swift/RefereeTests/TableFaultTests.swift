@@ -9,10 +9,9 @@ import Testing
     private static let swap: JSONValue = ["type": "moved", "seats": [0, 2, 1, 3]]
     private static let rematch: JSONValue = ["type": "rematch", "match": 2]
 
-    private func broken(
-        oldClient: Int? = nil, _ body: (inout TableScript) throws -> Void
-    ) throws -> Set<Fault.Requirement> {
-        var script = try TableScript(oldClient: oldClient)
+    private func broken(_ body: (inout TableScript) throws -> Void) throws -> Set<Fault.Requirement>
+    {
+        var script = try TableScript()
         try body(&script)
         return Set(faults(in: script.steps).map(\.requirement))
     }
@@ -46,7 +45,7 @@ import Testing
     }
 
     @Test func `an evening by the rules has no fault`() throws {
-        let found = try broken(oldClient: 3) { script in
+        let found = try broken { script in
             script.give(1, seat: 2)
             script.give(2, seat: 1)
             script.send(Self.swap)
@@ -125,7 +124,7 @@ import Testing
             script.add(.connected(4))
             script.add(.sent(4, ["type": "resume", "version": version]))
             let joined: JSONValue = [
-                "type": "joined", "room": "K7M2QX", "seat": 1, "token": "next", "level": 2,
+                "type": "joined", "room": "K7M2QX", "seat": 1, "token": "next",
                 "version": version, "resumed": true,
             ]
             script.add(.received(4, joined))
@@ -187,18 +186,5 @@ import Testing
     func `a state with a wrong field is found`(field: String, value: JSONValue) throws {
         let steps = try TableScript().steps.changing("joined", 2) { $0["state"]?[field] = value }
         #expect(faults(in: steps).map(\.requirement) == [.stateDiffers])
-    }
-
-    @Test func `an old client gets every chat line, and nothing of level 2`() throws {
-        let missed = try broken(oldClient: 3) { script in
-            script.send(["type": "said", "seat": 0, "text": "salam"])
-            try script.play(moves: 0)
-        }
-        #expect(missed == [.differingEvents])
-        let frame: JSONValue = [
-            "type": "events", "version": 2, "events": [["type": "host", "seat": 0]],
-        ]
-        #expect(try broken(oldClient: 3) { $0.add(.received(3, frame)) } == [.level])
-        #expect(try broken(oldClient: 3) { $0.give(3, seat: 3) } == [.level])
     }
 }

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Referee
 
-/// Writes the messages of a table of level 2. The cards come from the game's engine and the moves
+/// Writes the messages of a hosted table. The cards come from the game's engine and the moves
 /// from the referee; a test supplies the events about seats. Viewer 4 watches.
 struct TableScript {
     private(set) var steps: [Step] = []
@@ -18,10 +18,8 @@ struct TableScript {
     private var generator: SplitMix64
     private var version: Int64 = 1
     private let viewers: [Int]
-    private let oldClient: Int?
 
-    /// - Parameter oldClient: a viewer that has level 1.
-    init(_ rules: HouseRules = HouseRules(), seed: UInt8 = 1, oldClient: Int? = nil) throws {
+    init(_ rules: HouseRules = HouseRules(), seed: UInt8 = 1) throws {
         var tableOptions = TableOptions()
         (tableOptions.target, tableOptions.houseRules) = (1, rules)
         table = Table(
@@ -30,7 +28,6 @@ struct TableScript {
                 secret: try #require(Seed(bytes: [UInt8](repeating: seed, count: 32)))))
         generator = SplitMix64(seed: UInt64(seed))
         viewers = Array(0..<rules.players) + [4]
-        self.oldClient = oldClient
         options = [
             "target": 1, "hosted": true, "stand_in": true, "players": .int(Int64(rules.players)),
             "no_trump": .bool(rules.allowsNoTrump), "redeal": .bool(rules.allowsRedeal),
@@ -51,8 +48,6 @@ struct TableScript {
             "seats": .array((0..<players).map { ["name": .string("p\($0)"), "bot": false] }),
             "cards": [], "counts": .array(Array(repeating: 0, count: players)),
         ]
-        guard viewer != oldClient else { return message }
-        message["level"] = 2
         message["state"]?["options"] = options
         message["state"]?["host"] = 0
         return message
@@ -63,13 +58,13 @@ struct TableScript {
         referee.handle(step)
     }
 
-    /// Sends one frame to all viewers of level 2.
+    /// Sends one frame to all viewers.
     mutating func send(_ events: JSONValue...) {
         version += 1
         let frame: JSONValue = [
             "type": "events", "version": .int(version), "events": .array(events),
         ]
-        for viewer in viewers where viewer != oldClient { add(.received(viewer, frame)) }
+        for viewer in viewers { add(.received(viewer, frame)) }
     }
 
     mutating func give(_ viewer: Int, seat: JSONValue) {

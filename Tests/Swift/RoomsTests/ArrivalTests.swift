@@ -44,7 +44,11 @@ import Testing
         let state = try #require(joined["state"])
         #expect(state["phase"] == "waiting")
         #expect(state["target"] == 3)
-        #expect(state["seats"]?[0] == ["name": "Ana", "bot": false, "online": true])
+        #expect(
+            state["seats"]?[0] == [
+                "name": "Ana", "bot": false, "online": true, "picture": 0, "stand_in": false,
+                "open": false,
+            ])
         #expect(state["seats"]?[1] == .null)
         #expect(state["cards"] == [])
         #expect(state["deadline_ms"] == .null)
@@ -235,15 +239,5 @@ import Testing
         #expect(!stage.table.position.isRunning)
         stage.wait(1)
         #expect(stage.table.position.isRunning)
-    }
-
-    @Test func `at a table of level 1 a bot's seat is taken`() throws {
-        let stage = Stage()
-        stage.attach(stage.connect(), .create(name: "Ana", options()))
-        // Only a record from another release has a bot beside free seats at this level.
-        try #require(stage.manager.rooms[stage.code]).room.state.apply(.sitBot, by: east)
-        let ben = stage.connect()
-        stage.attach(ben, .join(name: "Ben", east))
-        #expect(stage.received(ben) == ["refused seat_taken"])
     }
 }

@@ -3,7 +3,6 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
-import Requests
 import Testing
 
 @testable import Rooms
@@ -40,8 +39,10 @@ import Testing
         stage.seatWithBots(options(turnSeconds: 0))
         while stage.table.turn?.seat == south { stage.playOne() }
         var room = try #require(stage.manager.rooms[stage.code]).room
+        let due = try #require(room.bots.moveAt)
+        #expect(due >= stage.now + 500)
         room.postpone(by: 60_000, at: stage.now)
-        #expect(room.bots.moveAt == stage.now + 500)
+        #expect(room.bots.moveAt == due)
         stage.attach(stage.connect(), .create(name: "Ana", options(botsAfter: 20)), to: other)
         room = try #require(stage.manager.rooms[other]).room
         room.postpone(by: 5_000, at: stage.now + 8_000)
@@ -71,9 +72,10 @@ import Testing
             }
             let (start, version) = (stage.now, stage.table.version)
             let due = try #require(stage.manager.nextDeadline)
+            let shownAt = max(start, stage.shownAt)
             stage.wait(due - start)
             #expect(stage.table.version == version + 1)
-            waits.append(stage.now - start)
+            waits.append(stage.now - shownAt)
         }
         #expect(waits.allSatisfy { (500...1_400).contains($0) }, "seed \(testSeed)")
         #expect(Set(waits).count > 10)
@@ -90,7 +92,7 @@ import Testing
         let version = stage.table.version
         stage.botMoved(action(move), for: botRequest)
         #expect(stage.table.version == version)
-        stage.wait(499)
+        stage.wait(max(stage.now, stage.shownAt) - stage.now + 499)
         #expect(stage.table.version == version)
         stage.wait(1)
         #expect(stage.table.version == version + 1)
@@ -178,19 +180,13 @@ import Testing
         #expect(stage.vacancies == [3, 0])
     }
 
-    @Test func `ten minutes after the match the room ends with a notice`() {
+    @Test func `after its match a room stays while a player is connected`() {
         let stage = Stage()
         stage.seatFour(options(target: 1))
         stage.playMatch()
-        let spectator = stage.watch()
         stage.forget()
-        stage.wait(600_000 - 1)
-        #expect(stage.received(0) == [])
-        stage.wait(1)
-        #expect(stage.received(0) == ["notice", "closed 1000"])
-        #expect(stage.received(spectator) == ["notice", "closed 1000"])
-        #expect(stage.manager.roomCount == 0)
-        #expect(stage.manager.nextDeadline == nil || stage.manager.roomCount == 0)
+        stage.wait(24 * 3_600_000)
+        #expect(stage.received(0) == [] && stage.manager.roomCount == 1)
     }
 
     @Test func `a room without players and spectators ends at once`() {
@@ -254,4 +250,9 @@ import Testing
         #expect(queue.popDue(at: 49) == nil)
         #expect(queue.popDue(at: 50) == rooms[0])
     }
+}
+
+extension Stage {
+    /// When the players' pages have shown all events.
+    fileprivate var shownAt: Instant { manager.rooms[code]?.room.state.rhythm.shownAt ?? now }
 }

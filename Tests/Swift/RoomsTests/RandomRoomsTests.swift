@@ -3,7 +3,6 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
-import Requests
 import TestSupport
 import Testing
 

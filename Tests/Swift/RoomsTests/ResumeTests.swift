@@ -87,7 +87,10 @@ import Testing
         #expect(
             stage.received(player) == ["joined seat 2 at 5 resumed", "6: presence", "7: presence"])
         let last = stage.messages(0).last?.event("presence")
-        #expect(last == ["type": "presence", "seat": 2, "online": true])
+        #expect(
+            last == [
+                "type": "presence", "seat": 2, "online": true, "stand_in": false, "open": false,
+            ])
         // A second detach changes nothing.
         stage.detach(2)
         #expect(stage.received(0) == [])

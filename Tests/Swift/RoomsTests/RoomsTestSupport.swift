@@ -6,7 +6,6 @@ import Gossip
 import JSON
 import Link
 import PlayerProtocol
-import Requests
 import Synchronization
 import Testing
 import TimeLiterals
@@ -167,15 +166,18 @@ final class Stage {
     /// Returns a summary of each message that a player received since the last call.
     func received(_ player: Int) -> [String] {
         defer { people[player].received = [] }
-        return people[player].received.map(\.brief)
+        return people[player].received.map(\.brief).filter { !Self.bulletins.contains($0) }
     }
 
     func messages(_ player: Int) -> [JSONValue] {
         defer { people[player].received = [] }
         return people[player].received.compactMap {
             if case .message(let message) = $0 { message } else { nil }
-        }
+        }.filter { !Self.bulletins.contains($0.brief) }
     }
+
+    /// The frames that are no part of the table's history. The tests in `Company` check them.
+    private static let bulletins = ["people", "spectators", "table", "countdown"]
 
     func forget() {
         for player in people.indices { people[player].received = [] }

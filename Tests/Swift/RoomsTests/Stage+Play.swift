@@ -2,7 +2,6 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
-import Requests
 import Testing
 
 @testable import Rooms

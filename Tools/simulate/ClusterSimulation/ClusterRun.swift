@@ -45,7 +45,7 @@ package struct ClusterRun: FaultRun {
     ///   - interval: time between two faults; nil for the plan's own.
     ///   - durability: nil for the seed's own, which is mostly the default.
     ///   - scales: whether scalers launch and end servers.
-    ///   - hasFriends: whether the tables have level 2 and house rules.
+    ///   - hasFriends: whether the tables have hosts, rematches and house rules.
     ///   - hasSite: whether a site orders matches and receives results. It needs a `durability`.
     ///   - variesPlacement: whether nodes have random regions, and servers change their roles.
     ///   - hasCipher: whether gossip is encrypted as in the product. Otherwise it only has a

@@ -54,7 +54,7 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     /// An instance is ended although no view keeps it from getting rooms.
     case fenceNotAwaited
 
-    // Bugs at tables of level 2, which `FriendBugs` injects.
+    // Bugs at tables of friends, which `FriendBugs` injects.
 
     /// The room does not recognise a player who returns, and gives that player another seat's cards.
     case personForgotten

@@ -64,7 +64,7 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: scalers that launch servers and end them, too.")
     var scaling = false
 
-    @Flag(help: "With --cluster: tables of level 2, with hosts, rematches and house rules.")
+    @Flag(help: "With --cluster: tables of friends, with hosts, rematches and house rules.")
     var friends = false
 
     @Flag(help: "With --cluster: a site that orders matches for its users, and receives results.")

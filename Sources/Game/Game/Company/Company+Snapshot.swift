@@ -14,9 +14,12 @@ extension Guest {
 }
 
 extension Position {
-    /// Writes a position of level 2: its company, the fields of level 1, then the guests.
+    /// Writes the company, the other fields, and then the guests.
     func encode(_ company: Company, into writer: inout WireWriter) {
-        company.identity.options.encodeWhole(into: &writer)
+        // The format has no company without a host or stand-ins. The end of a snapshot takes this back.
+        var options = company.identity.options
+        if !options.needsCompany { options.hasStandIn = true }
+        options.encodeWhole(into: &writer)
         writer.raw(company.firstSecret.bytes)
         writer.count(company.match)
         writer.count(Int(company.host ?? 0))
@@ -28,7 +31,7 @@ extension Position {
         let options = try TableOptions(whole: &reader)
         let secret = Seed(bytes: try reader.take(Seed.byteCount))
         let match = try reader.count(max: Int(Int32.max))
-        guard let secret, options.isLevel2, match > 0 else { throw .badValue }
+        guard let secret, options.needsCompany, match > 0 else { throw .badValue }
         var company = Company(room: room, options: options, firstSecret: secret, match: match)
         let host = try reader.guestNumber()
         company.host = host == 0 ? nil : host
@@ -37,5 +40,14 @@ extension Position {
         for seat in Seat.all where seats[seat.index]?.isBot == false {
             seats[seat.index]?.guest = try Guest(from: &reader)
         }
+    }
+
+    var withoutStandIns: Position {
+        guard let company else { return self }
+        var options = company.identity.options
+        options.hasStandIn = false
+        var position = self
+        position.company = company.playing(match: company.match, options: options)
+        return position
     }
 }

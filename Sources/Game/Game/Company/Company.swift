@@ -1,4 +1,6 @@
-/// The part of a position that only tables of level 2 have: the host, and which match is played.
+/// The part of a position that outlasts a match: the host, and which match is played.
+///
+/// The table of every room has one. A table without it plays a single match, and its seats never change.
 public struct Company: Sendable {
     /// The options and the secret of the current match.
     public let identity: TableIdentity

@@ -1,4 +1,4 @@
-/// What clients of level 2 see of a table in addition to `TableView`.
+/// What clients see of a table in addition to `TableView`.
 public struct CompanyView: Sendable {
     public let options: TableOptions
     public let match: Int
@@ -10,7 +10,7 @@ public struct CompanyView: Sendable {
     /// The time until the rematch, while its countdown runs.
     public let startsIn: Milliseconds?
 
-    /// - Returns: `nil` for a table of level 1.
+    /// - Returns: `nil` for a table without a company.
     public init?(_ table: Table, startsIn: Milliseconds?) {
         guard let company = table.position.company else { return nil }
         options = company.identity.options

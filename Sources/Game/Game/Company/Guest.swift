@@ -1,4 +1,4 @@
-/// What a table of level 2 stores about a player besides name and connection.
+/// What a table with a `Company` stores about a player besides name and connection.
 public struct Guest: Hashable, Sendable {
     /// Counts the players of a room from 1, in the order in which they sat down.
     public typealias Number = UInt32

@@ -38,10 +38,12 @@ public struct MatchLog: Sendable {
     }
 
     /// Ends the match without the hand in progress.
-    mutating func recordConcession(leadingTo position: Position) {
+    mutating func recordEnd(at position: Position) {
         moves = []
         ending = [position]
     }
+
+    mutating func removeStandIns() { ending = ending.map(\.withoutStandIns) }
 
     mutating func rename(_ guests: [Guest.Number], to name: String) {
         for seat in Seat.all {
@@ -56,14 +58,26 @@ public struct MatchLog: Sendable {
     ///
     /// - Returns: `nil` before the end of the match, or if it has no such hand or the hand is void.
     public func events(ofHand number: Int) -> [Event]? {
-        guard let identity = end?.company?.identity, hands.indices.contains(number - 1) else {
+        guard let end, let identity = end.company?.identity, hands.indices.contains(number - 1)
+        else {
             return nil
         }
         var position = Position(variant: identity.variant)
         for seat in identity.options.seats {
             _ = try? position.apply(.sitBot, by: seat, of: identity)
         }
-        for earlier in hands.prefix(number - 1) { position.score[earlier.winner] += earlier.points }
+        if hands.count == end.handNumber {
+            // The log of a converted table lacks the points of its first hands.
+            position.score = end.score
+            for later in hands.dropFirst(number - 1) {
+                position.score[later.winner] -= later.points
+            }
+        } else {
+            // A concession has changed the final score.
+            for earlier in hands.prefix(number - 1) {
+                position.score[earlier.winner] += earlier.points
+            }
+        }
         position.handNumber = number - 1
         let hand = hands[number - 1]
         var events =

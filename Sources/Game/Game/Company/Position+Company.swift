@@ -1,4 +1,4 @@
-// The rules of level 2 that a position follows. Those that depend on time are in `Rooms`.
+// The rules for the people at a table. Those that depend on time are in `Rooms`.
 extension Position {
     public var hostSeat: Seat? { Seating(self).seat(of: company?.host) }
     public var readySeats: [Seat] { Seat.all.filter { seats[$0.index]?.guest?.isReady == true } }
@@ -11,9 +11,9 @@ extension Position {
             && Seat.all.allSatisfy { seats[$0.index]?.isPlayedByBot ?? true }
     }
 
-    /// Applies an action at a table of either level. When it throws, the position is unchanged.
+    /// Applies an action. When it throws, the position is unchanged.
     ///
-    /// - Parameter identity: used at level 1. At level 2 it changes, so the position has it.
+    /// - Parameter identity: used without a company. A company has its own, which changes.
     mutating func perform(
         _ action: Action, by seat: Seat, of identity: TableIdentity
     ) throws(RuleViolation) -> [Event] {
@@ -39,10 +39,7 @@ extension Position {
                 let guest = new.guest, guest.number == old.guest?.number,
                 new.isOnline != old.isOnline || guest.absence != old.guest?.absence
             else { continue }
-            events.append(
-                .presence(
-                    seat, online: new.isOnline, guest.absence,
-                    isConnectionChange: new.isOnline != old.isOnline))
+            events.append(.presence(seat, online: new.isOnline, guest.absence))
         }
         if hostSeat != before.hostSeat { events.append(.host(hostSeat)) }
         if isOver, readySeats != before.readySeats { events.append(.ready(readySeats)) }
@@ -74,7 +71,7 @@ extension Position {
             return move(order)
         case .options(let options):
             let lostSeats = Seat.all.dropFirst(options.seats.count)
-            guard isWaiting, options.isLevel2, lostSeats.allSatisfy({ seats[$0.index] == nil })
+            guard isWaiting, options.needsCompany, lostSeats.allSatisfy({ seats[$0.index] == nil })
             else { throw .stale }
             reset(for: company.playing(match: company.match, options: options))
             return [.company(.options(options))]
@@ -104,20 +101,13 @@ extension Position {
     }
 
     private mutating func move(_ order: SeatOrder) -> [Event] {
-        var plain = order.moves.filter { seats[$0.from.index] != nil }.map { Event.left($0.from) }
-        var bots: [Event] = []
+        var events = [Event.company(.moved(order))]
         order.rearrange(&seats)
-        for (_, seat) in order.moves {
-            guard let occupant = seats[seat.index] else { continue }
-            if occupant.isBot {
-                seats[seat.index]?.name = BotNames.name(of: seat)
-                bots.append(.seated(seat, name: BotNames.name(of: seat), isBot: true))
-            } else {
-                plain.append(.seated(seat, name: occupant.name, isBot: false))
-                if !occupant.isOnline { plain.append(.presence(seat, online: false)) }
-            }
+        for (_, seat) in order.moves where seats[seat.index]?.isBot == true {
+            seats[seat.index]?.name = BotNames.name(of: seat)
+            events.append(.seated(seat, name: BotNames.name(of: seat), isBot: true))
         }
-        return [.company(.moved(order, plain: plain))] + bots
+        return events
     }
 
     /// Becomes the position before a match, with the same occupants.

@@ -1,6 +1,6 @@
 internal import Core
 
-/// An action that only tables of level 2 have. The room decides who may ask for it.
+/// An action that only tables with a `Company` have. The room decides who may ask for it.
 public enum TableChange: Hashable, Sendable {
     /// A player takes the seat, which is free or open.
     case seat(name: String, Guest)

@@ -1,6 +1,6 @@
 public import Core
 
-// All options as bytes. `TableIdentity` stores only those that a table of level 1 has.
+// All options as bytes. `TableIdentity` stores neither `isHosted` nor `hasStandIn`.
 extension TableOptions {
     public func encodeWhole(into writer: inout WireWriter) {
         writer.count(target)

@@ -1,6 +1,6 @@
 public import Core
 
-// Fields that several binary formats of level 2 have.
+// Fields that several binary formats have.
 extension WireWriter {
     /// Writes up to seven flags as one byte, the first one as the lowest bit.
     public mutating func flags(_ flags: [Bool]) {

@@ -28,7 +28,7 @@ public struct Position: Sendable {
     /// The number of `seats` that are in use; the others stay empty.
     public internal(set) var seatCount: Int
 
-    /// Set at a table of level 2.
+    /// Nil at a table that plays a single match with fixed seats.
     public internal(set) var company: Company?
 
     public init(variant: Variant = .standard) {

@@ -3,7 +3,7 @@ public struct Occupant: Hashable, Sendable {
     public var name: String
     public var isBot: Bool
     public var isOnline: Bool
-    /// Set for a player at a table of level 2.
+    /// Set for a player at a table with a `Company`.
     public var guest: Guest?
 
     /// The pictures among which a player chooses.

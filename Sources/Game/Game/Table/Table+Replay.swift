@@ -55,15 +55,11 @@ extension TableHistory {
 public struct PastCommit: Sendable {
     public var version: UInt64
     public var events: [Event]
-    /// The guests' seats around the action. Both are empty at level 1.
+    /// The guests' seats around the action. Both are empty without a company.
     public var seating: (before: Seating, after: Seating)
 
     public func changesSeat(of guest: Guest.Number?) -> Bool {
         seating.before.seat(of: guest) != seating.after.seat(of: guest)
-    }
-
-    public var changesOptions: Bool {
-        if case .company(.options) = events.first { true } else { false }
     }
 
     public var isRematch: Bool { if case .company(.rematch) = events.first { true } else { false } }

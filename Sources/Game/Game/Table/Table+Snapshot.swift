@@ -13,12 +13,14 @@ public import Core
 ///
 /// Format 2 is for tables with house rules only. Its body begins with `HouseRules.rawValue`.
 ///
-/// A table of level 2 first writes its current position with an empty history, as a table of level 1
-/// would. Then come the byte 2, the real history and the `MatchLog`.
+/// A table with a company first writes its current position with an empty history, as one without it
+/// would. Then come the byte 2, the real history and the `MatchLog`. The byte 3 follows if the table has
+/// neither a host nor stand-ins. Release 0.5.0 skips that byte, and continues the table with stand-ins.
 extension Table {
     static let snapshotFormat: UInt8 = 1
     static let houseRulesFormat: UInt8 = 2
-    fileprivate static let level2Mark: UInt8 = 2
+    fileprivate static let companyMark: UInt8 = 2
+    fileprivate static let noStandInsMark: UInt8 = 3
     private static let knownFormats = snapshotFormat...houseRulesFormat
     /// The largest history takes about 6 KB, and the log of the longest match 4 KB.
     public static let snapshotBytesMax = 16_384
@@ -29,17 +31,18 @@ extension Table {
         let rules = identity.options.houseRules
         if !rules.isStandard { body.byte(rules.rawValue) }
         identity.encode(into: &body)
-        if history.start.isLevel2 {
+        if history.start.hasCompany {
             body.varint(version)
             position.encode(into: &body)
             body.count(0)  // This history has no entries.
-            // A table of level 1 has no pause, so this field has a time during one.
+            // A table without a company has no pause, so this field has a time during one.
             body.timeLeft(
                 position.isPaused
                     ? identity.turnMilliseconds.map { Milliseconds($0) } : remaining(at: now))
-            body.byte(Self.level2Mark)
+            body.byte(Self.companyMark)
             history.encode(into: &body)
             log.encode(into: &body)
+            if !identity.options.needsCompany { body.byte(Self.noStandInsMark) }
         } else {
             history.encode(into: &body)
             body.timeLeft(remaining(at: now))
@@ -114,9 +117,14 @@ private struct SnapshotParts {
         remaining = identity.turnMilliseconds.flatMap { limit in
             left == 0 ? nil : Milliseconds(min(left - 1, UInt64(limit + Table.turnDelayMax)))
         }
-        guard reader.remaining > 0, try reader.byte() == Table.level2Mark else { return }
+        guard reader.remaining > 0, try reader.byte() == Table.companyMark else { return }
         history = try TableHistory(from: &reader, of: identity, hasCompany: true)
         log = try MatchLog(from: &reader, of: identity)
+        guard reader.remaining > 0, try reader.byte() == Table.noStandInsMark else { return }
+        history = TableHistory(
+            base: history.base.withoutStandIns, version: history.baseVersion,
+            entries: history.entries, details: history.details)
+        log.removeStandIns()
     }
 }
 

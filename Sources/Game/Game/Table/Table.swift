@@ -10,13 +10,18 @@ public struct Table: Sendable {
     /// limit.
     public private(set) var deadline: Milliseconds?
 
-    /// Empty at level 1.
+    /// Empty without a company.
     public internal(set) var log = MatchLog()
 
+    /// Creates an empty table. It has a ``Company`` if its options ask for a host or for stand-ins.
     public init(identity: TableIdentity) {
+        self.init(identity: identity, hasCompany: identity.options.needsCompany)
+    }
+
+    package init(identity: TableIdentity, hasCompany: Bool) {
         self.identity = identity
         position = Position(variant: identity.variant)
-        if identity.options.isLevel2 {
+        if hasCompany {
             position.company = Company(
                 room: identity.room, options: identity.options, firstSecret: identity.secret,
                 match: 1)
@@ -97,7 +102,7 @@ public struct Table: Sendable {
         return true
     }
 
-    /// Ends the running match of level 2 early. The winner's score becomes the target, since a
+    /// Ends the running match of a company early. The winner's score becomes the target, since a
     /// client finds the winner of a `state` by the score.
     ///
     /// The released formats have no entry for this, so the history begins anew.
@@ -106,7 +111,7 @@ public struct Table: Sendable {
         position.lastPlays = hand.plays
         position.score[winner] = identity.options.target
         position.enter(.over(winner: winner))
-        log.recordConcession(leadingTo: position)
+        log.recordEnd(at: position)
         history = TableHistory(base: position, version: version + 1)
         deadline = nil
     }

@@ -126,7 +126,7 @@ public struct TableHistory: Sendable {
 final class PastPosition: Sendable {
     let position: Position
     let encoded: [UInt8]
-    let isLevel2: Bool
+    let hasCompany: Bool
 
     init(_ position: Position) {
         var writer = WireWriter()
@@ -137,6 +137,6 @@ final class PastPosition: Sendable {
         }
         self.position = position
         encoded = writer.bytes
-        isLevel2 = position.company != nil
+        hasCompany = position.company != nil
     }
 }

@@ -14,8 +14,8 @@ public struct TableOptions: Hashable, Sendable {
     /// Whether players who ask for any free seat (`quick`) may get one here.
     public var isPublic = false
 
-    /// Whether the room follows level 2 of the protocol.
-    public var isLevel2: Bool { isHosted || hasStandIn }
+    /// Whether an option is set that works only at a table with a `Company`.
+    var needsCompany: Bool { isHosted || hasStandIn }
 
     public static let targetRange = 1...25
     public static let turnSecondsRange = 0...300

@@ -5,8 +5,7 @@ public import Core
 ///
 /// A batch consists of the sender's view number as a varint, followed by frames up to its end. Each
 /// frame begins with a byte. Its low four bits are the kind of the frame, and the high bits tell
-/// which optional parts are present. Each batch has exactly one valid encoding, and any other is
-/// refused.
+/// which optional parts are present.
 public struct FrameBatch<LinkFrame: BatchedFrame>: Equatable, Sendable {
     /// The number of the sender's newest view; 0 if it has none.
     public var view: UInt64

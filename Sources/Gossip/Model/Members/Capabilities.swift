@@ -8,10 +8,6 @@ public struct Capabilities: OptionSet, Sendable {
 
     public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-    /// The server reads whom a seeking user must not meet, that a connection is beyond a limit, and
-    /// a table's link.
-    public static let extendedSessions = Self(rawValue: 1 << 7)
-
     /// Those of the previous release, whose nodes test these bits. A node without them gets no link.
     ///
     /// Bits 0 to 3 must stay clear: a node of release 0.4.0 lists a member that has bit 0 in its views.

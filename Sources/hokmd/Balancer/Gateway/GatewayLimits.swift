@@ -26,7 +26,7 @@ public struct GatewayLimits: Sendable {
     public var pingInterval = Duration.seconds(20)
     /// How long a client may send nothing before it counts as gone: three unanswered Pings.
     public var silenceMax = Duration.seconds(60)
-    /// A client of level 2 gets a stand-in after five of these intervals of silence (`PresenceProbe`).
+    /// A client gets a stand-in after five of these intervals of silence (`PresenceProbe`).
     /// This is real time, since clients do not answer faster when the node's time is scaled.
     public var presenceInterval = Duration.seconds(2)
     /// The time for a client to answer a Close frame, and then again for it to end its side of the

@@ -65,8 +65,6 @@ public struct Fault: Codable, Equatable, Sendable, CustomStringConvertible {
         case rematch
         /// A replay differs from the hand that was played.
         case replay
-        /// A client of level 1 got an event or a field of level 2.
-        case level
         /// The state in a `joined` contradicts the events so far.
         case stateDiffers
         /// A hand was dealt anew, although the caller allows no new deal.

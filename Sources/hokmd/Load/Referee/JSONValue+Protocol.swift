@@ -9,21 +9,12 @@ extension JSONValue {
         }
     }
 
-    /// Whether this is an event that a client of level 1 must not get.
-    var needsLevelTwo: Bool {
-        switch self["type"]?.string {
-        case "host", "moved", "options", "ready", "rematch", "paused": true
-        case "seated": self["picture"] != .none
-        case "presence": self["stand_in"] != .none || self["open"] != .none
-        default: false
-        }
-    }
-
     /// Whether this is an event about the people at the table, and not a move or a chat line.
     var isSeatingEvent: Bool {
         switch self["type"]?.string {
-        case "seated", "presence", "left": true
-        default: needsLevelTwo
+        case "seated", "presence", "left", "host", "moved", "options", "ready", "rematch", "paused":
+            true
+        default: false
         }
     }
 

@@ -13,8 +13,7 @@ public struct MatchReferee: Sendable {
 
     public private(set) var faults: [Fault] = []
     var viewers: [ViewerState] = []
-    /// One for level 1 and one for level 2.
-    var histories = [LevelHistory(), LevelHistory()]
+    var history = ViewedRoom()
     private var playedHands = PlayedHands()
     /// The cards with which each seat began to play, for the latest hands.
     var dealt: [(commitment: String, cards: [Int: Set<RefereeCard>])] = []
@@ -35,10 +34,6 @@ public struct MatchReferee: Sendable {
 
     /// How many hands were dealt anew, at least.
     public var newDeals: Int { max(voidHands, min(newDealNotices, 1)) }
-    /// Whether the room has level 2, where seats change hands and versions may have no events.
-    private var hasLevelTwo: Bool { histories[1].log != nil }
-    /// The index of the history that is furthest ahead.
-    private var newest: Int { histories[0].version > histories[1].version ? 0 : 1 }
 
     public init() {}
 
@@ -58,7 +53,7 @@ public struct MatchReferee: Sendable {
     /// The viewer's connection ended. The caller must have passed on all its messages before.
     public mutating func disconnected(_ viewer: Int) {
         viewers[viewer].resetConnection(isConnected: false)
-        restartIfNoReferenceIsLeft(in: viewers[viewer].history)
+        restartIfNoReferenceIsLeft()
     }
 
     /// The viewer has no seat any more, and discards its token. It stays the same player.
@@ -104,7 +99,7 @@ public struct MatchReferee: Sendable {
     /// events and all replies.
     public mutating func finish() {
         for (index, viewer) in viewers.enumerated() where viewer.isConnected {
-            if let log = histories[viewer.history].log, lacksEvents(viewer) {
+            if let log = history.log, lacksEvents(viewer) {
                 let versions = log.entries[viewer.next...].map(\.version)
                 report(.missedFrame, "versions \(versions) at the end", index)
             }
@@ -161,9 +156,9 @@ public struct MatchReferee: Sendable {
         viewers[viewer].view.turn.map { ($0.seat, $0.ply) }
     }
 
-    /// Whether another viewer of the same level has got a later version.
+    /// Whether another viewer has got a later version.
     public func isBehind(_ viewer: Int) -> Bool {
-        viewers[viewer].version < histories[viewers[viewer].history].version
+        viewers[viewer].version < history.version
     }
 
     /// The cards that the viewer holds.
@@ -185,26 +180,26 @@ public struct MatchReferee: Sendable {
     public var isShownToAll: Bool { !viewers.contains { $0.isConnected && lacksEvents($0) } }
 
     private func lacksEvents(_ viewer: ViewerState) -> Bool {
-        guard let log = histories[viewer.history].log, viewer.isJoined, !viewer.isAhead else {
+        guard let log = history.log, viewer.isJoined, !viewer.isAhead else {
             return false
         }
         return viewer.next < log.entries.count
     }
 
     /// Whether the match is over, by the events so far.
-    public var isOver: Bool { histories[newest].match.due == .over }
+    public var isOver: Bool { history.match.due == .over }
 
     /// The score of the teams, by the events so far.
-    public var score: [Int] { histories[newest].match.score }
+    public var score: [Int] { history.match.score }
 
     /// The latest version whose events a viewer has got.
-    public var version: Int { histories[newest].version }
+    public var version: Int { history.version }
 
     // MARK: Joining
 
     // Checks `joined`: the seat, the token, and that the state agrees with the events so far.
 
-    private typealias PendingState = LevelHistory.PendingState
+    private typealias PendingState = ViewedRoom.PendingState
 
     private mutating func receivedJoined(_ message: JSONValue, by index: Int) {
         let request = matchRequest(message, by: index)?.message
@@ -218,7 +213,6 @@ public struct MatchReferee: Sendable {
         if viewers[index].isJoined, request?["type"] != "sit" {
             report(.joining, "joined twice: \(message)", index)
         }
-        viewers[index].history = message["level"] == 2 ? 1 : 0
         viewers[index].backlog = []
         let seat = message.seat("seat")
         checkSeat(seat, message, request: request, by: index)
@@ -236,7 +230,7 @@ public struct MatchReferee: Sendable {
         }
         viewers[index].resumeVersion = nil
         viewers[index].allowRequestsIfHost()
-        restartIfNoReferenceIsLeft(in: viewers[index].history)
+        restartIfNoReferenceIsLeft()
         catchUp()
     }
 
@@ -244,7 +238,6 @@ public struct MatchReferee: Sendable {
     private mutating func receivedSeat(_ message: JSONValue, by index: Int) {
         let seat = message.seat("seat")
         let token = message["token"]?.string
-        if !viewers[index].hasLevelTwo { report(.level, "\(message)", index) }
         if (seat == nil) != (token == nil) {
             report(.ownSeat, "only one of seat and token is set: \(message)", index)
         }
@@ -262,24 +255,12 @@ public struct MatchReferee: Sendable {
         if (seat == nil) != (token?.isEmpty != false) {
             report(.joining, "only one of seat and token is set: \(message)", index)
         }
-        if let known = viewers[index].view.seat, seat != known, !viewers[index].hasLevelTwo {
-            report(.joining, "seat \(seat.map(String.init) ?? "none"), expected \(known)", index)
-        }
         // After a failover, the host may have moved the player before the reply to `sit`.
         if let requested = request?["seat"]?.int, seat != requested, request?["type"] != "sit" {
             report(.joining, "asked for seat \(requested): \(message)", index)
         }
         if request?["type"]?.string == "watch", seat != nil {
             report(.joining, "a spectator got a seat: \(message)", index)
-        }
-        // At level 2, the other viewer may not have got the frame that ends its seat yet.
-        if let seat, !hasLevelTwo,
-            viewers.indices.contains(where: {
-                $0 != index && viewers[$0].isConnected && viewers[$0].isJoined
-                    && viewers[$0].view.seat == seat
-            })
-        {
-            report(.joining, "seat \(seat) is another connection's: \(message)", index)
         }
         if let token, token == viewers[index].token {
             report(.joining, "the token was not renewed", index)
@@ -314,7 +295,7 @@ public struct MatchReferee: Sendable {
         viewers[index].viewVersion = version
         let findings = viewers[index].view.adopt(state: state)
         report(findings, index)
-        if histories[viewers[index].history].log == nil {
+        if history.log == nil {
             restart(from: state, at: version, by: index)
         }
         attach(at: version, by: index)
@@ -323,7 +304,7 @@ public struct MatchReferee: Sendable {
     }
 
     private mutating func attach(at version: Int, by index: Int) {
-        let log = histories[viewers[index].history].log
+        let log = history.log
         viewers[index].base = version
         viewers[index].isAhead = log.map { version > $0.version } ?? true
         viewers[index].next = log?.index(after: version) ?? 0
@@ -332,25 +313,24 @@ public struct MatchReferee: Sendable {
     /// Compares a state with the events up to its version, at once or when another viewer has got
     /// them.
     private mutating func check(_ pending: PendingState) {
-        let history = viewers[pending.viewer].history
-        guard let log = histories[history].log, pending.version > log.version else {
-            if let known = histories[history].past.last(where: { $0.version <= pending.version }) {
+        guard let log = history.log, pending.version > log.version else {
+            if let known = history.past.last(where: { $0.version <= pending.version }) {
                 compare(pending, with: known.match)
             } else {
                 uncheckedStatesTotal += 1
             }
             return
         }
-        histories[history].pendingStates.append(pending)
+        history.pendingStates.append(pending)
     }
 
     /// Compares the stored states of these versions with the present one.
-    private mutating func resolveStates(in history: Int, where isDue: (Int) -> Bool) {
-        guard !histories[history].pendingStates.isEmpty else { return }
-        for pending in histories[history].pendingStates where isDue(pending.version) {
-            compare(pending, with: histories[history].match)
+    private mutating func resolveStates(where isDue: (Int) -> Bool) {
+        guard !history.pendingStates.isEmpty else { return }
+        for pending in history.pendingStates where isDue(pending.version) {
+            compare(pending, with: history.match)
         }
-        histories[history].pendingStates.removeAll { isDue($0.version) }
+        history.pendingStates.removeAll { isDue($0.version) }
     }
 
     private mutating func compare(_ pending: PendingState, with match: MatchState) {
@@ -372,16 +352,16 @@ public struct MatchReferee: Sendable {
 
     /// When no connected viewer has followed the events up to now, the next state that a viewer
     /// gets cannot be compared with anything. It becomes the new reference.
-    private mutating func restartIfNoReferenceIsLeft(in history: Int) {
-        guard histories[history].log != nil,
+    private mutating func restartIfNoReferenceIsLeft() {
+        guard history.log != nil,
             !viewers.contains(where: {
-                $0.history == history && $0.isConnected && $0.isJoined && !$0.isAhead
+                $0.isConnected && $0.isJoined && !$0.isAhead
             }),
-            let first = histories[history].pendingStates.filter({ viewers[$0.viewer].isAhead })
+            let first = history.pendingStates.filter({ viewers[$0.viewer].isAhead })
                 .min(by: { $0.version < $1.version })
         else { return }
         restart(from: first.state, at: first.version, by: first.viewer)
-        histories[history].pendingStates.removeAll { $0.version <= first.version }
+        history.pendingStates.removeAll { $0.version <= first.version }
         catchUp()
     }
 
@@ -390,12 +370,11 @@ public struct MatchReferee: Sendable {
             report(.malformed, "the state is incomplete: \(state)", index)
             return
         }
-        // Level 1 does not show the number of the match.
-        if histories[viewers[index].history].log != nil, viewers[index].hasLevelTwo == hasLevelTwo {
+        if history.log != nil {
             checkGap(before: fresh, at: version, by: index)
         }
-        histories[viewers[index].history].restart(from: fresh, at: version)
-        if viewers[index].hasLevelTwo { playedHands.skipEvents() }
+        history.restart(from: fresh, at: version)
+        playedHands.skipEvents()
     }
 
     /// The seats whose players never got `joined`. They have no token, so the server frees them.
@@ -410,7 +389,7 @@ public struct MatchReferee: Sendable {
     }
 
     private mutating func checkGap(before fresh: MatchState, at version: Int, by index: Int) {
-        let known = histories[viewers[index].history].match
+        let known = history.match
         if fresh.chart.match < known.chart.match {
             report(.stateDiffers, "match \(known.chart.match) is undone", index, version: version)
         }
@@ -443,13 +422,10 @@ public struct MatchReferee: Sendable {
             return
         }
         viewers[index].version = version
-        if hasLevelTwo, version <= viewers[index].confirmedVersion {
+        if version <= viewers[index].confirmedVersion {
             report(.okBeforeFrame, "an ok at \(viewers[index].confirmedVersion) came first", index)
         }
         for event in events { checkLeak(event, by: index) }
-        if !viewers[index].hasLevelTwo, let event = events.first(where: \.needsLevelTwo) {
-            report(.level, "\(event)", index)
-        }
         if version > viewers[index].viewVersion {
             viewers[index].viewVersion = version
             let dealt = viewers[index].view.dealt
@@ -478,7 +454,7 @@ public struct MatchReferee: Sendable {
 
     /// Compares a frame with the log, and returns whether it is newer than all frames there.
     private mutating func isNew(_ frame: PublicFrame, for index: Int) -> Bool {
-        guard let log = histories[viewers[index].history].log, frame.version > log.floor else {
+        guard let log = history.log, frame.version > log.floor else {
             return false
         }
         let missed = log.entries.dropFirst(viewers[index].next)
@@ -504,19 +480,11 @@ public struct MatchReferee: Sendable {
 
     /// Applies a frame that no viewer has got before, and adds it to the log.
     private mutating func extend(_ frame: PublicFrame, by index: Int) {
-        let history = viewers[index].history
-        let before = histories[history].version
-        resolveStates(in: history) { $0 < frame.version }
-        var findings = histories[history].append(frame)
-        if viewers[index].hasLevelTwo { findings += playedHands.apply(frame.events) }
-        if let other = histories[1 - history].log,
-            histories[history].log?.agrees(with: other, after: before) == false
-        {
-            findings.add(.differingEvents, "the levels differ up to \(frame.events)")
-        }
+        resolveStates { $0 < frame.version }
+        let findings = history.append(frame) + playedHands.apply(frame.events)
         report(findings, index, version: frame.version)
-        viewers[index].next = histories[history].log?.entries.count ?? 0
-        resolveStates(in: history) { $0 <= frame.version }
+        viewers[index].next = history.log?.entries.count ?? 0
+        resolveStates { $0 <= frame.version }
     }
 
     /// Compares the stored frames of viewers who joined at a later version than the log had, once
@@ -526,7 +494,7 @@ public struct MatchReferee: Sendable {
         while progressed {
             progressed = false
             for index in viewers.indices where viewers[index].isAhead {
-                guard let log = histories[viewers[index].history].log,
+                guard let log = history.log,
                     viewers[index].base <= log.version
                 else { continue }
                 viewers[index].isAhead = false
@@ -639,18 +607,13 @@ public struct MatchReferee: Sendable {
         guard let version = message["version"]?.int else {
             return report(.malformed, "no version: \(message)", index)
         }
-        // A player who left does not get the event about it.
-        let hasLeft = request?.message["type"]?.string == "leave"
         if request?.lacksHost == true {
             report(
                 .host, "\(request?.message ?? nil) was accepted from a player who is not the host",
                 index)
         }
-        // At level 2 the version may have no events. A late frame is reported when it arrives.
+        // The version may have no events. A late frame is reported when it arrives.
         viewers[index].confirmedVersion = max(viewers[index].confirmedVersion, version)
-        if version > viewers[index].version, !hasLeft, !hasLevelTwo {
-            report(.okBeforeFrame, "\(message) after version \(viewers[index].version)", index)
-        }
         if let card = request?.message.card("card"), request?.message["type"]?.string == "play",
             !viewers[index].view.ownPlayed.joined().contains(card)
         {

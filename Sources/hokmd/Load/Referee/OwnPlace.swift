@@ -28,8 +28,7 @@ struct OwnPlace {
     /// Checks the seat after a frame or a state.
     mutating func check(holdsCards: Bool, _ findings: inout [Finding]) {
         _ = chart.endFrame()
-        // At level 1, a seat never changes and matches have no numbers.
-        guard let seat, chart.isHosted || chart.hasStandIns else { return }
+        guard let seat else { return }
         if holdsCards, chart.phase == .running {
             if let shown, shown.match == chart.match, shown.seat != seat {
                 findings.add(.twoHands, "seats \(shown.seat) and \(seat)")

@@ -1,6 +1,6 @@
 internal import JSON
 
-/// Digests of the latest hands at a table of level 2, to check replays and that no deal is used
+/// Digests of the latest hands at a table, to check replays and that no deal is used
 /// twice.
 struct PlayedHands {
     /// More than the 73 hands that three players can need for 25 points.

@@ -6,7 +6,6 @@ struct RoomLog {
     struct Entry {
         let version: Int
         let digest: UInt64
-        let commonDigest: UInt64?
     }
 
     private(set) var entries: [Entry] = []
@@ -22,21 +21,8 @@ struct RoomLog {
     }
 
     mutating func append(_ frame: PublicFrame) {
-        entries.append(
-            Entry(version: frame.version, digest: frame.digest, commonDigest: frame.commonDigest))
+        entries.append(Entry(version: frame.version, digest: frame.digest))
         version = frame.version
-    }
-
-    /// Whether the log of the other level has the same moves and chat lines after `start`, as far
-    /// as both logs reach.
-    func agrees(with other: RoomLog, after start: Int) -> Bool {
-        let low = max(start, floor, other.floor)
-        let high = min(version, other.version)
-        guard low < high else { return true }
-        let digests = [self, other].map {
-            $0.entries[$0.index(after: low)..<$0.index(after: high)].compactMap(\.commonDigest)
-        }
-        return digests[0] == digests[1]
     }
 
     /// The index of the first entry after this version.
@@ -63,14 +49,5 @@ struct PublicFrame {
         var digest = TreeDigest()
         for event in self.events { digest.add(event) }
         self.digest = digest.value
-    }
-
-    /// A digest of the events that are the same at both levels; nil if there are none.
-    var commonDigest: UInt64? {
-        let common = events.filter { !$0.isSeatingEvent }
-        guard !common.isEmpty else { return nil }
-        var digest = TreeDigest()
-        digest.add(.array(common))
-        return digest.value
     }
 }

@@ -13,7 +13,6 @@ public struct SeatingChart: Sendable {
     /// The seats that have asked for a rematch.
     public private(set) var ready: Set<Int> = []
     public private(set) var isPaused = false
-    /// nil at level 1.
     private var options: JSONValue?
 
     private static let fixedOptions = ["hosted", "stand_in", "public", "bots_after"]
@@ -67,9 +66,9 @@ public struct SeatingChart: Sendable {
         return nil
     }
 
-    /// Frees the seats that were left in this frame. At level 1 a bot may follow without an event.
+    /// Frees the seats that were left in this frame.
     mutating func endFrame() -> Finding? {
-        guard options != nil, seats.contains(where: { $0?.hasLeft == true }) else { return nil }
+        guard seats.contains(where: { $0?.hasLeft == true }) else { return nil }
         seats = seats.map { $0?.hasLeft == true ? nil : $0 }
         return phase == .running ? Finding(.seating, "a seat stays empty during the match") : nil
     }
@@ -97,7 +96,7 @@ public struct SeatingChart: Sendable {
         if !old.isBot, !old.hasLeft {
             return Finding(.seating, "\(old.name) sits there already: \(event)")
         }
-        if options != nil, phase == .running, !new.isBot, !(old.isOpen && hasStandIns) {
+        if phase == .running, !new.isBot, !(old.isOpen && hasStandIns) {
             return Finding(.seatsLocked, "the seat was not open: \(event)")
         }
         return nil
@@ -139,8 +138,7 @@ public struct SeatingChart: Sendable {
     /// Describes each field of `sent` that differs from this one.
     func differences(from sent: SeatingChart) -> [String] {
         var found: [String] = []
-        // After a player left, the seat may be free or have a bot. Level 1 allows both.
-        for seat in seats.indices where seats[seat]?.hasLeft != true || sent[seat]?.isBot == false {
+        for seat in seats.indices {
             found.compare("seat \(seat)", sent[seat], seats[seat])
         }
         found.compare("host", sent.host, host)

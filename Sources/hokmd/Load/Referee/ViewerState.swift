@@ -12,8 +12,6 @@ struct ViewerState {
         var lacksHost: Bool
     }
 
-    /// The index of the viewer's `LevelHistory`: the protocol level minus one.
-    var history = 0
     /// The highest version in an `ok` on this connection.
     var confirmedVersion = 0
     var view = SeatView()
@@ -39,8 +37,6 @@ struct ViewerState {
     var lastID = 0
     /// The version in the last `resume` until its `joined` arrives.
     var resumeVersion: Int?
-
-    var hasLevelTwo: Bool { history == 1 }
 
     mutating func allowRequestsIfHost() {
         guard view.place.isHost else { return }

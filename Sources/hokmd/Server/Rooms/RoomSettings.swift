@@ -73,7 +73,7 @@ public struct RoomSettings: Sendable {
     /// The players of a table that the matchmaker formed are all on their way.
     static let matchedBotsAfterSeconds = 5
 
-    // The times of level 2 (docs/protocol.md).
+    // The times of absence, hosts and rematches (docs/protocol.md).
 
     /// A bot stands in after this long without a connection. A change of network takes less.
     static let standInAfter = Duration.seconds(10)

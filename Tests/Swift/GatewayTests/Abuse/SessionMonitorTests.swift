@@ -28,7 +28,7 @@ import Testing
     }
 
     private func byLink(opens: Bool) -> ClientProfile {
-        var profile = ClientProfile(level: 2)
+        var profile = ClientProfile()
         let link = TableLink(room: RoomCode("K7M2QX")!, instance: 1)
         profile.table = LinkRequest(link, options: opens ? TableOptions() : nil)
         return profile

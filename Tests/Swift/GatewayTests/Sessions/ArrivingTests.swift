@@ -44,7 +44,7 @@ import Testing
         let attached = Attached(room: second.room, seat: Seat(0), roomInstance: 7, version: 1)
         let answer = RoomFrame.attached(bench.id, attached, message: [1])
         #expect(bench.server(first.node, answer) == [])
-        #expect(bench.server(second.node, answer, answer) == [.send([1])])
+        #expect(bench.server(second.node, answer, answer) == [.player(.watchPresence), .send([1])])
     }
 
     /// Found by cluster seed 8803046: a server had created the room and was cut off, another server
@@ -69,7 +69,8 @@ import Testing
         _ = bench.down(first.node)
         let other = first.node == anna ? berta : anna
         let second = try #require(asked(bench.install(view(2, [other])).suffix(1)))
-        for (room, events) in [(first.room, []), (second.room, [TableBench.Event.send([1])])] {
+        let seated: [TableBench.Event] = [.player(.watchPresence), .send([1])]
+        for (room, events) in [(first.room, []), (second.room, seated)] {
             let attached = Attached(room: room, seat: Seat(0), roomInstance: 7, version: 1)
             #expect(bench.server(other, .attached(bench.id, attached, message: [1])) == events)
         }
@@ -101,7 +102,7 @@ import Testing
                 == [.to(anna, .attach(bench.id, id: 1, bench.room, .watch))])
         #expect(
             bench.server(anna, .attached(bench.id, bench.attached(5), message: [1]))
-                == [bench.input(anna, 1, .leave, id: 2), .send([1])])
+                == [bench.input(anna, 1, .leave, id: 2), .player(.watchPresence), .send([1])])
     }
 
     /// Found by cluster seeds 399874409739 and 399874409802: a gateway that had just started

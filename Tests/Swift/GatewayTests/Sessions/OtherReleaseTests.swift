@@ -1,7 +1,6 @@
 import Core
 import Game
 import Gossip
-import Requests
 import RoomMessages
 import Testing
 
@@ -10,9 +9,9 @@ import Testing
 
 @Suite struct OtherReleaseTests {
 
-    @Test func `a handed-over session keeps extras behind a part of a later release`() throws {
+    @Test func `a handed-over session keeps its profile behind a part of a later release`() throws {
         var (saved, writer) = (SavedSession(id: SessionID(1)), WireWriter())
-        (saved.profile.level, saved.profile.hasExtras, saved.signedName) = (2, true, "Ana")
+        (saved.profile.key, saved.signedName) = (9, "Ana")
         saved.encode(into: &writer)
         // The number of parts follows the ID.
         var bytes = writer.bytes

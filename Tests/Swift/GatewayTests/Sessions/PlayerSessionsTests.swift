@@ -23,9 +23,9 @@ import Testing
                     return .echoed(session, isBinary: isBinary, payload)
                 case .input(let session, _, _, let index, .table(.silent)):
                     return .acknowledged(session, index: index, message: Array("silent".utf8))
-                case .attach(let session, _, let room, _, let profile):
+                case .attach(let session, _, let room, _, _):
                     let attached = Attached(
-                        room: room, seat: Seat(0), roomInstance: 1, version: 1, level: profile.level
+                        room: room, seat: Seat(0), roomInstance: 1, version: 1
                     )
                     return .attached(
                         session, attached, message: Array("joined \(room) on \(node)".utf8))
@@ -119,12 +119,12 @@ import Testing
         try await group.shutdownGracefully()
     }
 
-    @Test func `the room learns of a client of level 2 that answers no ping`() async throws {
+    @Test func `the room learns of a client that answers no ping`() async throws {
         var limits = GatewayLimits.patient
         limits.presenceInterval = .milliseconds(10)
         try await withSessions(limits: limits) { listener in
             let client = try await upgraded(listener, "/v1/play")
-            try await client.send(textFrame(#"{"type":"watch","room":"K7M2QX","level":2}"#))
+            try await client.send(textFrame(#"{"type":"watch","room":"K7M2QX"}"#))
             #expect(await client.receiveFrame() == .text("joined K7M2QX on \(anna)"))
             #expect(await client.receiveFrame()?.payload == [], "a Ping")
             #expect(await client.receiveFrame() == .text("silent"))

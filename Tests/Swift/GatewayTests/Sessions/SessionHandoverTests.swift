@@ -18,7 +18,10 @@ import Testing
         _ = bench.server(anna, bench.output(6), .acknowledged(bench.id, index: 1, message: [2]))
         let sent = try bench.handOver()
         #expect(
-            sent == [bench.rejoin(anna, after: 6), bench.input(anna, 2, .trump(.hearts), id: 3)])
+            sent == [
+                bench.rejoin(anna, after: 6), bench.input(anna, 2, .trump(.hearts), id: 3),
+                .player(.watchPresence),
+            ])
         #expect(bench.player(#"{"type":"bots"}"#) == [bench.input(anna, 3, .bots)])
     }
 

@@ -82,7 +82,10 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
         #expect(
             bench.player(#"{"type":"join","id":1,"room":"k7m2qx","name":" Ana ","seat":2}"#)
                 == [.toRooms(.attach(id, id: 1, room, .join(name: "Ana", Seat(2))))])
-        #expect(bench.rooms(.attached(id, seat(Seat(2)), message: [42])) == [.send([42])])
+        #expect(
+            bench.rooms(.attached(id, seat(Seat(2)), message: [42])) == [
+                .watchPresence, .send([42]),
+            ])
         #expect(
             bench.player(#"{"type":"play","id":2,"card":"QS","hand":1,"ply":0}"#) == [
                 .toRooms(
@@ -118,7 +121,9 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
         #expect(bench.player(#"{"type":"leave","id":2}"#) == [])
         #expect(
             bench.rooms(.attached(id, seat(nil), message: [1]))
-                == [.send([1]), .toRooms(.input(id, id: 2, room, index: 1, .leave))])
+                == [
+                    .watchPresence, .send([1]), .toRooms(.input(id, id: 2, room, index: 1, .leave)),
+                ])
     }
 
     @Test func `a refused attach refuses its pending inputs, and another may follow`() {

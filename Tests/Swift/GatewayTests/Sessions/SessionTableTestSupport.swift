@@ -2,7 +2,6 @@ import Core
 import Game
 import Gossip
 import PlayerProtocol
-import Requests
 import RoomMessages
 import Testing
 

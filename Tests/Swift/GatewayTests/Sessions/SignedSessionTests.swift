@@ -1,7 +1,6 @@
 import Core
 import Game
 import PlayerProtocol
-import Requests
 import RoomMessages
 import Testing
 
@@ -124,7 +123,10 @@ import Testing
     @Test mutating func `a spectator sits under the token's name, also after a handover`() throws {
         _ = ask("watch", token)
         _ = bench.server(anna, .attached(bench.id, bench.attached(5, seat: 4), message: nil))
-        #expect(try bench.handOver() == [rejoin(.spectator, as: SignedUser(id: "u1"))])
+        #expect(
+            try bench.handOver() == [
+                rejoin(.spectator, as: SignedUser(id: "u1")), .player(.watchPresence),
+            ])
         let sit = RoomInput.table(.sit(nil, name: "Ana", picture: 0))
         #expect(bench.player(#"{"type":"sit","name":"Eve"}"#) == [bench.input(anna, 1, sit)])
         #expect(bench.player(#"{"type":"sit"}"#) == [bench.input(anna, 2, sit)])
@@ -142,7 +144,7 @@ import Testing
     }
 
     @Test
-    mutating func `a user's list goes to the lobby again after a handover, unless that is older`()
+    mutating func `a user's list goes to the lobby again after a handover`()
         throws
     {
         let lobby = try #require(bench.table.router.routeToLobby.node)
@@ -151,11 +153,9 @@ import Testing
             TokenFixture.signed(#"{"sub":"u1","exp":2e9,"name":"Ana","hokm":{"avoid":["u2"]}}"#))
         _ = bench.server(lobby, .queued(bench.id, id: 1, position: 1))
         var user = SignedUser(id: "u1", pool: "")
-        let plain = GatewayFrame.seek(bench.id, id: nil, name: "Ana", user: user)
         user.avoided = [Revocations.digest(of: "u2")]
         let seek = GatewayFrame.seek(bench.id, id: nil, name: "Ana", user: user)
         #expect(try bench.handOver().last == .to(lobby, seek))
-        #expect(seek.forRelease04 == plain)
     }
 
     @Test mutating func `a user who is removed from the queue gets the same notice as at a table`()

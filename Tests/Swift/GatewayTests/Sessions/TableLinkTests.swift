@@ -12,7 +12,7 @@ import Testing
     private let link = TableLink(room: TableBench.code(of: anna), instance: 5)
 
     private func join(_ fields: String) -> String {
-        #"{"type":"join","id":1,"level":2,"name":"Ana",\#(fields)}"#
+        #"{"type":"join","id":1,"name":"Ana",\#(fields)}"#
     }
 
     private func request(in events: [TableBench.Event])
@@ -49,7 +49,7 @@ import Testing
         let again = try #require(request(in: bench.install(view(2, [berta]))))
         #expect(again.node == berta && again.room == link.code && again.table?.options?.target == 3)
         let attached = Attached(
-            room: link.code, seat: Seat(0), roomInstance: 7, version: 1, level: 2)
+            room: link.code, seat: Seat(0), roomInstance: 7, version: 1)
         _ = bench.server(berta, .attached(bench.id, attached, message: [1]))
         #expect(try #require(request(in: bench.install(view(3, [anna])))).table == nil)
     }

@@ -8,9 +8,9 @@ import Testing
 
 @Suite struct AbsenceTests {
     /// A match in which the player on seat 1 is on turn.
-    private func match(players: Int = 4, turnSeconds: Int = 0, level: Int = 2) -> TableStage {
+    private func match(players: Int = 4, turnSeconds: Int = 0) -> TableStage {
         let stage = TableStage(players: 1, thinking: 1_400) { $0.turnSeconds = turnSeconds }
-        for _ in 1..<players { stage.join(level: level) }
+        for _ in 1..<players { stage.join() }
         stage.ask(stage[0], .start)
         stage.play { stage.room.table.turn?.seat == east && stage.room.table.turn?.kind == .play }
         stage.waitForPages()
@@ -35,11 +35,10 @@ import Testing
         #expect(back.seats[1]["stand_in"] == false && stage.room.nextDeadline == nil)
     }
 
-    @Test(arguments: [1, 2])
-    func `a missed turn brings a stand-in at level 2, and a move ends it`(level: Int) {
-        let stage = match(turnSeconds: 30, level: level)
+    @Test func `a missed turn brings a stand-in, and a move ends it`() {
+        let stage = match(turnSeconds: 30)
         stage.wait(30_000 + TurnTimes.lagReserveMax)
-        #expect(stage[0].seats[1]["stand_in"] == .bool(level == 2))
+        #expect(stage[0].seats[1]["stand_in"] == true)
         stage.play { stage.room.table.turn?.seat == east }
         stage.playOne()
         #expect(stage[0].seats[1]["stand_in"] == false)
@@ -72,13 +71,18 @@ import Testing
         #expect(stage.resume(friend).cards.count == stage.position.hand?.held[3].count)
     }
 
-    @Test func `an old client gets its seat back by resuming`() {
-        let stage = match(level: 1)
-        stage.disconnect(stage[1])
-        stage.wait(10_000)
-        #expect(stage[0].seats[1]["stand_in"] == true)
-        stage.resume(stage[1])
-        #expect(stage[0].seats[1]["stand_in"] == false)
+    @Test func `a paused match stops at the turn of a connected player, whose move continues it`()
+        throws
+    {
+        let stage = match(players: 2)
+        for player in 0..<2 { stage.disconnect(stage[player]) }
+        stage.wait(20_000)
+        #expect(stage.position.isPaused && stage.room.table.turn?.seat == east)
+        let back = stage.resume(stage[0])
+        stage.wait(60_000)
+        #expect(stage.position.isPaused && stage.room.table.turn?.seat == back.seat)
+        stage.playOne()
+        #expect(!stage.position.isPaused)
     }
 
     @Test func `without the option no bot stands in and no spectator sits down`() {

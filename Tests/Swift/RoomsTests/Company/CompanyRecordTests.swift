@@ -48,33 +48,6 @@ import Testing
         #expect(room.state.spectators.all.first?.request?.name == "P5")
     }
 
-    @Test func `a reader that skips the new fields continues the match`() throws {
-        let stage = evening()
-        let table = stage.room.table
-        let record = stage.room.record(at: stage.now)
-        let snapshot = table.snapshot(at: stage.now.tableTime)
-        // Both lengths take two bytes. The shortest readable body has only the fields of level 1.
-        let plain = (7..<snapshot.count).lazy.map { Self.snapshot(body: Array(snapshot[7..<$0])) }
-            .first { (try? Table(snapshot: $0, at: 0)) != nil }
-        var writer = WireWriter()
-        writer.byte(record[0])
-        writer.bytes(try #require(plain))
-        writer.raw(record.dropFirst(3 + snapshot.count))
-        stage.room = try Room(
-            record: writer.bytes, revision: 1, settings: RoomSettings(), now: stage.now)
-        #expect(stage.room.state.options.level == 1)
-        #expect(stage.room.table.version == table.version && stage.room.table.turn == table.turn)
-        let outdated = stage[1].messages.filter { $0["token"] != nil }.dropLast()
-        #expect(
-            outdated.map { stage.resume(stage[1], token: $0["token"]?.string).refusal } == [
-                .badToken, .badToken,
-            ])
-        #expect(stage.resume(stage[3]).refusal == .badToken)
-        #expect(stage.resume(stage[1]).seat == north)
-        #expect(
-            stage.room.table.view(for: .seat(north)).cards == table.view(for: .seat(north)).cards)
-    }
-
     @Test func `a damaged record is refused or gives a room that ends`() {
         let (running, over) = (evening(), evening())
         over.playMatch()
@@ -116,7 +89,7 @@ import Testing
             return stage.position.isOver
         }
         let median = sizes.sorted()[sizes.count / 2]
-        print("a move at level 2: median \(median) bytes, last record \(base.count)")
+        print("a move: median \(median) bytes, last record \(base.count)")
         #expect(median <= 96)
         let name = String(repeating: "🂡", count: 24)
         for _ in 0..<42 { stage.send(stage[0], .say(name)) }

@@ -2,7 +2,6 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
-import Requests
 import Testing
 
 @testable import Rooms
@@ -29,10 +28,17 @@ import Testing
         #expect(stage.position.isRunning && stage.position.hostSeat == nil)
     }
 
-    @Test func `a room without the new options has level 1`() {
-        let stage = TableStage(players: 1) { $0 = TableOptions() }
-        #expect(stage[0].reply["level"]?.int == nil)
-        #expect(stage.ask(stage[0], .start) == "needs_level_2")
+    @Test func `a room with the default options has no host, but replays and rematches`() throws {
+        let stage = TableStage(players: 4) { ($0.isHosted, $0.hasStandIn) = (false, false) }
+        #expect(stage.position.isRunning && stage.ask(stage[0], .start) == "not_the_host")
+        try stage.takeOver()
+        #expect(stage.watch().state["options"]?["stand_in"] == false)
+        stage.playMatch()
+        try stage.takeOver()
+        #expect(stage.ask(stage[1], .replay(hand: 1)) == "replay")
+        #expect(stage[1].reply["options"]?["stand_in"] == false)
+        for player in 0..<4 { stage.ask(stage[player], .again(isReady: true)) }
+        #expect(stage.position.isRunning && stage[0].state["match"] == 2)
     }
 
     @Test(arguments: [false, true])
@@ -112,10 +118,9 @@ import Testing
         small.houseRules.players = 2
         #expect(stage.ask(stage[0], .options(small)) == "room_full")
         small.houseRules.players = 3
-        let old = stage.watch(level: 1)
         #expect(!Table.hasHouseRules(snapshot: stage.room.table.snapshot(at: 0)))
         #expect(stage.ask(stage[0], .options(small)) == "ok")
-        #expect(stage[1].names == ["P0", "P1", "P2"] && old.closeCode == .left)
+        #expect(stage[1].names == ["P0", "P1", "P2"])
         #expect(
             stage[1].state["options"]?["target"] == 3
                 && stage[1].state["options"]?["hosted"] == true)
@@ -133,26 +138,6 @@ import Testing
         }
     }
 
-    @Test func `a client whose level changed gets the state, also if the first answer was lost`()
-        throws
-    {
-        let stage = TableStage(players: 1)
-        let old = stage.join(level: 1)
-        for _ in 0..<2 {
-            #expect(stage.resume(old, level: 2).reply["state"]?["host"] == 0)
-            try stage.takeOver()
-        }
-    }
-
-    @Test func `an old spectator that missed a new target is closed`() throws {
-        let stage = TableStage(players: 1)
-        let old = stage.watch(level: 1)
-        stage.framesLeft = 0
-        stage.ask(stage[0], .options(options(target: 2)))
-        try stage.takeOver()
-        #expect(old.closeCode == .left)
-    }
-
     @Test func `a name is reported once`() throws {
         let stage = TableStage(players: 2)
         #expect(stage.ask(stage.watch(), .report(east)) == "ok")
@@ -160,16 +145,5 @@ import Testing
         #expect(stage.ask(stage[0], .report(east)) == "ok")
         #expect(stage.ask(stage[0], .report(west)) == "bad_message")
         #expect(stage.reports == ["P1"])
-    }
-
-    @Test func `an old client stays on its seat and sees moves as left and seated`() {
-        let stage = TableStage(players: 2)
-        let old = stage.join(level: 1)
-        #expect(stage.ask(stage[0], .arrange(SeatOrder([0, 2, 1, 3])!)) == "seat_fixed")
-        #expect(stage.ask(stage[0], .options(options(target: 2))) == "seat_fixed")
-        stage.ask(stage[0], .arrange(SeatOrder([1, 0, 2, 3])!))
-        #expect(old.messages.last?.eventTypes == ["left", "left", "seated", "seated"])
-        for index in 0...1 { stage.send(stage[index], .leave) }
-        #expect(stage.send(old, .bots) == "ok" && stage.position.isRunning)
     }
 }

@@ -2,7 +2,6 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
-import Requests
 import Testing
 
 @testable import Rooms
@@ -70,13 +69,12 @@ extension TableClient {
             stage.send(visitor, .leave)
             #expect(!visitor.hasSeenCards && visitor.token == nil)
         }
-        #expect(stage.join(level: 1).refusal == .roomFull && stage.join().refusal == .roomFull)
-        #expect(stage.sit(stage.watch(level: 1), on: west) == "needs_level_2")
+        #expect(stage.join().refusal == .roomFull)
     }
 
     @Test func `a spectator gets the chosen seat at the next deal, also after a failover`() throws {
         let stage = match()
-        let (friend, oldClient) = (stage.watch(), stage.watch(level: 1))
+        let friend = stage.watch()
         stage.sit(friend, on: west)
         try stage.takeOver()
         stage.play {
@@ -86,8 +84,6 @@ extension TableClient {
         #expect(friend.seat == west && friend.cards == stage.cards(of: west))
         stage.play { stage.position.hand?.trump != nil }
         #expect(friend.cards.count == 13)
-        #expect(oldClient.latecomers == nil)
-        #expect(oldClient.messages.contains { $0["text"]?.string?.hasPrefix("P2 took") == true })
 
         stage.send(friend, .leave)
         try stage.takeOver()

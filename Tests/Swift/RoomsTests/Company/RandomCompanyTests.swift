@@ -3,7 +3,6 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
-import Requests
 import TestSupport
 import Testing
 
@@ -41,7 +40,7 @@ import Testing
         let seat = stage.room.state.players.seat(of: client.session)
         let fresh = TableClient(session: client.session, profile: client.profile)
         fresh.receive(
-            Arrivals.joined(re: nil, seat: seat, level: client.profile.level, in: stage.room.state)
+            Arrivals.joined(re: nil, seat: seat, in: stage.room.state)
                 .json())
         try #require(client.seat == seat && client.unanswered == nil, place)
         try #require(client.seats == fresh.seats, place)
@@ -61,16 +60,14 @@ import Testing
         }
         let present = stage.clients.filter { $0.isIn && $0 !== stage[3] }
         guard !present.isEmpty, present.count > 5 || below(8) > 0 else {
-            let allowsLevel1 = stage.room.table.identity.options.houseRules.isStandard
-            let level = allowsLevel1 && below(4) == 0 ? 1 : 2
             let gone = stage.clients.suffix(8).filter {
                 !$0.isIn && $0.token != nil && !$0.wantsToLeave && $0.closeCode == nil
                     && $0.refusal == nil
             }
             switch below(3) {
-            case 0 where !gone.isEmpty: stage.resume(gone[below(gone.count)], level: level)
-            case 1: stage.join(level: level)
-            default: stage.watch(level: level, name: "W\(stage.clients.count)")
+            case 0 where !gone.isEmpty: stage.resume(gone[below(gone.count)])
+            case 1: stage.join()
+            default: stage.watch(name: "W\(stage.clients.count)")
             }
             return
         }

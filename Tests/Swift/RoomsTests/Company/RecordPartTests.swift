@@ -32,8 +32,8 @@ private enum LaterPart: RecordPart {
     }
 
     @Test(arguments: [true, false])
-    func `a new part is stored, also as the only one`(isLevel2: Bool) throws {
-        let stage = TableStage(players: 1) { ($0.isHosted, $0.hasStandIn) = (isLevel2, isLevel2) }
+    func `a new part is stored, also as the only one`(isHosted: Bool) throws {
+        let stage = TableStage(players: 1) { ($0.isHosted, $0.hasStandIn) = (isHosted, isHosted) }
         let plain = stage.room.record(at: stage.now)
         stage.room.state.restoration.informed = 5
         let record = stage.room.record(at: stage.now, parts: later)

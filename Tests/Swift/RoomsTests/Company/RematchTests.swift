@@ -2,7 +2,6 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
-import Requests
 import Testing
 
 @testable import Rooms
@@ -28,8 +27,7 @@ import Testing
 
     @Test func `after 30 seconds bots stand in, and spectators get the free seats in order`() throws
     {
-        let stage = TableStage(players: 3)
-        let old = stage.join(level: 1)
+        let stage = TableStage(players: 4)
         stage.ask(stage[0], .start)
         let line = (0..<9).map { _ in stage.watch() }
         #expect(
@@ -38,17 +36,16 @@ import Testing
             ])
         #expect(line[1].reply["position"] == 8)
         stage.disconnect(line[7])
-        stage.send(stage[2], .leave)
+        for player in [2, 3] { stage.send(stage[player], .leave) }
         stage.playMatch()
         stage.ask(stage[0], .again(isReady: true))
         stage.wait(29_999)
         try stage.takeOver()
         #expect(stage.position.isOver)
         stage.wait(1)
-        #expect(stage[0].names == ["P0", "P1", "P10", "P12"] && line[8].seat == west)
+        #expect(stage[0].names == ["P0", "P1", "P12", "P10"])
+        #expect(line[6].seat == west)
         #expect(stage[0].seats.map { $0["stand_in"] } == [false, true, false, false])
-        #expect(old.closeCode == .left)
-        #expect(old.events("deal").count == 1)
     }
 
     @Test(arguments: [RoomRequest.again(isReady: false), .arrange(SeatOrder([0, 1, 2, 3])!)])

@@ -120,11 +120,7 @@ import Testing
         #expect(try #require(timeGiven(stage)) > 30_000 + min(7_999, 2_200 + pageTime(stage)))
     }
 
-    @Test func `a table of level 1 and one with the bots of tests wait for no page`() {
+    @Test func `a table with the bots of tests waits for no page`() {
         #expect(timeGiven(match(players: 4, thinking: 150)) == 30_000)
-        let stage = TableStage(players: 4, thinking: 500) {
-            ($0.isHosted, $0.hasStandIn, $0.turnSeconds) = (false, false, 30)
-        }
-        #expect(timeGiven(stage) == 30_000)
     }
 }

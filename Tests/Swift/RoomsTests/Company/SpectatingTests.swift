@@ -15,19 +15,19 @@ import Testing
         let stage = TableStage(players: 4)
         #expect(names(seenBy: stage[0]) == nil)
         let (named, unnamed) = (stage.watch(name: "Kian"), stage.watch())
-        let old = stage.watch(level: 1)
+        let third = stage.watch()
         try stage.takeOver()
         #expect(names(seenBy: stage[0]) == ["Kian"] && named.latest("spectators")?["count"] == 3)
         stage.sit(unnamed)
         stage.disconnect(named)
-        #expect(names(seenBy: stage[0]) == ["P5"] && names(seenBy: old) == nil)
+        #expect(names(seenBy: stage[0]) == ["P5"] && names(seenBy: third) == ["P5"])
         stage.send(stage[1], .leave)
         #expect(unnamed.seat != nil && names(seenBy: stage[0]) == [])
     }
 
     @Test func `a named spectator chats at a private table, and no line comes twice`() throws {
         let stage = TableStage(players: 2)
-        let (old, kian) = (stage.join(level: 1), stage.watch(name: "Kian"))
+        let kian = stage.watch(name: "Kian")
         #expect(stage.send(stage.watch(), .say("who am I")) == "not_joined")
         #expect(stage.send(kian, .emote("clap")) == "ok")
         stage.framesLeft = 1
@@ -36,23 +36,20 @@ import Testing
         let lines = stage[0].messages.filter { $0["type"] == "spectator_said" }
         #expect(lines.map { $0["text"]?.string } == [nil, "سلام"] && lines[0]["emote"] == "clap")
         #expect(lines[1]["name"] == "Kian" && kian.reply["type"] == "ok")
-        #expect(old.latest("spectator_said") == nil)
     }
 
-    @Test func `a client without extras gets only the frames of release 0_2`() throws {
+    @Test func `a client with an empty profile gets every kind of frame`() throws {
         let stage = TableStage(players: 1) { ($0.botsAfterSeconds, $0.target) = (60, 3) }
-        let old = stage.attach(
-            stage.connect(2, nil) { $0.hasExtras = false }, .join(name: "Old", nil))
+        let plain = stage.attach(stage.connect(nil) { $0 = ClientProfile() }, .join(name: "B", nil))
         stage.send(stage.watch(name: "Kian"), .say("hello"))
         stage.ask(stage[0], .drawPartners)
         try stage.takeOver()
         stage.playMatch()
-        let types = [stage[0], old].map { Set($0.messages.compactMap { $0["type"]?.string }) }
+        let types = Set(plain.messages.compactMap { $0["type"]?.string })
         #expect(
-            types[0].isSuperset(of: [
-                "countdown", "spectators", "spectator_said", "partners", "table",
+            types.isSuperset(of: [
+                "countdown", "spectators", "spectator_said", "partners", "table", "people",
             ]))
-        #expect(types[1].isSubset(of: ["joined", "events", "ok", "seat"]))
     }
 
     @Test func `spectators of strangers do not chat`() {

@@ -76,17 +76,16 @@ import Testing
 
     @Test func `the list of tables has no name of a signed user`() {
         let stage = table()
-        let user = stage.connect(2, nil) { $0.user = SignedUser(id: "u1") }
+        let user = stage.connect(nil) { $0.user = SignedUser(id: "u1") }
         stage.attach(user, .quick(name: "Ana", isNew: false))
         #expect(stage.offer?.players.map(\.name) == ["P0", nil])
     }
 
-    @Test func `each client with extras gets the time until the bots come`() throws {
+    @Test func `each client gets the time until the bots come`() throws {
         let stage = table()
         #expect(stage[0].latest("countdown")?["bots_ms"] == 10_000)
         stage.wait(4_000)
         #expect(stage.quick().latest("countdown")?["bots_ms"] == 6_000)
-        #expect(stage.join(level: 1).latest("countdown") == nil)
         try stage.takeOver()
         #expect(stage[0].latest("countdown")?["bots_ms"] == 6_000)
     }
@@ -135,7 +134,7 @@ import Testing
 extension TableStage {
     fileprivate func quick(late: Bool = true, key: UInt64? = nil) -> TableClient {
         let name = "P\(clients.count)"
-        let client = connect(2, key) { $0.preferences.acceptsRunning = late }
+        let client = connect(key) { $0.preferences.acceptsRunning = late }
         return attach(client, .quick(name: name, isNew: false))
     }
 }

@@ -3,7 +3,6 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
-import Requests
 import Testing
 
 @testable import Rooms
@@ -27,7 +26,7 @@ extension TableClient {
 
     @Test func `a team concedes when both partners agree, also across a takeover`() throws {
         let stage = TableStage(players: 3) { $0.target = 7 }
-        let old = stage.join(level: 1)
+        let opponent = stage.join()
         #expect(stage.call(0, .concede(true)) == "not_started")
         stage.ask(stage[0], .start)
         stage.play { stage.position.handNumber == 2 }
@@ -37,9 +36,8 @@ extension TableClient {
         try stage.takeOver()
         #expect(stage.position.isRunning && stage[2].notes["conceding"] == [0])
         #expect(stage.call(2, .concede(true)) == "ok")
-        let end = try #require(old.events("match").last)
+        let end = try #require(opponent.events("match").last)
         #expect(end["winner"] == 1 && end["score"]?[1] == 7 && end["reveal"]?["hand"] == 2)
-        #expect(old.all("table").isEmpty)
         try stage.takeOver()
         #expect(stage.call(1, .concede(true)) == "match_over")
         #expect(stage.watch().notes["conceded"] == true)
@@ -104,7 +102,7 @@ extension TableClient {
 
     @Test func `a claim is offered to its player alone, and played as ordinary moves`() throws {
         let stage = TableStage(players: 4) { $0.target = 25 }
-        let old = stage.watch(level: 1)
+        let spectator = stage.watch()
         stage.ask(stage[0], .start)
         stage.playOne()
         let leader = try #require(stage.room.table.turn?.seat)
@@ -113,12 +111,14 @@ extension TableClient {
         stage.play { stage.position.hand?.claim.isEmpty == false }
         let turn = try #require(stage.room.table.turn)
         #expect(stage.clients.filter { !$0.all("claimable").isEmpty }.map(\.seat) == [turn.seat])
-        let (back, tricks) = (stage.resume(stage[turn.seat.index]), old.events("trick").count)
+        let (back, tricks) = (stage.resume(stage[turn.seat.index]), spectator.events("trick").count)
         #expect(back.all("claimable").last?["ply"]?.int == turn.mark.ply)
         #expect(stage.ask(back, .claim) == "ok")
-        #expect(Set(old.events("trick")[tricks...].map { $0["winner"]?.int }) == [turn.seat.index])
+        #expect(
+            Set(spectator.events("trick")[tricks...].map { $0["winner"]?.int }) == [turn.seat.index]
+        )
         #expect(stage.position.handNumber == turn.mark.hand + 1)
-        #expect(back.all("claimed").count == 1 && old.all("claimed").isEmpty)
+        #expect(back.all("claimed").count == 1 && spectator.all("claimed").count == 1)
     }
 
     @Test func `the first ace is the hakem and the second the partner`() throws {
@@ -139,12 +139,9 @@ extension TableClient {
         #expect(!stage[0].events("moved").isEmpty)
     }
 
-    @Test func `partners are drawn only among four who can move`() {
-        let (three, mixed) = (
-            TableStage(players: 1) { $0.houseRules.players = 3 }, TableStage(players: 1)
-        )
-        mixed.join(level: 1)
-        #expect([three, mixed].map { $0.call(0, .drawPartners) } == ["not_allowed", "seat_fixed"])
+    @Test func `partners are drawn only among four`() {
+        let three = TableStage(players: 1) { $0.houseRules.players = 3 }
+        #expect(three.call(0, .drawPartners) == "not_allowed")
     }
 
     @Test func `the host chooses the strength of the bots`() throws {

@@ -1,7 +1,6 @@
 import Game
 import JSON
 import PlayerProtocol
-import Requests
 import RoomMessages
 import Testing
 
@@ -76,7 +75,6 @@ final class TableClient {
         switch event["type"]?.string {
         case "seated":
             seats[index] = ["name": event["name"]!, "bot": event["bot"]!, "online": true]
-            guard profile.level > 1 else { return }
             seats[index]["picture"] = event["picture"] ?? JSONValue.null
             seats[index]["stand_in"] = false
             seats[index]["open"] = event["bot"]

@@ -3,13 +3,12 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
-import Requests
 import Testing
 
 @testable import RoomMessages
 @testable import Rooms
 
-/// Drives one room of level 2, and can move it to a new owner at any moment.
+/// Drives one room, and can move it to a new owner at any moment.
 final class TableStage {
     var room: Room
     private(set) var now: Instant = 5_000
@@ -42,19 +41,19 @@ final class TableStage {
     var position: Position { room.table.position }
 
     @discardableResult
-    func join(level: Int = 2, key: UInt64? = nil) -> TableClient {
+    func join(key: UInt64? = nil) -> TableClient {
         let name = "P\(clients.count)"
-        return attach(connect(level, key), .join(name: name, nil))
+        return attach(connect(key), .join(name: name, nil))
     }
 
     @discardableResult
-    func watch(level: Int = 2, key: UInt64? = nil, name: String? = nil) -> TableClient {
-        attach(connect(level, key) { $0.spectatorName = name }, .watch)
+    func watch(key: UInt64? = nil, name: String? = nil) -> TableClient {
+        attach(connect(key) { $0.spectatorName = name }, .watch)
     }
 
     @discardableResult
-    func resume(_ earlier: TableClient, token: String? = nil, level: Int? = nil) -> TableClient {
-        let client = connect(level ?? earlier.profile.level, earlier.profile.key)
+    func resume(_ earlier: TableClient, token: String? = nil) -> TableClient {
+        let client = connect(earlier.profile.key)
         client.inherit(from: earlier)
         let claim = sealer.open(token ?? earlier.token!)!
         return attach(client, .resume(claim, version: earlier.version))
@@ -154,15 +153,13 @@ final class TableStage {
     }
 
     func connect(
-        _ level: Int, _ key: UInt64?, _ configure: (inout ClientProfile) -> Void = { _ in }
+        _ key: UInt64?, _ configure: (inout ClientProfile) -> Void = { _ in }
     ) -> TableClient {
         let number = UInt64(clients.count)
-        var profile = ClientProfile(
-            level: 2, picture: UInt8(number % 7), key: key ?? 10_000 + number)
-        profile.hasExtras = true
+        var profile = ClientProfile(picture: UInt8(number % 7), key: key ?? 10_000 + number)
         configure(&profile)
         clients.append(
-            TableClient(session: SessionID(number), profile: level > 1 ? profile : ClientProfile()))
+            TableClient(session: SessionID(number), profile: profile))
         return clients.last!
     }
 

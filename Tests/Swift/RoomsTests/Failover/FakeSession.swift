@@ -102,7 +102,7 @@ extension ClusterStage {
             roomInstance: attached.roomInstance,
             version: session.version + (bug == .versionRunsAhead ? 1 : 0))
         if bug == .versionRunsAhead { sessions[id]?.version += 1 }
-        let profile = ClientProfile(level: attached.level)
+        let profile = ClientProfile()
         post(
             .toRoom(.attach(id, id: nil, session.room, .rejoin(rejoin), profile)), from: nil,
             to: owner)

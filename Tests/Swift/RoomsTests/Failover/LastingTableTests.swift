@@ -56,7 +56,7 @@ import Testing
 }
 
 private func opening(_ code: RoomCode) -> ClientProfile {
-    var profile = ClientProfile(level: 2)
+    var profile = ClientProfile()
     profile.table = LinkRequest(TableLink(room: code, instance: 1), options: TableOptions())
     return profile
 }

@@ -3,7 +3,6 @@ import Game
 import Gossip
 import Link
 import PlayerProtocol
-import Requests
 import Testing
 
 @testable import RoomMessages
@@ -71,7 +70,7 @@ import Testing
         options.isHosted = true
         send(
             .attach(
-                SessionID(1), id: 1, code, .create(name: "Ana", options), ClientProfile(level: 2)))
+                SessionID(1), id: 1, code, .create(name: "Ana", options), ClientProfile()))
         for request in [RoomRequest.start, .again(isReady: true), .again(isReady: true)] {
             index += 1
             send(.input(SessionID(1), id: nil, code, index: index, .table(request)))

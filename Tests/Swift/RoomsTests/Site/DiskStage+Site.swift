@@ -72,11 +72,11 @@ extension DiskStage {
 
     /// Lets the user "uN" join as player N.
     func signIn(
-        _ player: Int, as user: String? = nil, level: Int = 2, _ how: Attach? = nil,
+        _ player: Int, as user: String? = nil, _ how: Attach? = nil,
         claims: (inout SignedUser) -> Void = { _ in }
     ) {
         while players.count <= player { players.append(Player(session: SessionID(0))) }
-        players[player].profile = ClientProfile(level: level)
+        players[player].profile = ClientProfile()
         var signed = SignedUser(id: user ?? "u\(player)")
         claims(&signed)
         players[player].profile.user = signed

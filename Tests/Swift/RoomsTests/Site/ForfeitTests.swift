@@ -49,7 +49,7 @@ import Testing
         let (players, turnSeconds) = (2 + round % 3, [0, 2, 30, 120][round % 4])
         let cheat = Int.random(in: 0..<players, using: &random)
         stage.ask(.order(Self.order(players: players, turnSeconds: turnSeconds)))
-        for player in 0..<players { stage.signIn(player, level: players == 4 ? 1 + round / 12 : 2) }
+        for player in 0..<players { stage.signIn(player) }
         let turnTime = Duration.seconds(turnSeconds == 0 ? 600 : turnSeconds)
         var (waited, fairMoves) = (Duration.milliseconds(0), round % 2)
         while let turn = stage.table?.turn, stage.table?.position.seats[cheat]?.isBot == false {
@@ -69,7 +69,7 @@ import Testing
             case 0: stage.input(cheat, .leave)
             case 1..<20: stage.disconnect(cheat)
             case 20..<40:
-                stage.signIn(cheat, level: players == 4 ? .random(in: 1...2, using: &random) : 2)
+                stage.signIn(cheat)
             case 40..<60: stage.input(cheat, .table(.back))
             case 60..<70: stage.input(cheat, .table(.silent))
             case 70..<80: stage.input(cheat, .table(.again(isReady: true)))
@@ -140,9 +140,7 @@ import Testing
 
     @Test func `all players see the countdown, and its end`() throws {
         stage.ask(.order(Self.order(turnSeconds: 0)))
-        for player in 0..<4 { stage.signIn(player, level: player == 0 ? 1 : 2) }
-        stage.players[2].profile.hasExtras = true
-        stage.attach(2, .join(name: "P2", nil))
+        for player in 0..<4 { stage.signIn(player) }
         playUntilTurn(of: 0)
         stage.disconnect(1)
         stage.wait(10_000)
@@ -150,7 +148,7 @@ import Testing
             try JSONValue.parse(stage.players[player].latest)
         }
         #expect(try latest(2) == ["type": "forfeit", "seats": [["seat": 1, "in_ms": 60_000]]])
-        #expect(try latest(0)["text"] == "P1 is away, and forfeits the match in 60 s")
+        #expect(try latest(0) == latest(2))
         stage.signIn(1)
         #expect(try latest(2) == ["type": "forfeit", "seats": []])
     }

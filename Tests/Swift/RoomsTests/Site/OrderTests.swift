@@ -13,12 +13,11 @@ import Testing
         result?["seats"]?.array?.map { $0["absent"] == true } ?? []
     }
 
-    @Test(arguments: [1, 2])
-    func `the named users get their seats, and the match starts with the last`(level: Int) {
+    @Test func `the named users get their seats, and the match starts with the last`() {
         #expect(stage.ask(.order(.ofFour()))?.json?["state"] == "waiting")
-        for player in [3, 1, 0] { stage.signIn(player, level: level) }
+        for player in [3, 1, 0] { stage.signIn(player) }
         #expect(stage.table?.position.isWaiting == true)
-        stage.signIn(2, level: level)
+        stage.signIn(2)
         #expect(
             Seat.all.map { stage.table?.position.seats[$0.index]?.name } == [
                 "P0", "P1", "P2", "P3",

@@ -10,12 +10,12 @@ import Testing
     let stage = DiskStage.single()
 
     private func seat(
-        _ players: Range<Int> = 0..<4, firstLevel: Int = 2,
+        _ players: Range<Int> = 0..<4,
         _ change: (inout PoolSettings) -> Void = { _ in }
     ) {
         for player in players {
             stage.signIn(
-                player, level: player == 0 ? firstLevel : 2,
+                player,
                 .matched(name: "P\(player)", Seat.all[player], players: Seat.all)
             ) {
                 ($0.pool, $0.poolSettings.options.target) = ("gold", 1)
@@ -58,8 +58,8 @@ import Testing
             ])
     }
 
-    @Test func `a client of level 1 takes conceding from no other one`() {
-        seat(firstLevel: 1)
+    @Test func `a pool's match can be conceded`() {
+        seat()
         for player in [1, 3] { stage.input(player, .table(.concede(true))) }
         stage.wait(100)
         #expect(stage.results.map { $0["reason"] } == ["conceded"])

@@ -23,11 +23,10 @@ import Testing
         }
     }
 
-    @Test(arguments: [1, 2])
-    func `a removed user watches no longer`(level: Int) {
+    @Test func `a removed user watches no longer`() {
         let stage = DiskStage.single()
         stage.startOrdered(.ofFour { $0.allowsWatchers = true })
-        stage.signIn(4, level: level, .watch)
+        stage.signIn(4, .watch)
         stage.revoke("u4")
         #expect(stage.players[4].notices == ["auth_revoked"])
     }

@@ -1,7 +1,6 @@
 import Core
 import Game
 import PlayerProtocol
-import Requests
 
 @testable import RoomMessages
 @testable import Rooms
@@ -219,7 +218,7 @@ struct StakeWorld {
     }
 
     private mutating func attach(_ attach: Attach, of seat: Seat) {
-        var profile = ClientProfile(level: 2)
+        var profile = ClientProfile()
         profile.user = SignedUser(id: "u\(seat.index)")
         let arrival = Arrival(
             gateway: GatewayID(seat.index), session: sessions[seat.index], id: 1, profile: profile)

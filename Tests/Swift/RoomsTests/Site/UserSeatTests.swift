@@ -9,15 +9,15 @@ import Testing
 @Suite struct UserSeatTests {
     let stage = DiskStage.single()
 
-    private func create(level: Int) {
+    private func create(hasStandIn: Bool = true) {
         var options = options(target: 1, turnSeconds: 0)
-        options.hasStandIn = level > 1
+        options.hasStandIn = hasStandIn
         stage.signIn(0, .create(name: "P0", options))
     }
 
-    @Test(arguments: [1, 2])
-    func `a second device gets the user's seat, also after a restart`(level: Int) {
-        create(level: level)
+    @Test(arguments: [false, true])
+    func `a second device gets the user's seat, also after a restart`(hasStandIn: Bool) {
+        create(hasStandIn: hasStandIn)
         stage.signIn(0)
         #expect(stage.table?.position.freeSeats.count == 3)
         for player in 1..<4 { stage.signIn(player) }
@@ -31,14 +31,14 @@ import Testing
     }
 
     @Test func `a user who watches the own table gets no second seat`() {
-        create(level: 2)
+        create()
         stage.signIn(1, as: "u0", .watch)
         stage.input(1, .table(.sit(nil, name: "X", picture: 0)))
         #expect(stage.table?.position.freeSeats.count == 3)
     }
 
     @Test func `the token of a lapsed seat gets a user no second one`() {
-        create(level: 2)
+        create()
         stage.signIn(1)
         stage.disconnect(0)
         stage.wait(RoomSettings.seatLapsesAfter + 1)
@@ -48,13 +48,13 @@ import Testing
     }
 
     @Test func `the result names a user who left, and the one who took the seat`() {
-        create(level: 2)
+        create()
         for player in 1..<4 { stage.signIn(player) }
         for player in 0..<4 { stage.input(player, .leave) }
         #expect(stage.results.map { $0["reason"] } == ["abandoned"])
         #expect(stage.table == nil)
 
-        create(level: 2)
+        create()
         stage.input(0, .bots)
         stage.signIn(1, .watch)
         stage.input(0, .leave)

@@ -2,7 +2,6 @@ import Core
 import Game
 import Link
 import PlayerProtocol
-import Requests
 
 @testable import Rooms
 

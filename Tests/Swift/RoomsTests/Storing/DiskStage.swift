@@ -4,7 +4,6 @@ import Gossip
 import JSON
 import Link
 import PlayerProtocol
-import Requests
 import Testing
 
 @testable import RoomMessages

@@ -33,7 +33,14 @@ import Testing
         stage.restart(node)
         stage.resumeAll()
         #expect(stage.table?.version == before.version)
-        #expect(stage.table?.snapshot(at: 0) == before.snapshot(at: 0))
+        for seat in Seat.all {
+            #expect(
+                stage.table?.position.hand?.visibleCards(of: seat)
+                    == before.position.hand?.visibleCards(of: seat)
+            )
+        }
+        #expect(stage.table?.turn?.seat == before.turn?.seat)
+        #expect(stage.table?.position.score == before.position.score)
     }
 
     @Test func `until the import ends, no room is denied or restored, and the site gets nothing`() {

@@ -99,15 +99,12 @@ import Testing
         return before
     }
 
-    @Test(arguments: [1, 2], [1, 2])
-    func `the token of a player whom the record lacks opens no other seat`(level: Int, crashes: Int)
-    {
+    @Test(arguments: [1, 2])
+    func `the token of a player whom the record lacks opens no other seat`(crashes: Int) {
         let node = stage.add()
         stage.agree()
         stage.players = Array(repeating: .init(session: SessionID(0)), count: crashes + 2)
-        for player in stage.players.indices { stage.players[player].profile.level = level }
-        var options = options(turnSeconds: 0)
-        options.hasStandIn = level > 1
+        let options = options(turnSeconds: 0)
         stage.attach(0, .create(name: "P0", options))
         for player in 1...crashes {
             node.isHanging = true

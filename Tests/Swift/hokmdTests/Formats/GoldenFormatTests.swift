@@ -71,7 +71,7 @@ import Testing
     }
 
     @Test func `players' requests keep their format`() throws {
-        let frames: [GatewayFrame] = try files.batched(.sessions)
+        let frames: [GatewayFrame] = try files.batched(.sessions, hasLevels: true)
         let guests = frames.compactMap { frame -> String? in
             if case .attach(_, _, _, .join(let name, _), _) = frame { name } else { nil }
         }
@@ -105,7 +105,8 @@ import Testing
     @Test func `a seat token opens the seat for which it was issued`() throws {
         let tokens = try #require(try files.keyring().seatTokens)
         var count = 0
-        for case .attached(_, let place, let message?) in try files.batched(.rooms) as [RoomFrame] {
+        let frames: [RoomFrame] = try files.batched(.rooms, hasLevels: true)
+        for case .attached(_, let place, let message?) in frames {
             guard let token = try JSONValue.parse(message)["token"]?.string else { continue }
             let claim = try #require(tokens.open(token))
             #expect(claim.room == place.room && claim.seat == place.seat)

@@ -22,7 +22,12 @@ import Testing
         let rooms = try files.entries(of: "records").map { _, bytes in
             let room = try Room(record: bytes, revision: 1, settings: RoomSettings(), now: .origin)
             let again = room.record(at: .origin)
-            #expect(again == bytes)
+            let next = try Room(record: again, revision: 1, settings: RoomSettings(), now: .origin)
+            #expect(next.record(at: .origin) == again)
+            if !ConvertedRoom.isConverted(room.state) {
+                // Each player has had flags for the level of the protocol.
+                #expect(again.count == bytes.count && zip(again, bytes).count(where: !=) <= 4)
+            }
             return room.state
         }
         #expect(rooms.contains { $0.table.version > 10 })

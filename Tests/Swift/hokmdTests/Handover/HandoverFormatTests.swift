@@ -44,7 +44,7 @@ import Testing
         let (id, time) = (SessionID(11), Instant(nanoseconds: 12_345))
         let room = try #require(RoomCode(number: 42))
         var membership = RoomMembership(
-            Attached(room: room, seat: Seat(2), roomInstance: 77, version: 5, level: 2),
+            Attached(room: room, seat: Seat(2), roomInstance: 77, version: 5),
             session: id,
             pending: PendingInputs([.init(index: 7, id: 8, input: .trump(.hearts))], nextIndex: 9))
         membership.pause = PauseNotice(byRoom: true)
@@ -52,7 +52,7 @@ import Testing
             socket: SocketState(descriptor: 3, records: records, unread: [23, 3], unsent: [9]),
             address: address, nextPing: time, unfinishedFrames: [0x89],
             session: SavedSession(
-                id: id, profile: ClientProfile(level: 2, picture: 1, key: 6), signedName: nil,
+                id: id, profile: ClientProfile(picture: 1, key: 6), signedName: nil,
                 place: .room(membership)),
             usage: .inRoom(.byCode, since: time), isInOthersRoom: true)
         let echo = SavedPlayer(
@@ -83,7 +83,14 @@ import Testing
         let (messages, golden) = (
             try messages(), try GoldenFiles.previous.entries(of: "handover")
         )
-        #expect(messages.map { $0.header + $0.payload } == golden.map(\.bytes))
+        #expect(messages.count == golden.count)
+        for (message, (_, bytes)) in zip(messages, golden) {
+            var released = message
+            released.payload = Array(bytes.dropFirst(message.header.count))
+            #expect(try recoded(released) == message)
+            // The sessions of release 0.5.0 also have a level.
+            #expect(message.kind == .players || message.header + message.payload == bytes)
+        }
         #expect(try messages.map { try recoded($0) } == messages)
     }
 

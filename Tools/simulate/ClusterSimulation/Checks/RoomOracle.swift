@@ -13,8 +13,6 @@ final class RoomOracle {
     private struct RoomVersion: Hashable {
         var instance: UInt64
         var version: UInt64
-        /// Clients of the two levels get different events for one version.
-        var hasLevelTwo = false
 
         func _rawHashValue(seed: Int) -> Int { (instance &+ version).plainHash(seed: seed) }
     }
@@ -61,15 +59,14 @@ final class RoomOracle {
     private(set) var deck = DeckOracle()
     private var alive: [Int: ServerInstance] = [:]
     private let replicas: Int
-    /// Whether the rooms have level 2. Then `SightCheck` takes the place of `deck`.
-    private let hasLevelTwo: Bool
-    private var sessionsOfLevelTwo: Set<SessionID> = []
-    /// At level 2: the seed of each hand, by its commitment.
+    /// Whether players change seats and rules. Then `SightCheck` takes the place of `deck`.
+    private let seatsChange: Bool
+    /// For `SightCheck`: the seed of each hand, by its commitment.
     private(set) var seeds: [String: Seed] = [:]
 
-    init(replicas: Int, hasLevelTwo: Bool) {
+    init(replicas: Int, seatsChange: Bool) {
         self.replicas = replicas
-        self.hasLevelTwo = hasLevelTwo
+        self.seatsChange = seatsChange
     }
 
     func expect(
@@ -124,9 +121,6 @@ final class RoomOracle {
         case .attached(let session, let attached, let message):
             let recipient = Recipient(server: server, session: session)
             rooms[recipient] = attached.roomInstance
-            if hasLevelTwo, EventDigest.contains(#""level":2"#, in: message ?? []) {
-                sessionsOfLevelTwo.insert(session)
-            }
             deck.attached(recipient, as: attached.seat)
             checkSecrets(
                 message ?? [], to: [session], attached.version, of: attached.roomInstance,
@@ -141,9 +135,7 @@ final class RoomOracle {
             if let code = histories[instance]?.code {
                 checkSecrets(message, to: audience, version, of: instance, code, at: runner, table)
             }
-            let place = RoomVersion(
-                instance: instance, version: version,
-                hasLevelTwo: sessionsOfLevelTwo.contains(first))
+            let place = RoomVersion(instance: instance, version: version)
             if !excused.contains(instance) { checkEvents(message, at: place, of: server) }
             return (instance, version)
         case .acknowledged(let session, _, let message?):
@@ -177,7 +169,7 @@ final class RoomOracle {
         _ message: [UInt8], to audience: [SessionID], _ version: UInt64, of instance: UInt64,
         _ code: RoomCode, at runner: DeckOracle.Runner, _ table: (RoomCode) -> Table?
     ) {
-        guard !hasLevelTwo else {
+        guard !seatsChange else {
             if EventDigest.contains("commitment", in: message), let table = table(code) {
                 learnSeeds(of: table)
             }
@@ -223,7 +215,7 @@ final class RoomOracle {
             guard let text = event["text"]?.string else { continue }
             if let before = chatTexts[text] {
                 expect(
-                    before.version == place.version && before.hasLevelTwo != place.hasLevelTwo,
+                    false,
                     .inputOnce,
                     "'\(text)' appeared at version \(before.version) and at \(place.version)")
             }

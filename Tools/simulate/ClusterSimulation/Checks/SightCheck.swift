@@ -1,7 +1,7 @@
 internal import Game
 internal import JSON
 
-/// Checks R5 for one viewer at a table of level 2, where seats, rules and secrets change.
+/// Checks R5 for one viewer at a table of friends, where seats, rules and secrets change.
 ///
 /// It deals each hand itself from the real seed, as docs/protocol.md describes. A message may
 /// contain only public cards and those that this deal shows to the viewer's seat. The referee checks

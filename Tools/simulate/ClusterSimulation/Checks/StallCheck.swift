@@ -1,7 +1,7 @@
 internal import Core
 internal import Referee
 
-/// Checks R6 for one viewer at a table of level 2: the room's timers have survived the faults, so
+/// Checks R6 for one viewer at a table of friends: the room's timers have survived the faults, so
 /// that no player waits for an absent one.
 struct StallCheck {
     /// The longest timer, for a new host, has 60 s. A failover may add 30 s.
@@ -37,6 +37,11 @@ struct StallCheck {
         }
         if chart.isPaused {
             if players.contains(where: { !$0.hasStandIn }) { duties.append("the end of the pause") }
+            if let turn, let holder = chart[turn.seat], holder.isBot || !holder.isOnline,
+                players.contains(where: \.isOnline)
+            {
+                duties.append("the move \(turn.ply) before a connected player's turn")
+            }
         } else if let turn, let holder = chart[turn.seat], holder.isBot || holder.hasStandIn {
             duties.append("the bot's move \(turn.ply) on seat \(turn.seat)")
         }

@@ -3,7 +3,7 @@ internal import JSON
 internal import Referee
 internal import Simulation
 
-/// Decides what one player at a table of level 2 does besides playing cards. Some of its requests
+/// Decides what one player at a table of friends does besides playing cards. Some of its requests
 /// are forbidden on purpose.
 ///
 /// The creator never leaves for long, and only the creator removes others. So the room must go on
@@ -20,7 +20,6 @@ struct Friend {
     /// The time between two steps, in milliseconds.
     static let pause = 200...2_000
 
-    let hasLevelTwo: Bool
     /// Whether this player comes to watch, asks for a seat, and soon leaves to come again.
     let isVisitor: Bool
     /// Without a key, the room takes each visit for that of another player.
@@ -43,8 +42,7 @@ struct Friend {
         self.plan = plan
         self.table = table
         self.viewer = viewer
-        hasLevelTwo = viewer == 0 || !plan.hasOldClients || generator.chance(0.5)
-        isVisitor = viewer > 0 && hasLevelTwo && generator.chance(0.4)
+        isVisitor = viewer > 0 && generator.chance(0.4)
         hasKey = !isVisitor || generator.chance(0.5)
         watchesFirst = isVisitor || viewer > 0 && generator.chance(0.3)
     }
@@ -52,7 +50,7 @@ struct Friend {
     /// Whether this player has used the name.
     func isCalled(_ name: String?) -> Bool { name?.hasPrefix("t\(table)p\(viewer)n") == true }
 
-    /// Adds the fields of level 2 to a request for a seat. Each request has a new name, since an
+    /// Adds the profile to a request for a seat. Each request has a new name, since an
     /// earlier one may have got a seat whose answer was lost.
     mutating func introduce(_ request: JSONValue) -> JSONValue {
         var request = request
@@ -60,8 +58,6 @@ struct Friend {
             names += 1
             request["name"] = .string("t\(table)p\(viewer)n\(names)")
         }
-        guard hasLevelTwo else { return request }
-        request["level"] = 2
         if request["type"] == "watch" { request["name"] = .string("t\(table)w\(viewer)") }
         if hasKey { request["key"] = .int(Int64(table * 100 + viewer)) }
         request["picture"] = .int(Int64(viewer % 7))
@@ -82,7 +78,6 @@ struct Friend {
             return .send(["type": "leave"])
         }
         if generator.chance(0.02) { return .doze(.seconds(generator.pick(2...8))) }
-        guard hasLevelTwo else { return nil }
         let types = generator.chance(0.1) ? Self.errors.keys.sorted() : usualRequests(seat, chart)
         guard let type = types.randomElement(using: &generator), type != "remove" || isCreator
         else { return nil }
@@ -131,8 +126,8 @@ struct Friend {
     /// The errors that docs/protocol.md allows for each request.
     private static let errors: [String: Set<String>] = [
         "sit": ["seat_taken", "seats_locked", "room_full", "removed", "bad_message"],
-        "arrange": ["not_the_host", "seats_locked", "seat_fixed", "bad_message"],
-        "options": ["not_the_host", "seats_locked", "seat_fixed", "room_full"],
+        "arrange": ["not_the_host", "seats_locked", "bad_message"],
+        "options": ["not_the_host", "seats_locked", "room_full"],
         "remove": ["not_the_host", "seats_locked", "bad_message"],
         "start": ["not_the_host", "seats_locked"],
         "bots": ["not_the_host"],

@@ -4,7 +4,7 @@ internal import PlayerProtocol
 internal import Referee
 internal import Simulation
 
-/// The part of a simulated player that exists only at tables of level 2. It carries out the steps
+/// The part of a simulated player that exists only at tables of friends. It carries out the steps
 /// of a `Friend`, handles the loss of the seat, and runs this viewer's checks.
 final class FriendActor {
     private var friend: Friend
@@ -118,7 +118,6 @@ final class FriendActor {
     }
 
     func updateStall(now: Instant) {
-        guard friend.hasLevelTwo else { return }
         stall.update(
             table.referee.chart(of: viewer), turn: table.referee.turn(of: viewer), now: now)
     }
@@ -137,9 +136,8 @@ final class FriendActor {
 
     /// - Returns: whether the close code means that the player has left or lost the seat.
     func recovers(fromClose code: UInt16?) -> Bool {
-        // A client of level 1 is dismissed before a rematch, without a notice after a failover.
         let isExpected =
-            code == CloseCode.left.rawValue && (friend.expectsClose || !friend.hasLevelTwo)
+            code == CloseCode.left.rawValue && friend.expectsClose
         // A gateway closes with 4001 if the seat was lost while it could not reach the room.
         guard isExpected || code == CloseCode.takenOver.rawValue else { return false }
         loseSeat("the close code \(code ?? 0)")

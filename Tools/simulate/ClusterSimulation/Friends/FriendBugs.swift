@@ -1,6 +1,6 @@
 internal import JSON
 
-/// Injects the bugs of tables of level 2, by changing the messages between one player and the
+/// Injects the bugs of tables of friends, by changing the messages between one player and the
 /// gateway.
 struct FriendBugs {
     private let bug: InjectedClusterBug
@@ -37,7 +37,7 @@ struct FriendBugs {
 }
 
 extension InjectedClusterBug {
-    /// Whether the bug needs tables of level 2.
+    /// Whether the bug needs tables of friends.
     var isOfFriends: Bool {
         switch self {
         case .personForgotten, .seatNotSent, .tokenLostWithMove, .foreignCardInState,

@@ -19,7 +19,7 @@ final class PlayerActor {
 
     let viewer: Int
     let isSpectator: Bool
-    /// nil at a table of level 1.
+    /// nil except at a table of friends.
     let friend: FriendActor?
     private unowned let table: PlayerTable
     private var bugs: FriendBugs

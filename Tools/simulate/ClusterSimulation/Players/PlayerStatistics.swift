@@ -20,7 +20,7 @@ package struct PlayerStatistics: Equatable, Sendable {
     /// Rooms that have gone back or are lost within the two limits of the store's promise.
     package private(set) var excused = 0
 
-    /// At tables of level 2: how often the players received each type of message and event.
+    /// At tables of friends: how often the players received each type of message and event.
     package private(set) var received: [String: Int] = [:]
 
     mutating func count(_ message: JSONValue) {

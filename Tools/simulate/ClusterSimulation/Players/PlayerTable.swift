@@ -29,7 +29,7 @@ final class PlayerTable {
     let isQuick: Bool
     let hasSpectator: Bool
     let options: JSONValue
-    /// nil for a table of level 1.
+    /// nil except for a table of friends.
     let plan: TablePlan?
     /// When the room's creator lost the connection, and the longest time without one.
     private var creatorAbsence = (since: Instant.never, longest: Duration.zero)
@@ -169,7 +169,7 @@ final class PlayerTable {
         return clients.faultsEndedAt == nil && referee.chart(of: 0).match >= plan.matches
     }
 
-    /// Whether a room of level 2 may have ended because it had no player left. The creator's seat
+    /// Whether a room of friends may have ended because it had no player left. The creator's seat
     /// becomes free after two minutes, and a client notices a lost connection within one.
     private var mayBeDeserted: Bool { plan != nil && creatorAbsence.longest >= .seconds(60) }
 

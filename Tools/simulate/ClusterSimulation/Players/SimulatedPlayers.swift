@@ -19,7 +19,7 @@ package final class SimulatedPlayers: ExternalClients {
     /// The world owns the site, if the run has one.
     weak var site: SimulatedSite?
     let bug: InjectedClusterBug
-    /// Whether the tables have level 2.
+    /// Whether the tables are those of friends.
     let areFriends: Bool
     let capacity = 200
     /// How many servers hold each room.
@@ -80,7 +80,7 @@ package final class SimulatedPlayers: ExternalClients {
         self.reader = reader
         let drawnReplicas = generator.chance(0.2) ? 3 : 2
         self.replicas = replicas ?? drawnReplicas
-        oracle = RoomOracle(replicas: self.replicas, hasLevelTwo: areFriends || hasSite)
+        oracle = RoomOracle(replicas: self.replicas, seatsChange: areFriends || hasSite)
         let pace = generator.pick(0...3)
         if areFriends || hasSite {
             // Fast enough for several matches while the faults last.

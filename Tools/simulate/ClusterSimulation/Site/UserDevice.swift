@@ -23,7 +23,8 @@ final class UserDevice: SocketOwner {
     /// The seat that the order names; nil for a stranger.
     private let seat: Int?
     private unowned let match: OrderedMatch
-    private let hasLevelTwo: Bool
+    /// A simple client sends only its moves.
+    private let sendsRequests: Bool
     /// Only chooses the moves. The other devices change the seat without this one's knowledge.
     private var referee = MatchReferee()
     private let viewer: Int
@@ -49,7 +50,7 @@ final class UserDevice: SocketOwner {
         self.seat = seat
         self.match = match
         self.conduct = conduct
-        hasLevelTwo = !match.order.options.houseRules.isStandard || match.site.random.chance(0.7)
+        sendsRequests = match.site.random.chance(0.7)
         viewer = referee.addViewer()
         connectAt = match.site.moment(in: time)
         if match.site.random.chance(0.15) { departAt = match.site.moment(in: 1_000...12_000) }
@@ -121,7 +122,6 @@ final class UserDevice: SocketOwner {
             let version = Int64(referee.version(of: viewer))
             greeting = ["type": "resume", "token": .string(token), "version": .int(version)]
         }
-        if hasLevelTwo { greeting["level"] = 2 }
         request(greeting)
     }
 
@@ -157,7 +157,7 @@ final class UserDevice: SocketOwner {
             return quit()
         }
         // The match pauses while bots play all seats.
-        if hasLevelTwo,
+        if sendsRequests,
             events.contains(where: { $0["stand_in"] == true && $0["seat"]?.int == seat })
         {
             request(["type": "back"])
@@ -173,11 +173,11 @@ final class UserDevice: SocketOwner {
         connectAt = .never
         match.expect(message["seat"]?.int == seat, "\(name) gets another seat: \(message)")
         guard seat == nil else {
-            if hasLevelTwo { request(["type": "back"]) }
+            if sendsRequests { request(["type": "back"]) }
             return
         }
         match.expect(match.order.allowsWatchers, "\(name) may watch")
-        if hasLevelTwo { request(["type": "sit", "name": "Someone"]) }
+        if sendsRequests { request(["type": "sit", "name": "Someone"]) }
     }
 
     private func refused(_ code: String) {
@@ -187,7 +187,7 @@ final class UserDevice: SocketOwner {
             referee.lostSeat(viewer)
             disconnect(for: 0...500)
         case "unavailable", "overloaded": disconnect(for: 300...2_000)
-        case "no_such_room", "match_over", "not_allowed", "needs_level_2": quit()
+        case "no_such_room", "match_over", "not_allowed": quit()
         default:
             match.expect(seat == nil, "\(name) gets \(code)")
             quit()

@@ -91,7 +91,8 @@ extension RoomMembership {
         let rejoin = Rejoin(viewer: viewer, roomInstance: roomInstance, version: version)
         GatewayFrame.attach(session, id: nil, room, .rejoin(rejoin), ClientProfile()).write(
             to: &writer)
-        writer.flags([level > 1, pause.byRoom, pause.byRoute])
+        // The first flag makes release 0.5.0 ask for the whole protocol.
+        writer.flags([true, pause.byRoom, pause.byRoute])
         writer.count(pending.inputs.count)
         for held in pending.inputs {
             let frame = GatewayFrame.input(
@@ -118,8 +119,7 @@ extension RoomMembership {
         let seat: Seat? = if case .seat(let seat) = rejoin.viewer { seat } else { nil }
         self.init(
             Attached(
-                room: room, seat: seat, roomInstance: rejoin.roomInstance, version: rejoin.version,
-                level: flags[0] ? 2 : 1),
+                room: room, seat: seat, roomInstance: rejoin.roomInstance, version: rejoin.version),
             session: session, pending: PendingInputs(inputs, nextIndex: try reader.varint()))
         pause = PauseNotice(byRoom: flags[1], byRoute: flags[2])
     }

@@ -23,8 +23,6 @@ public final class GatewayLinks: ServerPort {
     /// Sends this node's load report to the scalers, unless another part of the node does.
     private var reporting: RepeatedTask?
     private let sendsReports: Bool
-    /// The servers whose latest link lacks `Capabilities.extendedSessions`.
-    private var olderServers: Set<NodeID> = []
 
     /// After a handover, a process numbers its event loops from the next multiple of this.
     package static let loopsPerProcess: UInt16 = 1_024
@@ -90,19 +88,7 @@ public final class GatewayLinks: ServerPort {
 
     public func send(_ frames: [GatewayFrame], to node: NodeID) {
         if node == own, let local { return local.send(frames, to: node) }
-        let frames = olderServers.contains(node) ? translate(frames, for: node) : frames
         hub.send(.sessions, FrameBatch(view: hub.view, frames: frames), on: hub.link(to: node))
-    }
-
-    /// Answers the frames that have no translation in the older server's place.
-    private func translate(_ frames: [GatewayFrame], for node: NodeID) -> [GatewayFrame] {
-        frames.compactMap { frame in
-            if let translated = frame.forRelease04 { return translated }
-            hub.eventLoop.assumeIsolated().execute {
-                self.sessions?.receive([.refused(frame.session, .notSupported)], from: node)
-            }
-            return nil
-        }
     }
 
     private func handle(_ update: ClusterUpdate) {
@@ -121,12 +107,7 @@ public final class GatewayLinks: ServerPort {
         hub.informGossip(event, to: gossip)
         guard let sessions else { return }
         switch event {
-        case .up(let link):
-            olderServers.remove(link.node)
-            if !link.peer.capabilities.contains(.extendedSessions) {
-                olderServers.insert(link.node)
-            }
-            sessions.linkUp(link.node)
+        case .up(let link): sessions.linkUp(link.node)
         case .incompatible, .broken: break
         case .down(let link, _): sessions.linkDown(link.node)
         }

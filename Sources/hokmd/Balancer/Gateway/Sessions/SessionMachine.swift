@@ -1,7 +1,6 @@
 public import Core
 internal import Game
 public import PlayerProtocol
-internal import Requests
 public import RoomMessages
 
 /// Keeps one player's session with a room, independent of the server that runs the room.
@@ -247,10 +246,6 @@ public struct SessionMachine {
             room = claim.room
             attach = .resume(claim, version: version)
         case .quick(let name):
-            let settings = identity.profile.user?.poolSettings ?? PoolSettings()
-            guard settings.options.houseRules.isStandard || identity.profile.level > 1 else {
-                return refuse(message.id, .needsLevel2, effects: &effects)
-            }
             effects.append(.measure(.placeAsked))
             return seek(
                 name, .owed(id: message.id), now: now, router: router, effects: &effects)
@@ -362,7 +357,7 @@ public struct SessionMachine {
             // The same server may still answer for an earlier room, whose seat was withdrawn.
             guard attached.room == attaching.room else { return }
             effects.append(.countAnswer(refusal: nil))
-            if attached.level > 1 { effects.append(.watchPresence) }
+            effects.append(.watchPresence)
             if let message { effects.append(.send(message)) }
             let membership = RoomMembership(attached, session: id, pending: attaching.pending)
             membership.sendPendingInputs(to: node, reading: &reading, effects: &effects)
@@ -400,8 +395,8 @@ public struct SessionMachine {
         _ code: ErrorCode, _ attaching: AttachRequest, now: Instant, router: Router,
         effects: inout [SessionEffect]
     ) {
-        // A user whom the site has removed, or whose running match needs level 2, fits no other table.
-        let isFinal = identity.profile.user != nil && (code == .removed || code == .needsLevel2)
+        // A user whom the site has removed fits no other table.
+        let isFinal = identity.profile.user != nil && code == .removed
         guard let name = attaching.nameInLobby, !isFinal else {
             if attaching.attach.isFromLobby { effects.append(.withdraw(attaching.room)) }
             refusePlace(attaching.reply.id, code, now: now, effects: &effects)
@@ -443,7 +438,11 @@ public struct SessionMachine {
             if let leave = rejoining.membership.pending.leave {
                 return confirmLeave(leave, rejoining.membership, effects: &effects)
             }
-            if case .refused(_, .badToken) = frame { return close(.takenOver, effects: &effects) }
+            if case .refused(_, .badToken) = frame {
+                // The room may have no record of a spectator, who can simply watch again.
+                let isSpectator = rejoining.membership.viewer == .spectator
+                return close(isSpectator ? .restart : .takenOver, effects: &effects)
+            }
             rejoining.attempt.lost(by: node, now: now)
         case .close(_, let code): return close(code, effects: &effects)
         case .moved, .refused: rejoining.attempt.moved(by: node, now: now)
@@ -639,8 +638,7 @@ public struct SessionMachine {
         let route = router.route(to: rejoining.membership.room)
         let node = rejoining.attempt.follow(route, isNewView: isNewView, now: now)
         if let node {
-            var profile = rejoining.membership.level > 1 ? identity.profile : ClientProfile()
-            profile.user = identity.profile.user
+            var profile = identity.profile
             profile.table = nil
             rejoining.membership.sendRejoin(
                 as: profile, to: node, reading: &reading, effects: &effects)
@@ -738,7 +736,7 @@ public struct SessionMachine {
         case .queued(let name, let position):
             seek(name, .given, position: position, now: now, router: router, effects: &effects)
         case .room(let membership):
-            if membership.level > 1 { effects.append(.watchPresence) }
+            effects.append(.watchPresence)
             if membership.pending.isFull { reading.pause(effects: &effects) }
             rejoin(membership, ConnectAttempt(since: now), router, now: now, effects: &effects)
         }

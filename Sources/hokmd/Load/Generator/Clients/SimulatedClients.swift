@@ -18,8 +18,8 @@ package final class SimulatedClients: Sendable {
         /// Whether a new match follows one that was played to its end.
         package var playsAgain = true
         package var houseRules: [HouseRule] = []
-        /// The page that the players imitate, with its level and its pings. They also come and go then.
-        package var page: PageRelease?
+        /// Whether the players imitate the web page with its pings. They also come and go then.
+        package var imitatesPage = false
         /// Nil for guests.
         package var signer: UserSigner?
         package var seed: UInt64 = 1
@@ -38,8 +38,8 @@ package final class SimulatedClients: Sendable {
         /// players, so that its match can start.
         package func tables(for count: Int) -> Int { (count + players - 1) / players }
 
-        /// Whether the rooms have level 2, and a host who starts the match.
-        var isHosted: Bool { page != nil || !houseRules.isEmpty }
+        /// Whether the rooms have a host who starts the match.
+        var isHosted: Bool { imitatesPage || !houseRules.isEmpty }
     }
 
     /// How much later one player may get a frame than another.
@@ -244,11 +244,10 @@ extension [HouseRule] {
     /// The number of seats at a table with these rules.
     package var seats: Int { contains(.twoPlayers) ? 2 : contains(.threePlayers) ? 3 : 4 }
 
-    /// Adds the rules to a `create`, `join` or `resume`. They need a room of level 2.
+    /// Adds the rules to a `create`, `join` or `resume`.
     func adding(to request: JSONValue) -> JSONValue {
         guard !isEmpty else { return request }
         var request = request
-        request["level"] = 2
         request["options"]?["hosted"] = true
         request["options"]?["players"] = .int(Int64(seats))
         request["options"]?["no_trump"] = .bool(contains(.noTrump))

@@ -63,7 +63,7 @@ final class SimulatedPlayer: CustomStringConvertible {
     init(viewer: Int, table: SimulatedTable) {
         self.viewer = viewer
         self.table = table
-        pings = table.pool.options.page.map(PagePings.init)
+        pings = table.pool.options.imitatesPage ? PagePings() : nil
     }
 
     /// Whether the player has a seat, and neither a reply nor a move is pending.
@@ -238,11 +238,8 @@ final class SimulatedPlayer: CustomStringConvertible {
         // Other notices are announcements of the operators.
         case "notice" where message["code"]?.string == "room_lost":
             table.ended("notice: \(message["text"]?.string ?? "")")
-        case "notice", "running", "pong": break
-        // The frames of `extras` need no answer.
-        case "countdown", "table", "claimable", "people":
-            if pings == nil { table.reportUnexpected("\(message)") }
-        default: table.reportUnexpected("\(message)")
+        // The protocol tells clients to ignore the frames that they don't need.
+        default: break
         }
         table.scheduleMove(of: self)
     }

@@ -144,21 +144,21 @@ final class SimulatedTable: CustomStringConvertible {
         return ["type": "join", "room": .string(code), "name": name]
     }
 
-    /// Adds the level, the house rules and the user to a request for a seat.
+    /// Adds the house rules and the user to a request for a seat.
     func completing(_ request: JSONValue, of player: SimulatedPlayer) -> JSONValue {
         var request = pool.options.houseRules.adding(to: request)
         let key = firstKey + Int64(player.viewer)
-        if pool.options.page != nil {
-            request["level"] = 2
-            request["extras"] = true
+        // Nodes of release 0.5.0 speak the whole protocol only with these fields.
+        request["level"] = 2
+        request["extras"] = true
+        request["options"]?["stand_in"] = true
+        if pool.options.imitatesPage {
             request["key"] = .int(key)
             request["options"]?["hosted"] = true
-            request["options"]?["stand_in"] = true
         }
         if let signer = pool.options.signer, let name = request["name"]?.string {
             request["auth"] = .string(signer.token(of: "load-\(key)", name: name))
         }
-        if let order { request["level"] = .int(Int64(order.table.level)) }
         return request
     }
 
@@ -173,12 +173,6 @@ final class SimulatedTable: CustomStringConvertible {
         }
         guard code == nil else { return }
         code = referee.room(of: player.viewer)
-        guard !pool.options.isHosted || referee.chart(of: player.viewer).isHosted else {
-            reportUnexpected(
-                "the server does not support \(pool.options.page == nil ? "house rules" : "level 2")"
-            )
-            return abandon()
-        }
         guard players.count > 1 else { return player.request(["type": "bots"]) }
         for other in players.dropFirst() { other.connect() }
     }
@@ -228,7 +222,7 @@ final class SimulatedTable: CustomStringConvertible {
     func answered(sent: NIODeadline, version: Int) {
         pool.statistics.moves += 1
         acknowledgedMoves += 1
-        if pool.options.page != nil, draw(oneOf: Self.movesPerVisit) { isLeaving = true }
+        if pool.options.imitatesPage, draw(oneOf: Self.movesPerVisit) { isLeaving = true }
         lastAnswered = .now()
         acknowledgedVersion = max(acknowledgedVersion, version)
         guard lastAnswered - sent > ClientStatistics.slow,

@@ -7,8 +7,6 @@ package protocol TableOrder: Sendable {
     var room: String { get }
     /// A signed token for each player.
     var tokens: [String] { get }
-    /// The level of the protocol.
-    var level: Int { get }
     /// When a player sent the last move.
     var lastMove: NIODeadline { get set }
 

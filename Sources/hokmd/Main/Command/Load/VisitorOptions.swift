@@ -4,11 +4,8 @@ import Load
 
 /// Options that make simulated players resemble the visitors of a site.
 struct VisitorOptions: ParsableArguments {
-    @Flag(help: "Behave like the web page: use its level and its pings, and come and go.")
+    @Flag(help: "Behave like the web page: send its pings, and come and go.")
     var page = false
-
-    @Option(help: ArgumentHelp("With --page: the release of the page.", valueName: "release"))
-    var pageRelease: PageRelease?
 
     @Option(
         help: ArgumentHelp(
@@ -23,16 +20,13 @@ struct VisitorOptions: ParsableArguments {
     var authAudience: String?
 
     func validate() throws {
-        guard page || pageRelease == nil else {
-            throw ValidationError("--page-release needs --page")
-        }
         guard authKeysFile != nil || authIssuer == nil && authAudience == nil else {
             throw ValidationError("--auth-issuer and --auth-audience need --auth-keys-file")
         }
     }
 
     func apply(to options: inout SimulatedClients.Options) throws(Failure) {
-        options.page = page ? pageRelease ?? .current : nil
+        options.imitatesPage = page
         guard let path = authKeysFile else { return }
         do throws(SettingsError) {
             let bytes = try TextFile.read(path)
@@ -46,5 +40,3 @@ struct VisitorOptions: ParsableArguments {
         } catch { throw Failure(error) }
     }
 }
-
-extension PageRelease: ExpressibleByArgument {}

@@ -2,12 +2,10 @@ public import Core
 internal import Game
 public import Link
 internal import PlayerProtocol
-internal import Requests
 
 extension GatewayFrame: BatchedFrame {
     private enum Kind: UInt8 {
         case attach, input, detach, seek, abandon, echo, withdraw, seekAsUser, seekWithPreferences
-        /// These need `Capabilities.extendedSessions`.
         case seekAvoiding, attachExtended
 
         var flags: UInt8 {
@@ -26,16 +24,15 @@ extension GatewayFrame: BatchedFrame {
     public func write(to writer: inout WireWriter) {
         switch self {
         case .attach(let session, let id, let room, let attach, let profile):
-            let hasProfile = profile.isSent
-            let extras = [profile.mayOnlyReturn, profile.table != nil]
-            let kind = extras.contains(true) ? Kind.attachExtended : .attach
-            writer.byte(FrameHead(kind.rawValue, id != nil, hasProfile).byte)
+            let additions = [profile.mayOnlyReturn, profile.table != nil]
+            let kind = additions.contains(true) ? Kind.attachExtended : .attach
+            writer.byte(FrameHead(kind.rawValue, id != nil, true).byte)
             writer.session(session)
             writer.id(id)
             writer.room(room)
             attach.write(room: room, to: &writer)
-            if hasProfile { profile.encode(into: &writer) }
-            if kind == .attachExtended { writer.flags(extras) }
+            profile.encode(into: &writer)
+            if kind == .attachExtended { writer.flags(additions) }
             profile.table?.encode(into: &writer)
         case .input(let session, let id, let room, let index, let input):
             writer.byte(FrameHead(Kind.input.rawValue, id != nil).byte)
@@ -86,13 +83,13 @@ extension GatewayFrame: BatchedFrame {
             let id = try reader.id(if: head.hasFirst)
             let room = try reader.room()
             let attach = try Attach(room: room, from: &reader)
+            // A gateway of release 0.5.0 may send no profile.
             var profile = head.hasSecond ? try ClientProfile(from: &reader) : ClientProfile()
-            guard head.hasSecond == profile.isSent else { throw .badValue }
             if kind == .attachExtended {
-                let extras = try reader.flags(count: 2)
-                guard extras.contains(true) else { throw .badValue }
-                profile.mayOnlyReturn = extras[0]
-                if extras[1] { profile.table = try LinkRequest(from: &reader) }
+                let additions = try reader.flags(count: 2)
+                guard additions.contains(true) else { throw .badValue }
+                profile.mayOnlyReturn = additions[0]
+                if additions[1] { profile.table = try LinkRequest(from: &reader) }
             }
             self = .attach(session, id: id, room, attach, profile)
         case .input:
@@ -128,10 +125,6 @@ extension GatewayFrame: BatchedFrame {
                 try reader.message())
         }
     }
-}
-
-extension ClientProfile {
-    fileprivate var isSent: Bool { level > 1 || user != nil }
 }
 
 extension Attach {

@@ -37,7 +37,8 @@ extension RoomFrame: BatchedFrame {
     public func write(to writer: inout WireWriter) {
         switch self {
         case .attached(let session, let attached, let message):
-            writer.byte(FrameHead(Kind.attached.rawValue, message != nil, attached.level > 1).byte)
+            // The second flag makes a gateway of release 0.5.0 report a silent client.
+            writer.byte(FrameHead(Kind.attached.rawValue, message != nil, true).byte)
             writer.session(session)
             writer.room(attached.room)
             writer.seat(attached.seat)
@@ -113,8 +114,7 @@ extension RoomFrame: BatchedFrame {
         case .attached:
             let attached = Attached(
                 room: try reader.room(), seat: try reader.seat(),
-                roomInstance: try reader.fixed(), version: try reader.varint(),
-                level: head.hasSecond ? 2 : 1)
+                roomInstance: try reader.fixed(), version: try reader.varint())
             self = .attached(
                 session, attached, message: head.hasFirst ? try reader.message() : nil)
         case .refused: self = .refused(session, try reader.error())

@@ -2,7 +2,6 @@ internal import Core
 public import Game
 public import Link
 public import PlayerProtocol
-public import Requests
 
 /// Identifies one player's connection. Each event loop of a gateway starts at a random number and
 /// counts up, so that no two connections in a cluster have the same ID, even after restarts.
@@ -112,13 +111,8 @@ public struct Attached: Equatable, Sendable {
     /// The version of the state in the answer, or the version that the following frames continue
     /// from.
     public var version: UInt64
-    /// The level of the player protocol that the room granted: 1 or 2.
-    public var level: Int
 
-    public init(
-        room: RoomCode, seat: Seat?, roomInstance: UInt64, version: UInt64, level: Int = 1
-    ) {
-        self.level = level
+    public init(room: RoomCode, seat: Seat?, roomInstance: UInt64, version: UInt64) {
         self.room = room
         self.seat = seat
         self.roomInstance = roomInstance

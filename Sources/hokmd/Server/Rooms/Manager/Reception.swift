@@ -88,9 +88,8 @@ struct Reception {
         switch attach {
         case .quick where isExpected && rooms[code]?.room.state.site?.pool != nil:
             // The matchmaker sends a second device to the user's running match.
-            if let options { try Level1.requireSupport(of: options, by: arrival) }
+            break
         case .create(_, let wanted):
-            try Level1.requireSupport(of: wanted, by: arrival)
             if hasSeat { break }
             guard options == nil else {
                 turn.send(.codeTaken(arrival.session), to: arrival.gateway)
@@ -122,18 +121,16 @@ struct Reception {
             guard let running = rooms[code] else { break }
             Pools.open(for: arrival.profile.user, players: players, in: &running.room.state)
         case .join, .watch:
-            guard let options else {
+            guard options != nil else {
                 try reopen(code, for: arrival, &rooms, cluster, in: &turn)
                 break
             }
             if let table = arrival.profile.table, table.link != rooms[code]?.room.state.link {
                 throw .noSuchRoom
             }
-            try Level1.requireSupport(of: options, by: arrival)
             if case .join = attach, !isExpected { try requireCapacity(for: arrival, in: turn) }
         case .resume:
-            guard let options else { throw .badToken }
-            try Level1.requireSupport(of: options, by: arrival)
+            guard options != nil else { throw .badToken }
         case .rejoin(let rejoin):
             guard rooms[code]?.room.state.instance != rejoin.roomInstance else { break }
             turnAway(rejoin.roomInstance, of: arrival, from: code, rooms, cluster, in: &turn)
@@ -172,7 +169,7 @@ struct Reception {
         var quick = TableOptions()
         if arrival.profile.preferences.isShort { quick.target = QuickPreferences.shortTarget }
         quick.isPublic = true
-        quick.hasStandIn = arrival.level > 1
+        quick.hasStandIn = true
         quick.botsAfterSeconds = RoomSettings.quickBotsAfterSeconds
         return quick
     }

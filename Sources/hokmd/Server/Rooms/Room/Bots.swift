@@ -72,7 +72,7 @@ struct Bots {
                 || !room.players.seats { $0.awaitsBots }.isEmpty
             if !room.position.isWaiting || !isWanted { fillAt = nil }
         }
-        var turn = hasEnded || room.position.isPaused ? nil : room.table.turn
+        var turn = hasEnded || Absences.holdsBots(in: room) ? nil : room.table.turn
         if let seat = turn?.seat,
             !room.position.isPlayedByBot(seat) || Absences.waits(for: seat, in: room)
         {

@@ -11,7 +11,6 @@ internal import RoomMessages
 /// - `State` has what the room stores. `RoomState` keeps its parts in step.
 /// - `Rules` has what each event does to that state. These types store nothing.
 /// - `Record` has the format in which a room is copied and stored.
-/// - `Compatibility` has all that is special about level 1 of the protocol and about release 0.3.0.
 struct Room {
     var state: RoomState
     private(set) var bots: Bots
@@ -31,13 +30,13 @@ struct Room {
         self.expiry = expiry
         self.occupancy = occupancy
         hasEnded = state.duty == .remove
-        self.state.rhythm.isKept = state.options.isLevel2 && bots.canBeFollowed
+        self.state.rhythm.isKept = bots.canBeFollowed
     }
 
     init(_ identity: TableIdentity, settings: RoomSettings, now: Instant) {
         let fillAt = identity.options.botsAfterSeconds.map { now + Duration.seconds($0) }
         self.init(
-            state: RoomState(Table(identity: identity), now: now),
+            state: RoomState(Table(identity: identity, hasCompany: true), now: now),
             bots: Bots(settings, fillAt: fillAt), expiry: RoomExpiry(desertedSince: now),
             occupancy: Occupancy())
     }
@@ -55,7 +54,7 @@ struct Room {
     }
 
     mutating func handle(_ attach: Attach, of arrival: Arrival) throws(ErrorCode) {
-        var arrival = arrival.limited(toLevel: state.options.level)
+        var arrival = arrival
         switch attach {
         case .resume, .rejoin: break
         case .create, .join, .quick, .matched, .watch:
@@ -187,7 +186,6 @@ struct Room {
         }
         if state.site?.sheet != nil { Results.update(isWanted: false, in: &state) }
         if !hasEnded, state.site?.closing == nil {
-            Level1.endStandIns(in: &state)
             Matches.startRematchIfAllAreReady(in: &state)
             WaitingLine.seatAll(in: &state)
             Hosts.update(in: &state)

@@ -11,7 +11,7 @@ struct RoomExpiry {
     private(set) var overSince: Instant?
 
     mutating func update(_ room: borrowing RoomState) {
-        if room.position.isOver, !room.options.hasRematch || room.site?.placed != nil {
+        if room.position.isOver, room.site?.placed != nil {
             overSince = overSince ?? room.now
         }
         if !room.audience.isEmpty {
@@ -21,7 +21,7 @@ struct RoomExpiry {
             desertedSince = room.now
             // Decided now, because bots may play on for the absent players.
             wasBarelyPlayed =
-                room.position.handNumber <= 1 && (room.position.company?.match ?? 1) == 1
+                room.position.handNumber <= 1 && room.matchNumber == 1
         }
     }
 

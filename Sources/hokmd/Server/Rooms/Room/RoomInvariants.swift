@@ -41,7 +41,8 @@ struct RoomInvariants {
     /// What replaces a broken room: an empty table that closes, with what the site was owed before the
     /// change. An order without a result gets `lost`.
     func remains(of broken: RoomState) -> RoomState {
-        var room = RoomState(Table(identity: broken.table.firstIdentity), now: broken.now)
+        let table = Table(identity: broken.table.firstIdentity, hasCompany: true)
+        var room = RoomState(table, now: broken.now)
         if let tokens = broken.tokens { room.begin(at: broken.now, tokens: tokens) }
         room.site = SiteState(origin: broken.site?.origin)
         if owedResult, let placed = broken.site?.placed { Orders.open(placed, in: &room) }

@@ -51,7 +51,6 @@ package enum Erasure {
         guard let site = room.site else { return false }
         func isUser(_ id: String?) -> Bool { id?.utf8.elementsEqual(user.utf8) == true }
         return site.users.contains { isUser($0.id) }
-            || site.watchers.contains { isUser($0.user.id) }
             || room.spectators.known.contains { isUser($0.user) }
             || room.formerPlayers.all.contains { isUser($0.person.user) }
             || site.placed?.order.seats.contains { isUser($0.user) } == true

@@ -17,6 +17,10 @@ public struct Brand: Equatable, Sendable {
     private var invitation: String?
 
     private static let languages = ["fa", "en"]
+    /// The keys of texts that the page had in release 0.5.0. A file that replaces them stays valid.
+    private static let retiredTexts: Set = [
+        "error.needs_level_2", "error.seat_fixed", "rematch.new", "rematch.said",
+    ]
 
     public init() {}
 
@@ -84,6 +88,7 @@ public struct Brand: Equatable, Sendable {
         let known = String(decoding: Embedded.webClient["/js/\(language).js"] ?? [], as: UTF8.self)
         let keys = Set(known.split(separator: "\""))
         for member in try Self.members(of: list, at: "texts.\(language)") {
+            if Self.retiredTexts.contains(member.key) { continue }
             let place = "texts.\(language).\(member.key)"
             guard keys.contains(member.key[...]), known.contains("\"\(member.key)\":") else {
                 throw BrandError("\(place) is unknown; /js/\(language).js has the keys")

@@ -1,4 +1,4 @@
-internal import Requests
+internal import PlayerProtocol
 
 /// The inputs that a player sent and the room has not acknowledged, in order. If the room's server
 /// dies, the gateway sends them again to the next owner.

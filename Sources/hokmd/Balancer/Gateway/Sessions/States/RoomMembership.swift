@@ -1,17 +1,14 @@
 internal import Core
 internal import Game
 internal import PlayerProtocol
-internal import Requests
 internal import RoomMessages
 
 /// What a session in a room needs to rejoin the room on another server.
 struct RoomMembership {
     let session: SessionID
     let room: RoomCode
-    /// The session's first place. At level 2 seats change, and the room finds them by the session.
+    /// The session's first place. Seats change, and the room finds them by the session.
     let viewer: Viewer
-    /// The level of the player protocol that the room granted.
-    let level: Int
     let roomInstance: UInt64
     /// The latest version of the room that was sent to the player.
     var version: UInt64
@@ -26,7 +23,6 @@ struct RoomMembership {
         room = attached.room
         viewer = attached.seat.map { .seat($0) } ?? .spectator
         roomInstance = attached.roomInstance
-        level = attached.level
         version = attached.version
         self.pending = pending
     }
@@ -89,8 +85,7 @@ struct RoomMembership {
             guard let input = pending.acknowledge(index) else { return true }
             if input == .leave { hasLeft = true }
             if input.isMove { effects.append(.measure(.moveAnswered(index: index))) }
-            // A server of release 0.4.0 refuses `heard`, which the client has not sent.
-            if let message, input != .table(.heard) { effects.append(.send(message)) }
+            if let message { effects.append(.send(message)) }
             if pending.mayResumeReading { reading.resume(effects: &effects) }
         case .paused(_, let isPaused):
             if let notice = pause.roomChanged(isPaused: isPaused) {

@@ -8,8 +8,8 @@ internal import RoomMessages
 // In order: the `RecordFormat`; the snapshot; four seats (the generation of the tokens, the
 // session, its latest input and which earlier ones were refused); the remaining and elapsed times;
 // a byte with a bit for each player who `awaitsBots`, one for `wasBarelyPlayed` and three for
-// `Restoration`; `Level2Record`; the `RecordParts`. A table of level 1 has no `Level2Record`, and no
-// record ends with a byte without a bit. Only the parts can grow.
+// `Restoration`; the `PeopleRecord`; the `RecordParts`. Only the parts can grow. The record of a
+// `ConvertedRoom` has no `PeopleRecord`, and may end before the byte.
 extension Room {
     private static let barelyPlayedBit: UInt8 = 0x10
     private static let restoredBit: UInt8 = 0x20
@@ -40,10 +40,8 @@ extension Room {
         writer.time(expiry.overSince.map { now - $0 })
         writer.time(expiry.desertedSince.map { now - $0 })
         let hasParts = parts.areNeeded(by: state)
-        if bits != 0 || state.options.isLevel2 || hasParts { writer.byte(bits) }
-        if state.options.isLevel2 {
-            Level2Record.encode(state, into: &writer, now: now, isLast: !hasParts)
-        }
+        writer.byte(bits)
+        PeopleRecord.encode(state, into: &writer, now: now, isLast: !hasParts)
         if hasParts { parts.encode(state, into: &writer, now: now) }
         return writer.bytes
     }
@@ -77,22 +75,24 @@ extension Room {
         var places = InlineArray<4, Players.Place>(repeating: Players.Place())
         for index in places.indices {
             guard let generation = UInt32(exactly: try reader.varint()) else { throw .badValue }
-            let isSerial = table.identity.options.bindsTokensToSeats
-            places[index].tokens = ValidTokens(
-                serial: isSerial ? generation : TokenIssuer.serial(in: generation))
+            places[index].tokens = ValidTokens(serial: TokenIssuer.serial(in: generation))
             if try reader.byte() == 1 { places[index].inputs = try InputLog(from: &reader) }
-            // `Level2Record` replaces this player, if there is one.
+            // `PeopleRecord` replaces this player, if there is one.
             guard table.position.seats[index]?.isBot == false else { continue }
-            places[index].player = Player(key: 0, level: 1)
+            places[index].player = Player(key: places[index].inputs?.session.rawValue ?? 0)
         }
         let bots = Bots(settings, fillAt: try reader.time().map { now + $0 })
-        let overSince = try reader.time().map { now - $0 }
+        var overSince = try reader.time().map { now - $0 }
         let desertedSince = try reader.time().map { now - $0 }
         let bits = reader.remaining > 0 ? try reader.byte() : 0
-        var state = RoomState(table, now: now)
-        state.players = Players(places: places, lapsed: [], latestNumber: 0, creatorKey: 0)
-        if table.identity.options.isLevel2 {
-            state = try Level2Record.decode(from: &reader, extending: state)
+        var state: RoomState
+        if table.position.company != nil {
+            state = try PeopleRecord.decode(from: &reader, table: table, places: places, now: now)
+        } else {
+            state = RoomState(try ConvertedRoom.table(from: table), now: now)
+            state.players = ConvertedRoom.players(from: places)
+            // A rematch may follow now.
+            overSince = nil
         }
         state.audience = Audience(revision: revision)
         try parts.decode(from: &reader, into: &state)

@@ -27,7 +27,7 @@ enum SiteRecord: RecordPart {
         writer.count(site.users.count)
         for user in site.users {
             writer.text(user.id)
-            // A table of level 1 stores no keys.
+            // A record without a `PeopleRecord` has no other key of this player.
             writer.count(room.players.seats { $0.key == user.key }.first?.index ?? Seat.all.count)
         }
         site.sheet?.encode(into: &writer)

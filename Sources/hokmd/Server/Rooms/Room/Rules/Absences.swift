@@ -26,7 +26,7 @@ enum Absences {
                 consider(.open(seat), at: since + RoomSettings.seatOpensAfter)
             }
             guard let since = room.players[seat]?.offlineSince else { continue }
-            if room.position.isWaiting, room.options.freesSeatsOfOfflinePlayers {
+            if room.position.isWaiting {
                 consider(.lapse(seat), at: since + RoomSettings.seatLapsesAfter)
             } else if canStandIn(for: seat, in: room) {
                 consider(.standIn(seat), at: since + RoomSettings.standInAfter)
@@ -57,7 +57,15 @@ enum Absences {
             return room.audience.markChanged()
         }
         Bots.play(turn, .normal, as: .timeout, in: &room, using: &generator)
-        if room.players[turn.seat]?.hasControls == true { beginStandIn(for: turn.seat, in: &room) }
+        beginStandIn(for: turn.seat, in: &room)
+    }
+
+    /// Whether no bot may move, because the match is paused. Bots first play on to the turn of a
+    /// connected player, if there is one. A client that never sends `back` would wait for ever otherwise.
+    static func holdsBots(in room: borrowing RoomState) -> Bool {
+        guard room.position.isPaused, let turn = room.table.turn else { return false }
+        let connected = room.players.seats { $0.offlineSince == nil }
+        return connected.isEmpty || connected.contains(turn.seat)
     }
 
     /// Handles a client that answers no ping.

@@ -11,18 +11,11 @@ struct Arrival {
     let id: Int64?
     var profile = ClientProfile()
 
-    var level: Int { profile.level }
     /// The number by which a room recognises the client.
     var key: UInt64 { profile.key ?? session.rawValue }
 
-    func limited(toLevel level: Int) -> Arrival {
-        var limited = self
-        limited.profile.level = min(level, profile.level)
-        return limited
-    }
-
     func connection(to seat: Seat?) -> Connection {
-        Connection(gateway: gateway, session: session, seat: seat, level: level)
+        Connection(gateway: gateway, session: session, seat: seat)
     }
 }
 
@@ -37,7 +30,6 @@ enum Arrivals {
         if let seat = room.players.seat(of: arrival.session) {
             // The session has its seat already, but the answer was lost.
             room.audience.remove(arrival.session)
-            room.players[seat]?.level = arrival.level
             room.setOnline(true, seat)
             return welcome(arrival, to: seat, in: &room)
         }
@@ -47,10 +39,10 @@ enum Arrivals {
             try resume(arrival, on: seat, from: 0, wasReached: false, in: &room)
             return room.setAbsence(.present, seat)
         }
-        let player = Player(key: arrival.key, level: arrival.level)
+        let player = Player(key: arrival.key)
         guard room.isOpen || isAssigned || room.site?.placed != nil else { throw .roomFull }
         let seat = try seat(for: player, wanted: wanted, in: room)
-        if let refusal = room.refusal(of: player.key) { throw Level1.code(refusal, for: player) }
+        if let refusal = room.refusal(of: player.key) { throw refusal }
         Restarts.endHold(in: &room)
         room.seat(
             player, arrival.session, name: name, picture: arrival.profile.picture ?? 0, on: seat)
@@ -68,12 +60,8 @@ enum Arrivals {
             }
             return seat
         }
-        let seats =
-            room.options.letsPlayersReplaceBots
-            ? room.position.seatsWithoutPlayer : room.position.freeSeats
-        guard room.position.isWaiting || (room.position.isOver && player.hasControls),
-            let first = seats.first
-        else { throw .roomFull }
+        let seats = room.position.seatsWithoutPlayer
+        guard !room.position.isRunning, let first = seats.first else { throw .roomFull }
         let seat = wanted ?? first
         guard seats.contains(seat) else { throw .seatTaken }
         return seat
@@ -85,21 +73,22 @@ enum Arrivals {
                 ?? true
         else { throw .notAllowed }
         room.audience.remove(arrival.session)
+        try addSpectator(arrival, in: &room)
+        welcome(arrival, to: nil, in: &room)
+    }
+
+    private static func addSpectator(_ arrival: Arrival, in room: inout RoomState) throws(ErrorCode)
+    {
         guard room.audience.spectatorCount < RoomSettings.spectatorsMax else { throw .overloaded }
         // As for a rejoin: an owner that missed its own removal must not show an old state.
         room.audience.markChanged()
-        if arrival.level > 1 {
-            let inputs = InputLog(session: arrival.session)
-            let appearance = arrival.profile.spectatorName.map {
-                ($0, arrival.profile.picture ?? 0)
-            }
-            let spectator = Spectators.Spectator(
-                inputs: inputs, key: arrival.key,
-                user: room.site?.user(arrival.key), appearance: appearance)
-            room.spectators.add(spectator, room.audience)
-        }
-        room.spectators.wasWatched = room.options.isLevel2
-        welcome(arrival, to: nil, in: &room)
+        let key = arrival.profile.user.map { room.register($0) } ?? arrival.key
+        let appearance = arrival.profile.spectatorName.map { ($0, arrival.profile.picture ?? 0) }
+        let spectator = Spectators.Spectator(
+            inputs: InputLog(session: arrival.session), key: key, user: room.site?.user(key),
+            appearance: appearance)
+        room.spectators.add(spectator, room.audience)
+        room.spectators.wasWatched = true
     }
 
     /// Gives a player the seat back, and closes the player's other session.
@@ -120,22 +109,18 @@ enum Arrivals {
     ) throws(ErrorCode) {
         Restarts.endHold(in: &room)
         defer { Restarts.explain(to: arrival.connection(to: seat), from: version, in: &room) }
-        room.players[seat]?.resume(level: arrival.level, atVersion: room.table.version)
         room.setOnline(true, seat)
-        // A client whose level, seat or match has changed starts from the present state.
+        // A client whose seat or match has changed starts from the present state.
         let number = room.position.number(on: seat)
         guard wasReached, !room.restoration.isForked(version, on: seat),
-            version > (room.players[seat]?.needsStateThrough ?? 0),
             let missed = room.table.commits(after: version),
             !missed.contains(where: { $0.isRematch || $0.changesSeat(of: number) })
         else { return welcome(arrival, to: seat, in: &room) }
         var answer = JoinedMessage(
             re: arrival.id, room: room.code, seat: seat, token: room.token(for: seat),
             version: version, state: nil, remaining: room.table.remaining(at: room.now.tableTime))
-        if arrival.level > 1 {
-            answer.company = CompanyView(room.table, startsIn: nil)
-            answer.link = room.link
-        }
+        answer.company = CompanyView(room.table, startsIn: nil)
+        answer.link = room.link
         answer.ordered = room.site?.placed?.id
         attach(arrival, to: seat, version: version, answer: answer.json(), in: &room)
         send(missed, to: arrival.connection(to: seat), in: &room)
@@ -145,21 +130,16 @@ enum Arrivals {
         with claim: SeatClaim, for arrival: Arrival, in room: inout RoomState
     ) throws(ErrorCode) -> Seat {
         guard
-            let (holder, serial) = room.tokens?.read(
-                claim, at: room.table, mayExpire: room.now >= room.restoration.tokensValidUntil)
+            let (number, serial) = room.tokens?.read(
+                ConvertedRoom.translate(claim, in: room), at: room.table,
+                mayExpire: room.now >= room.restoration.tokensValidUntil)
         else {
             throw .badToken
         }
-        var seat: Seat? =
-            switch holder {
-            case .seat(let seat): seat
-            case .player(let number): Seating(room.position).seat(of: number)
-            }
+        var seat = Seating(room.position).seat(of: number)
         let key = seat.flatMap { room.players[$0]?.key }
         if arrival.profile.mayOnlyReturn, key.map(room.isUser) != true { throw .overloaded }
-        if seat == nil, case .player(let number) = holder {
-            seat = room.reclaim(number, tokenSerial: serial)
-        }
+        if seat == nil { seat = room.reclaim(number, tokenSerial: serial) }
         guard let seat else { throw .badToken }
         try connect(arrival.session, to: seat, tokenSerial: serial, in: &room)
         return seat
@@ -195,14 +175,15 @@ enum Arrivals {
         let session = arrival.session
         let gateway = arrival.gateway
         // The seat may have changed since the gateway learned it.
-        var seat = room.players.seat(of: session)
+        let seat = room.players.seat(of: session)
         if room.restoration.isForked(rejoin.version, on: seat),
             seat != nil || rejoin.version > room.table.version
         {
             return room.audience.put(.close(session, .restart), to: gateway)
         }
-        if arrival.level == 1 {
-            seat = try Level1.seat(of: session, claimed: rejoin.viewer, in: room)
+        let isConverted = ConvertedRoom.isConverted(room)
+        if isConverted, rejoin.viewer == .spectator, seat == nil, room.spectators[session] == nil {
+            try addSpectator(arrival, in: &room)
         } else if seat == nil, room.spectators[session] == nil,
             !(room.restoration.wasRestored && rejoin.version < room.table.history.baseVersion)
         {
@@ -219,34 +200,35 @@ enum Arrivals {
             return
         }
         let connection = arrival.connection(to: seat)
-        guard Level1.canFollow(missed, on: connection) else {
-            return room.audience.put(.close(session, .left), to: gateway)
-        }
         attach(arrival, to: seat, version: rejoin.version, answer: nil, in: &room)
         send(missed, to: connection, in: &room)
-        if let seat { room.setOnline(true, seat) }
+        guard let seat else { return }
+        if isConverted {
+            // Release 0.5.0 refuses the former token, if it continues this room.
+            room.audience.send(
+                ServerMessage.seat(seat, token: room.token(for: seat)), to: [connection])
+        }
+        room.setOnline(true, seat)
     }
 
     // MARK: Answers
 
     /// The `joined` message with the present state of the table.
-    static func joined(re id: Int64?, seat: Seat?, level: Int, in room: borrowing RoomState)
+    static func joined(re id: Int64?, seat: Seat?, in room: borrowing RoomState)
         -> JoinedMessage
     {
         var message = JoinedMessage(
             re: id, room: room.code, seat: seat, token: room.token(for: seat),
             version: room.table.version, state: room.table.view(for: Viewer(seat)),
             remaining: room.table.remaining(at: room.now.tableTime))
-        if level > 1 {
-            message.company = CompanyView(room.table, startsIn: room.startsIn?.wholeMilliseconds)
-            message.link = room.link
-        }
+        message.company = CompanyView(room.table, startsIn: room.startsIn?.wholeMilliseconds)
+        message.link = room.link
         message.ordered = room.site?.placed?.id
         return message
     }
 
     private static func welcome(_ arrival: Arrival, to seat: Seat?, in room: inout RoomState) {
-        let answer = joined(re: arrival.id, seat: seat, level: arrival.level, in: room).json()
+        let answer = joined(re: arrival.id, seat: seat, in: room).json()
         attach(arrival, to: seat, version: room.table.version, answer: answer, in: &room)
     }
 
@@ -255,15 +237,11 @@ enum Arrivals {
         in room: inout RoomState
     ) {
         if let seat { room.restoration.fork?.seats.remove(seat) }
-        if seat == nil { Removals.register(arrival, in: &room) }
-        var connection = arrival.connection(to: seat)
-        connection.hasExtras = arrival.level > 1 && arrival.profile.hasExtras
         let attached = Attached(
-            room: room.code, seat: seat, roomInstance: room.instance, version: version,
-            level: arrival.level)
+            room: room.code, seat: seat, roomInstance: room.instance, version: version)
         room.audience.put(
             .attached(arrival.session, attached, message: answer), to: arrival.gateway)
-        room.audience.add(connection)
+        room.audience.add(arrival.connection(to: seat))
         room.arePeopleOutdated = true
     }
 
@@ -285,7 +263,7 @@ enum Arrivals {
             guard
                 let message = EventFrame.json(
                     each.events, version: each.version, for: Viewer(seat), remaining: running,
-                    level: connection.level, startsIn: room.startsIn?.wholeMilliseconds)
+                    startsIn: room.startsIn?.wholeMilliseconds)
             else { continue }
             room.audience.send(message, version: each.version, to: [connection])
         }

@@ -5,12 +5,10 @@ internal import PlayerProtocol
 enum Claims {
     /// Sends `claimable` to the player on lead if a claim holds.
     static func offer(in room: inout RoomState) {
-        guard room.audience.connections.contains(where: { $0.hasExtras }),
-            let turn = room.table.turn,
-            turn.mark.ply % room.position.seatCount == 0,
-            room.players[turn.seat]?.hasControls == true, room.position.hand?.claim.isEmpty == false
+        guard let turn = room.table.turn, turn.mark.ply % room.position.seatCount == 0,
+            room.players[turn.seat] != nil, room.position.hand?.claim.isEmpty == false
         else { return }
-        let receivers = room.audience.connections.filter { $0.seat == turn.seat && $0.hasExtras }
+        let receivers = room.audience.connections.filter { $0.seat == turn.seat }
         room.audience.send(ServerMessage.claimable(at: turn.mark), to: receivers)
     }
 
@@ -23,8 +21,8 @@ enum Claims {
         room.setAbsence(.present, own)
         // The cards must stay secret until the moves are committed.
         room.audience.markChanged()
-        let receivers = room.audience.connections.filter(\.hasExtras)
-        room.audience.send(ServerMessage.claimed(CardSet(cards), by: own), to: receivers)
+        room.audience.send(
+            ServerMessage.claimed(CardSet(cards), by: own), to: room.audience.connections)
         room.rhythm.showClaim(at: room.now)
         var leads = cards[...]
         while room.brokenRule == nil, room.site?.closing == nil, let hand = room.position.hand,

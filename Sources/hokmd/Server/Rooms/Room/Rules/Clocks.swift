@@ -106,13 +106,5 @@ enum Clocks {
     ) {
         guard before?.hasRun == true || room.site?.attendance.hasRun == true else { return }
         room.audience.announce(.forfeits(ends), now: room.now)
-        // Clients without `extras` may not know that frame.
-        for case (let seat, let end?) in zip(Seat.all, ends) where before?[seat].clock.end == nil {
-            let name = room.position.seats[seat.index]?.name ?? ""
-            let seconds = (end - room.now).wholeMilliseconds / 1_000
-            room.audience.send(
-                ServerMessage.notice("\(name) is away, and forfeits the match in \(seconds) s"),
-                to: room.audience.connections.filter { !$0.hasExtras })
-        }
     }
 }

@@ -11,26 +11,19 @@ enum Hosts {
 
     private static func choice(in room: borrowing RoomState) -> Seat? {
         let key = room.players.creatorKey
-        if room.position.isWaiting, room.position.company?.match == 1,
-            let creator = senior(in: room, where: { $0.key == key && $0.hasControls })
+        if room.position.isWaiting, room.matchNumber == 1,
+            let creator = senior(in: room, where: { $0.key == key })
         {
             return creator
         }
-        guard let host = room.position.hostSeat else { return senior(in: room) }
-        return room.players[host]?.hasControls == false
-            ? senior(in: room, where: \.hasControls) : nil
+        return room.position.hostSeat == nil ? senior(in: room) : nil
     }
 
-    /// The online player who has been seated longest. Players without the controls come last.
+    /// The online player who has been seated longest.
     static func senior(
         in room: borrowing RoomState, where isEligible: (Player) -> Bool = { _ in true }
     ) -> Seat? {
         let seats = room.players.seats { $0.offlineSince == nil && isEligible($0) }
-        return seats.map { seat in
-            (
-                room.players[seat]?.hasControls == true ? 0 : 1,
-                room.position.number(on: seat) ?? 0, seat
-            )
-        }.min(by: <)?.2
+        return seats.map { (room.position.number(on: $0) ?? 0, $0) }.min(by: <)?.1
     }
 }

@@ -1,6 +1,5 @@
 internal import Game
 internal import PlayerProtocol
-internal import Requests
 
 /// Carries out what players and spectators send, each input once, and answers it.
 enum Inputs {

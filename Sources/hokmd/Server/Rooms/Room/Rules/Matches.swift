@@ -3,19 +3,18 @@ internal import PlayerProtocol
 
 /// When and how a match starts.
 enum Matches {
-    /// A full table starts by itself, unless it has a host who can send `start`.
+    /// A full table starts by itself, unless it is `hosted`.
     static func startIfFull(in room: inout RoomState) {
         guard room.position.isWaiting, room.position.freeSeats.isEmpty, room.site?.placed == nil,
             room.site?.closing == nil, Pools.goneSeats(in: room).isEmpty
         else { return }
-        let host = room.position.hostSeat.flatMap { room.players[$0] }
-        if !room.options.isHosted || host?.hasControls == false { start(in: &room) }
+        if !room.options.isHosted { start(in: &room) }
     }
 
-    /// Starts the rematch if a player is online, and all who are and can answer want it.
+    /// Starts the rematch if a player is online, and all who are want it.
     static func startRematchIfAllAreReady(in room: inout RoomState) {
         guard room.rematchAt != nil else { return }
-        let asked = room.players.seats { $0.hasControls && $0.offlineSince == nil }
+        let asked = room.players.seats { $0.offlineSince == nil }
         guard !asked.isEmpty, asked.allSatisfy(room.position.readySeats.contains) else { return }
         startRematch(in: &room)
     }
@@ -25,7 +24,7 @@ enum Matches {
         for seat in Pools.goneSeats(in: room) { room.vacate(seat) }
         guard room.players.count > 0 else { return }
         let ready = room.position.readySeats
-        let silent = room.players.seats(where: \.hasControls).filter { !ready.contains($0) }
+        let silent = room.players.seats { _ in true }.filter { !ready.contains($0) }
         start(in: &room)
         for seat in silent { Absences.beginStandIn(for: seat, in: &room) }
     }
@@ -49,8 +48,7 @@ enum Matches {
     private static func drawPartners(in room: inout RoomState) {
         let draw = Shuffle.partnerDraw(from: room.table.identity.secret.subkey(0))
         room.audience.markChanged()
-        let receivers = room.audience.connections.filter(\.hasExtras)
-        room.audience.send(ServerMessage.partners(draw: draw.cards), to: receivers)
+        room.audience.send(ServerMessage.partners(draw: draw.cards), to: room.audience.connections)
         room.rhythm.showPartners(draw.cards, at: room.now)
         room.move(SeatOrder(swapping: draw.partner, draw.hakem.partner, among: Seat.all))
     }
@@ -58,7 +56,6 @@ enum Matches {
     /// After a match, makes the table wait for the next one.
     static func reopen(in room: inout RoomState) {
         guard room.position.isOver else { return }
-        Level1.removeBeforeRematch(in: &room)
         room.apply(.change(.rematch))
     }
 }

@@ -22,9 +22,7 @@ enum People {
         guard exchange(&room.arePeopleOutdated, with: false) else { return }
         let ofSpectators = room.spectators.all.map { number(of: $0.key, user: $0.user, in: room) }
         room.spectators.setNumbers(ofSpectators)
-        guard room.players.latestNumber > 1 || room.spectators.wasWatched,
-            room.audience.connections.contains(where: \.hasExtras)
-        else { return }
+        guard room.players.latestNumber > 1 || room.spectators.wasWatched else { return }
         let numbers = room.options.seats.map { seat in
             room.players[seat].map { number(of: $0.key, user: room.site?.user($0.key), in: room) }
         }

@@ -6,7 +6,6 @@ enum Removals {
     static func isDue(_ revocations: Revocations, in room: borrowing RoomState) -> Bool {
         guard !revocations.isEmpty else { return false }
         return room.site?.users.contains { $0.isRefused(by: revocations) } == true
-            || room.site?.watchers.contains { $0.user.isRefused(by: revocations) } == true
     }
 
     /// A removed player counts as one who has left.
@@ -16,7 +15,6 @@ enum Removals {
         let seats = room.players.seats { keys.contains($0.key) }
         let sessions =
             room.spectators.all.filter { keys.contains($0.key) }.map(\.session)
-            + site.watchers.filter { $0.user.isRefused(by: revocations) }.map(\.session)
         room.audience.dismiss(Revocations.notice) {
             $0.seat.map(seats.contains) ?? sessions.contains($0.session)
         }
@@ -24,16 +22,7 @@ enum Removals {
         for seat in seats { room.vacate(seat) }
         for key in keys { room.players.forgetLapsed(key) }
         room.site?.users.removeAll { keys.contains($0.key) }
-        room.site?.watchers.removeAll { sessions.contains($0.session) }
         room.needsCheckpoint = true
-    }
-
-    /// Remembers the user of a session that watches. A room has no other record of one of level 1.
-    static func register(_ arrival: Arrival, in room: inout RoomState) {
-        guard let signed = arrival.profile.user, room.site != nil else { return }
-        let others = room.site?.watchers.filter { room.audience.has($0.session) } ?? []
-        let user = SiteState.User(signed.id, issuedAt: signed.issuedAt, in: room)
-        room.site?.watchers = others + [(arrival.session, user)]
     }
 }
 

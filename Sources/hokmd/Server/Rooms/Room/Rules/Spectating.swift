@@ -26,7 +26,7 @@ enum Spectating {
         room.audience.markChanged()
         room.audience.send(
             entry.said(text, isEmote: isEmote),
-            to: room.audience.connections.filter(\.hasExtras))
+            to: room.audience.connections)
     }
 
     private static func named(in room: borrowing RoomState) -> ArraySlice<Spectators.Spectator> {

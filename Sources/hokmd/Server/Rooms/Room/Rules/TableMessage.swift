@@ -19,7 +19,7 @@ enum TableMessage {
             bots: notes.strength ?? usual, tally: entries.map { $0.map { ($0.won, $0.lost) } },
             conceding: seats.filter { entries[$0.index]?.concedes == true }, isConceded: isConceded)
         let receivers = room.audience.connections.filter {
-            $0.hasExtras && (session == nil || $0.session == session)
+            session == nil || $0.session == session
         }
         room.audience.send(message, to: receivers)
     }

@@ -1,14 +1,12 @@
 internal import Game
 internal import PlayerProtocol
-internal import Requests
 internal import RoomMessages
 
-/// The messages of level 2, which arrange a table. A request that is refused changes nothing.
+/// Carries out each `RoomRequest`. A request that is refused changes nothing.
 enum TableRequests {
     static func perform(
         _ request: RoomRequest, from sender: Connection, in room: inout RoomState
     ) throws(ErrorCode) {
-        guard sender.level > 1 || request == .silent else { throw .needsLevel2 }
         switch (request, sender.seat) {
         case (.unknown, _): throw .notSupported
         case (.replay, _): break  // It only has a reply.
@@ -35,7 +33,6 @@ enum TableRequests {
         case (.arrange(let order), let own?):
             try requireHostBetweenMatches(own, in: room)
             guard order.oldSeats.count == room.position.seatCount else { throw .badMessage }
-            try Level1.requireMovable(order.moves.map(\.from), in: room)
             Matches.reopen(in: &room)
             room.move(order)
         case (.remove(let seat), let own?):
@@ -58,8 +55,6 @@ enum TableRequests {
         case (.drawPartners, let own?):
             try requireHostBetweenMatches(own, in: room)
             guard room.isOpen, room.position.seatCount == Seat.all.count else { throw .notAllowed }
-            // All seats are checked, so that a refusal reveals nothing about the draw.
-            try Level1.requireMovable(Seat.all, in: room)
             Matches.start(drawsPartners: true, in: &room)
         case (.strength(let strength), let own?):
             try requireHostBetweenMatches(own, in: room)
@@ -80,7 +75,7 @@ enum TableRequests {
         }
         guard case .sit(_, .some, _) = request else { return nil }
         if let seat = room.players.seat(of: session) {
-            return Arrivals.joined(re: id, seat: seat, level: 2, in: room).json()
+            return Arrivals.joined(re: id, seat: seat, in: room).json()
         }
         return room.spectators.line(room.audience).firstIndex { $0.session == session }
             .map { ServerMessage.queued(re: id, position: $0 + 1) }
@@ -126,14 +121,9 @@ enum TableRequests {
         new.target = wanted.target
         new.turnSeconds = wanted.turnSeconds
         new.houseRules = wanted.houseRules
-        let isHiddenFromLevel1 = Level1.lacksEvent(from: old, to: new)
-        if isHiddenFromLevel1 { try Level1.requireMovable(old.seats, in: room) }
-        guard room.players.seats(where: \.hasControls).count <= new.seats.count else {
-            throw .roomFull
-        }
+        guard room.players.count <= new.seats.count else { throw .roomFull }
         Matches.reopen(in: &room)
         guard new != old else { return }
-        if isHiddenFromLevel1 { Level1.dismissAll("the table has other rules now", in: &room) }
         for lost in old.seats.dropFirst(new.seats.count) {
             if room.players[lost] != nil,
                 let kept = room.position.seatsWithoutPlayer.first(where: new.seats.contains)

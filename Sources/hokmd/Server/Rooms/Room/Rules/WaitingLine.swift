@@ -148,14 +148,13 @@ enum WaitingLine {
         let latecomer = Latecomers.Seated(
             seat: seat, name: request.name, hand: room.position.handNumber, isAdmitted: isAdmitted)
         room.spectators.add(latecomer)
-        Level1.announce(latecomer, in: &room)
     }
 
     private static func give(
         _ seat: Seat, to session: SessionID, key: UInt64, _ request: Spectators.SeatRequest,
         in room: inout RoomState
     ) {
-        let player = Player(key: key, level: 2)
+        let player = Player(key: key)
         room.seat(player, session, name: request.name, picture: request.picture, on: seat)
         Hosts.update(in: &room)
     }

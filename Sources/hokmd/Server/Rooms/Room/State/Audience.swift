@@ -9,10 +9,6 @@ struct Connection: Equatable {
     let session: SessionID
     /// Nil for a spectator.
     var seat: Seat?
-    /// Whether the client asked for `extras`. Some other clients count an unknown frame as a fault.
-    var hasExtras = false
-    /// The level of the protocol that both the client and the room have.
-    let level: Int
 }
 
 /// The sessions that are connected to a room, and the frames for them.
@@ -117,29 +113,24 @@ struct Audience {
         }
     }
 
-    /// Sends each session the events that it may see. The public events are encoded once a level.
+    /// Sends each session the events that it may see. The public events are encoded once.
     mutating func broadcast(_ events: [Event], version: UInt64, startsIn: Duration?) {
         let privateSeats = events.compactMap { $0.privateSeat }
-        for level in 1...2 where connections.contains(where: { $0.level == level }) {
-            // Usually no connection is removed, and then the array is not copied.
-            var others = connections
-            for each in connections {
-                let isPrivate = each.seat.map { privateSeats.contains($0) } ?? false
-                guard isPrivate || each.level != level else { continue }
-                others.removeAll { $0 == each }
-                guard each.level == level,
-                    let message = EventFrame.json(
-                        events, version: version, for: Viewer(each.seat), level: level)
-                else { continue }
-                put(.output([each.session], version: version, message: message), to: each.gateway)
+        // Usually no connection is removed, and then the array is not copied.
+        var others = connections
+        for each in connections {
+            guard let seat = each.seat, privateSeats.contains(seat) else { continue }
+            others.removeAll { $0 == each }
+            guard let message = EventFrame.json(events, version: version, for: .seat(seat)) else {
+                continue
             }
-            guard !others.isEmpty,
-                let message = EventFrame.json(
-                    events, version: version, for: .spectator, level: level,
-                    startsIn: startsIn?.wholeMilliseconds)
-            else { continue }
-            send(message, version: version, to: others)
+            put(.output([each.session], version: version, message: message), to: each.gateway)
         }
+        guard !others.isEmpty,
+            let message = EventFrame.json(
+                events, version: version, for: .spectator, startsIn: startsIn?.wholeMilliseconds)
+        else { return }
+        send(message, version: version, to: others)
     }
 
     /// Sends a bulletin to the sessions that lack its present content.

@@ -53,13 +53,10 @@ struct Bulletins {
         for index in latest.indices { latest[index].informed.removeAll { $0 == session } }
     }
 
-    /// Returns the connections that take this content and lack it, and counts them as informed.
+    /// Returns the connections that lack this content, and counts them as informed.
     mutating func update(_ content: Content, for connections: [Connection]) -> [Connection] {
         let informed = latest.first { $0.content == content }?.informed ?? []
-        let receivers = connections.filter {
-            (content.kind == .latecomers ? $0.level > 1 : $0.hasExtras)
-                && !informed.contains($0.session)
-        }
+        let receivers = connections.filter { !informed.contains($0.session) }
         guard !receivers.isEmpty else { return [] }
         latest.removeAll { $0.content.kind == content.kind }
         latest.append((content, connections.map(\.session)))

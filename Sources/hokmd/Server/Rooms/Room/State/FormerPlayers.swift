@@ -1,7 +1,7 @@
 internal import Core
 internal import Game
 
-/// The latest players who have left a table of level 2. They can still be reported, and their lines
+/// The latest players who have left a table. They can still be reported, and their lines
 /// of chat keep an author by which they can be erased.
 struct FormerPlayers {
     struct Entry {
@@ -47,7 +47,7 @@ extension FormerPlayers: RecordPart {
 }
 
 extension RoomState {
-    /// The player on this seat, as the room remembers one who leaves; nil at level 1.
+    /// The player on this seat, as the room remembers one who leaves.
     func entry(on seat: Seat) -> FormerPlayers.Entry? {
         guard let number = position.number(on: seat), let key = players[seat]?.key,
             let person = person(on: seat)

@@ -10,11 +10,6 @@ typealias PlayerNumber = Guest.Number
 struct Player {
     /// The key of the signed user, else the client's key, or else the ID of its first session.
     var key: UInt64
-    /// The level of the player's latest connection.
-    var level: Int
-    /// A resume from this version or an earlier one gets the full state, because the events would
-    /// not be enough.
-    var needsStateThrough: UInt64 = 0
     var isReported = false
     /// Whether the lobby sent the player, to whom `Bots` has promised a full table.
     var awaitsBots = false
@@ -22,12 +17,6 @@ struct Player {
     var offlineSince: Instant?
     /// When the absence began, while a bot stands in and the seat is not open yet.
     var absentSince: Instant?
-
-    /// Events of one level do not continue the state of another.
-    mutating func resume(level: Int, atVersion version: UInt64) {
-        if level != self.level { needsStateThrough = version }
-        self.level = level
-    }
 }
 
 /// Which tokens of a seat are valid: those with the serial numbers `serial` and `serial + 1`.
@@ -44,8 +33,6 @@ struct ValidTokens: Equatable {
         serial = other
         return true
     }
-
-    var revoked: ValidTokens { ValidTokens(serial: serial + 2) }
 }
 
 /// The players of a room by seat, with their sessions and tokens.
@@ -147,24 +134,11 @@ struct Players {
         return latestNumber
     }
 
-    /// - Parameter keepsPlace: see `TableOptions.bindsTokensToSeats`.
-    mutating func remove(_ seat: Seat, keepsPlace: Bool) {
-        let old = places[seat.index]
-        places[seat.index] =
-            keepsPlace ? Place(tokens: old.tokens.revoked, inputs: old.inputs) : Place()
-    }
+    mutating func remove(_ seat: Seat) { places[seat.index] = Place() }
 
     /// A record may lack players who have got a token since. No later player must get the same token.
-    ///
-    /// - Parameter ofSeats: see `TableOptions.bindsTokensToSeats`.
-    mutating func skipTokens(_ count: UInt32, ofSeats: Bool) {
-        guard ofSeats else {
-            latestNumber = min(latestNumber + count, Guest.numberMax)
-            return
-        }
-        for index in places.indices where places[index].player == nil {
-            places[index].tokens = ValidTokens(serial: places[index].tokens.serial + count)
-        }
+    mutating func skipTokens(_ count: UInt32) {
+        latestNumber = min(latestNumber + count, Guest.numberMax)
     }
 
     mutating func rearrange(_ order: SeatOrder) { order.rearrange(&places) }

@@ -114,8 +114,7 @@ struct RoomState {
         restoration.wasRestored = true
         restoration.heldUntil = now + Restoration.holdMax
         restoration.wasRestoredHere = true
-        players.skipTokens(
-            Restoration.tokensSkipped(inView: view), ofSeats: options.bindsTokensToSeats)
+        players.skipTokens(Restoration.tokensSkipped(inView: view))
         guard isExact else { return dealAnew(skipping: versions) }
         // A client's version is no evidence, so no player can force a new deal.
         restoration.fork = (table.version, Set(players.seats { _ in true }))
@@ -234,7 +233,6 @@ struct RoomState {
     }
 
     private mutating func countMatch(wonBy winner: Team) {
-        guard options.hasRematch else { return }
         let variant = table.identity.variant
         changeNotes { notes, position in
             notes.endOffers()
@@ -293,7 +291,7 @@ struct RoomState {
         let inputs = spectators.remove(session)?.inputs ?? InputLog(session: session)
         if let former = players[seat] {
             if let entry = entry(on: seat) { formerPlayers.add(entry) }
-            if former.hasControls, let inputs = players.places[seat.index].inputs {
+            if let inputs = players.places[seat.index].inputs {
                 let spectator = Spectators.Spectator(
                     inputs: inputs, key: former.key,
                     user: site?.user(former.key), formerPlayer: position.number(on: seat),
@@ -305,7 +303,7 @@ struct RoomState {
         }
         restoration.fork?.seats.remove(seat)
         let number = players.add(player, inputs: inputs, on: seat)
-        apply(options.seating(name, number: number, picture: picture), by: seat)
+        apply(.change(.seat(name: name, Guest(number: number, picture: picture))), by: seat)
         // Another device's token must not get the user a second seat.
         if isUser(player.key) { players.forgetLapsed(player.key) }
         if let person = person(on: seat) { site?.sheet?.seat(person, on: seat) }
@@ -322,7 +320,7 @@ struct RoomState {
     private mutating func forgetPlayer(on seat: Seat) {
         if position.isRunning, let key = players[seat]?.key { bans.addFormerSeat(seat, of: key) }
         if let inputs = players.places[seat.index].inputs { audience.stopAwaiting(inputs.session) }
-        players.remove(seat, keepsPlace: options.bindsTokensToSeats)
+        players.remove(seat)
     }
 
     /// See `Table.forget`.
@@ -344,8 +342,8 @@ struct RoomState {
         else { return nil }
         players.restore(former)
         restoration.fork?.seats.insert(former.seat)
-        apply(
-            options.seating(former.name, number: number, picture: former.picture), by: former.seat)
+        let guest = Guest(number: number, picture: former.picture)
+        apply(.change(.seat(name: former.name, guest)), by: former.seat)
         return former.seat
     }
 
@@ -382,7 +380,7 @@ extension Position {
 
     func isPlayedByBot(_ seat: Seat) -> Bool { seats[seat.index]?.isPlayedByBot == true }
 
-    /// Nil if the seat has no player, or `TableOptions.bindsTokensToSeats` holds.
+    /// Nil if the seat has no player.
     func number(on seat: Seat) -> PlayerNumber? { seats[seat.index]?.guest?.number }
 }
 

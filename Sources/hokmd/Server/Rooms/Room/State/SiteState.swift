@@ -36,8 +36,6 @@ struct SiteState {
     var poolSettings = PoolSettings()
     var attendance = Attendance()
     var users: [User] = []
-    /// No record has these: a session that rejoins names its user again.
-    var watchers: [(session: SessionID, user: User)] = []
     /// A number for each pair of a reporter and a reported player.
     var reports: [UInt64] = []
     /// The match that has no result yet, if the site gets one.

@@ -1,7 +1,7 @@
 internal import Core
 internal import Game
 
-/// What a room of level 2 stores beside its table: the tally of its matches, offers to concede, and
+/// What a room stores beside its table: the tally of its matches, offers to concede, and
 /// the strength that the host chose for the bots.
 struct TableNotes {
     /// The tally belongs to players and not to teams, so it stays true when partners change.

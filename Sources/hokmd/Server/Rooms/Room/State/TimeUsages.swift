@@ -30,9 +30,7 @@ struct TimeUsages {
 extension RoomState {
     /// Nil if the seat has no player.
     func timeUsage(on seat: Seat) -> TimeUsages.Usage? {
-        guard var key = players[seat]?.key else { return nil }
-        // The record of such a table has no keys, and its seats get no new players during a match.
-        if options.bindsTokensToSeats { key = 0 }
+        guard let key = players[seat]?.key else { return nil }
         if let usage = timeUsages[seat], usage.key == key { return usage }
         return TimeUsages.Usage(key: key)
     }

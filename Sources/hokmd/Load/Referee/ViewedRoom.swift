@@ -1,8 +1,7 @@
 internal import JSON
 
-/// A room as the viewers of one protocol level have got it. Each level needs its own, since level 1
-/// gets other events about seats and skips versions.
-struct LevelHistory {
+/// A room as its viewers have got it.
+struct ViewedRoom {
     /// A state that a viewer got in a `joined`.
     struct PendingState {
         let version: Int

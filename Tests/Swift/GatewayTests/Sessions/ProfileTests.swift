@@ -6,17 +6,16 @@ import Testing
 
 @testable import Gateway
 
-/// Sessions of level 2.
-@Suite struct LevelTests {
+/// What a session tells each owner of its room about the client.
+@Suite struct ProfileTests {
     private var bench = TableBench()
-    private let profile = ClientProfile(level: 2, picture: 3, key: 9)
+    private let profile = ClientProfile(picture: 3, key: 9)
 
     @discardableResult
-    private mutating func join(granted level: Int) -> [TableBench.Event] {
+    private mutating func join() -> [TableBench.Event] {
         let events = bench.player(
-            #"{"type":"join","room":"\#(bench.room)","name":"A","level":2,"picture":3,"key":9}"#)
-        var attached = bench.attached(5)
-        attached.level = level
+            #"{"type":"join","room":"\#(bench.room)","name":"A","picture":3,"key":9}"#)
+        let attached = bench.attached(5)
         _ = bench.server(anna, .attached(bench.id, attached, message: [1]))
         return events
     }
@@ -28,7 +27,7 @@ import Testing
     }
 
     @Test mutating func `the profile and pending requests follow the room to its next owner`() {
-        #expect(join(granted: 2) == [attach(anna, .join(name: "A", nil), profile)])
+        #expect(join() == [attach(anna, .join(name: "A", nil), profile)])
         _ = bench.player(#"{"type":"start"}"#)
         let rejoin = Rejoin(viewer: .seat(Seat(1)!), roomInstance: 77, version: 5)
         let expected = [
@@ -37,8 +36,13 @@ import Testing
         #expect(bench.install(view(2, [berta])) == expected)
     }
 
-    @Test mutating func `a session that was granted level 1 rejoins without its profile`() {
-        join(granted: 1)
-        #expect(bench.install(view(2, [berta])) == [bench.rejoin(berta, after: 5)])
+    @Test mutating func `a spectator of whom the next owner has no record may watch again`() {
+        _ = bench.player(#"{"type":"watch","room":"\#(bench.room)"}"#)
+        var attached = bench.attached(5)
+        attached.seat = nil
+        _ = bench.server(anna, .attached(bench.id, attached, message: [1]))
+        _ = bench.install(view(2, [berta]))
+        #expect(
+            bench.server(berta, .refused(bench.id, .badToken)).contains(.player(.close(.restart))))
     }
 }

@@ -1,18 +1,12 @@
 internal import Game
 internal import PlayerProtocol
 
-/// Issues and reads seat tokens. A token names its holder and has a serial number (`ValidTokens`).
+/// Issues and reads seat tokens. A token names its player and has a serial number (`ValidTokens`).
 ///
-/// The released `SeatClaim` has no field for a player. So its `generation` has the player's number
-/// in the upper 20 bits and the serial number in the lower 12. For a table without players' numbers
-/// it is the serial number alone. The room's record stores a generation in the same way.
+/// A `SeatClaim` has no field for a player. So its `generation` has the player's number
+/// in the upper 20 bits and the serial number in the lower 12. The room's record
+/// stores a generation in the same way.
 struct TokenIssuer {
-    enum Holder {
-        case seat(Seat)
-        /// The token follows this player to another seat.
-        case player(PlayerNumber)
-    }
-
     var sealer: SeatTokens
     /// That of the present view.
     var lineage: UInt64 = 0
@@ -36,13 +30,14 @@ struct TokenIssuer {
         (player ?? 0) << serialBits + serial
     }
 
-    /// For a generation that has a player's number.
+    static func player(in generation: UInt32) -> PlayerNumber { generation >> serialBits }
+
     static func serial(in generation: UInt32) -> UInt32 { generation % (1 << serialBits) }
 
     /// The newer one of the seat's two valid tokens.
     func newest(_ valid: ValidTokens, for seat: Seat, at table: borrowing Table) -> String {
         let player = table.position.number(on: seat)
-        let serial = valid.serial + (player == nil || valid.serial < Self.serialMax ? 1 : 0)
+        let serial = valid.serial + (valid.serial < Self.serialMax ? 1 : 0)
         return sealer.seal(
             SeatClaim(
                 room: table.identity.room, seat: seat, roomInstance: table.identity.instance,
@@ -52,18 +47,16 @@ struct TokenIssuer {
 
     /// - Returns: `nil` if the token has expired, or is for another room with the same code.
     func read(_ claim: SeatClaim, at table: borrowing Table, mayExpire: Bool) -> (
-        Holder, serial: UInt32
+        PlayerNumber, serial: UInt32
     )? {
-        guard !mayExpire || claim.expires > earliest else { return nil }
-        guard let company = table.position.company else {
-            return claim.roomInstance == table.instance
-                ? (.seat(claim.seat), claim.generation) : nil
+        guard !mayExpire || claim.expires > earliest, let company = table.position.company else {
+            return nil
         }
         // A token has the instance number of the match in which it was issued.
         let isOfRoom = (1...company.match).reversed().prefix(Self.matchesMax).contains {
             company.playing(match: $0).identity.instance == claim.roomInstance
         }
         guard isOfRoom else { return nil }
-        return (.player(claim.generation >> Self.serialBits), Self.serial(in: claim.generation))
+        return (Self.player(in: claim.generation), Self.serial(in: claim.generation))
     }
 }

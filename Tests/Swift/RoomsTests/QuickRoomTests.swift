@@ -8,8 +8,8 @@ import Testing
 @testable import RoomMessages
 @testable import Rooms
 
-/// Which rooms the clients of each level can open and enter.
-@Suite final class LevelTests {
+/// Which rooms `quick` opens and enters.
+@Suite final class QuickRoomTests {
     private let stage = ClusterStage(servers: 3)
     private let code = RoomCode("ABC234")!
     private var house = TableOptions()
@@ -41,26 +41,22 @@ import Testing
     }
 
     /// - Returns: the error, if the session is refused.
-    private func enter(_ attach: Attach, session: UInt64 = 1, level: Int = 2) -> ErrorCode? {
+    private func enter(_ attach: Attach, session: UInt64 = 1) -> ErrorCode? {
         let answers = send(
-            .attach(SessionID(session), id: nil, code, attach, ClientProfile(level: level)))
+            .attach(SessionID(session), id: nil, code, attach))
         for case .refused(_, let error) in answers { return error }
         return nil
     }
 
-    @Test func `neither quick nor a client of level 1 enters a table with house rules`() {
-        #expect(enter(.create(name: "A", house), level: 1) == .needsLevel2)
+    @Test func `quick enters no table with house rules`() {
         #expect(enter(.create(name: "A", house)) == nil)
         #expect(enter(.quick(name: "B", isNew: false), session: 2) == .roomFull)
-        #expect(enter(.join(name: "B", nil), session: 2, level: 1) == .needsLevel2)
-        #expect(enter(.watch, session: 2, level: 1) == .needsLevel2)
         #expect(enter(.join(name: "B", nil), session: 2) == nil)
         #expect(stage.vacancies.allSatisfy { $0.freeSeats == 0 })
     }
 
-    @Test(arguments: [1, 2])
-    func `quick opens a room with stand-ins if the client has level 2`(level: Int) {
-        #expect(enter(.quick(name: "A", isNew: true), level: level) == nil)
-        #expect(options?.hasStandIn == (level == 2))
+    @Test func `quick opens a room with stand-ins`() {
+        #expect(enter(.quick(name: "A", isNew: true)) == nil)
+        #expect(options?.hasStandIn == true)
     }
 }

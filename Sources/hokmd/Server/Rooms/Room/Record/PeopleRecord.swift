@@ -2,10 +2,10 @@ internal import Core
 internal import Game
 internal import PlayerProtocol
 
-/// The part of a room's record that a table of level 1 does not have.
+/// The players, spectators and bans in a room's record.
 ///
 /// It ends with a trailer about latecomers, which is left out if it is empty and ends the record.
-enum Level2Record {
+enum PeopleRecord {
     static func encode(
         _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant, isLast: Bool
     ) {
@@ -51,16 +51,16 @@ enum Level2Record {
         }
     }
 
-    /// - Parameter base: the room with the part of the record that every table has.
-    static func decode(from reader: inout WireReader, extending base: RoomState) throws(WireError)
-        -> RoomState
-    {
-        let now = base.now
+    /// - Parameter places: the seats, as far as the record has described them before.
+    static func decode(
+        from reader: inout WireReader, table: Table, places: InlineArray<4, Players.Place>,
+        now: Instant
+    ) throws(WireError) -> RoomState {
         let latestNumber = try reader.guestNumber()
         let creatorKey = try reader.fixed(UInt64.self)
-        var room = RoomState(base.table, rematchAt: try reader.time().map { now + $0 }, now: now)
-        var places = base.players.places
-        for seat in Seat.all where base.players[seat] != nil {
+        var room = RoomState(table, rematchAt: try reader.time().map { now + $0 }, now: now)
+        var places = places
+        for seat in Seat.all where places[seat.index].player != nil {
             let number = try reader.guestNumber()
             guard Seating(room.position).seat(of: number) == seat else { throw .badValue }
             places[seat.index].player = try Player(from: &reader, now: now)
@@ -125,8 +125,8 @@ extension Player {
     ) {
         writer.count(Int(number))
         writer.fixed(key)
-        writer.flags([level == 1, isReported, needsStateThrough > 0])
-        if needsStateThrough > 0 { writer.varint(needsStateThrough) }
+        // Only releases up to 0.5.0 set the other flags, and a number follows the last one.
+        writer.flags([false, isReported, false])
         // No rule looks further back, and a constant costs nothing in a compressed copy.
         writer.time(offlineSince.map { min(now - $0, RoomSettings.seatLapsesAfter) })
         writer.time(absentSince.map { now - $0 })
@@ -136,9 +136,8 @@ extension Player {
     fileprivate init(from reader: inout WireReader, now: Instant) throws(WireError) {
         key = try reader.fixed()
         let flags = try reader.flags(count: 3)
-        level = flags[0] ? 1 : 2
         isReported = flags[1]
-        needsStateThrough = flags[2] ? try reader.varint() : 0
+        if flags[2] { _ = try reader.varint() }
         offlineSince = try reader.time().map { now - $0 }
         absentSince = try reader.time().map { now - $0 }
     }

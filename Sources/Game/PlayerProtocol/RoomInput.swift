@@ -2,8 +2,7 @@ public import Game
 
 /// What a session sends to its room. `docs/protocol.md` describes each message.
 ///
-/// This module is no library, so its types may get new cases. `PlayerInput` and `TableRequest` are
-/// the released forms, which may not.
+/// A later release may add cases.
 public enum RoomInput: Equatable, Sendable {
     case table(RoomRequest)
     case bots

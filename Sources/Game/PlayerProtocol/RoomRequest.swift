@@ -1,7 +1,9 @@
 public import Core
 public import Game
 
-/// A message of level 2 from a player or a spectator to the room.
+/// A message from a player or a spectator that is about the table, and not a move or chat.
+///
+/// A later release may add cases.
 public enum RoomRequest: Equatable, Sendable {
     /// A spectator must send a name, and a player must send a seat.
     case sit(Seat?, name: String?, picture: UInt8)
@@ -38,6 +40,9 @@ extension RoomRequest {
     enum Tag: UInt8 {
         case sit, arrange, remove, options, start, again, back, replay, report, silent
         case admit, concede, claim, drawPartners, strength, reportSpectator, heard, reportPerson
+
+        /// The oldest requests are sent without their length.
+        var hasLength: Bool { rawValue > Self.silent.rawValue }
     }
 
     public func encode(into writer: inout WireWriter) {

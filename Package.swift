@@ -84,6 +84,7 @@ extension Target {
 /// A target imports only targets above it. docs/architecture.md describes each.
 let sources: [Target] = [
     .system("CSodium", pkgConfig: "libsodium", apt: "libsodium-dev"),
+    .system("CCurl", pkgConfig: "libcurl", apt: "libcurl4-openssl-dev"),
     .system("CLZ4", pkgConfig: "liblz4", apt: "liblz4-dev"),
     .system("COpenSSL", pkgConfig: "openssl", apt: "libssl-dev"),
     .system("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
@@ -95,6 +96,7 @@ let sources: [Target] = [
     .module("Core", "Sources/Base/Core", ["CSodium"]),
     .module("SVG", "Sources/Base/SVG"),
     .module("Text", "Sources/Base/Text"),
+    .module("URLs", "Sources/Base/URLs", ["CCurl"]),
     .module("JSON", "Sources/Base/JSON", ["Text"]),
     .module("YAML", "Sources/Base/YAML", ["CYAML", "Text"]),
     .module(
@@ -123,7 +125,8 @@ let sources: [Target] = [
         "Sockets", "Sources/hokmd/Net/Sockets",
         ["CEpoll", "COpenSSL", "Keys", "Platform", "HeapModule"] + io),
     .module(
-        "HTTPClient", "Sources/hokmd/Net/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
+        "HTTPClient", "Sources/hokmd/Net/HTTPClient",
+        ["CCurl", "Sockets", "URLs", "DequeModule"] + io),
     .module("Link", "Sources/hokmd/Net/Link", ["Gossip", "JSON", "Sockets"] + io),
 
     .module("Monitoring", "Sources/hokmd/Admin/Monitoring", ["CKernel", "Link"] + io),
@@ -155,12 +158,12 @@ let sources: [Target] = [
         "Scaler", "Sources/hokmd/Scaler/Controller",
         ["Backtest", "CZlib", "EmbeddedFiles", "Monitoring", "Provisioners"] + io),
 
-    .module("Admin", "Sources/hokmd/Admin/Port", ["Gateway", "Monitoring", "YAML"] + io),
+    .module("Admin", "Sources/hokmd/Admin/Port", ["Gateway", "Monitoring", "URLs", "YAML"] + io),
 
     .module("Referee", "Sources/hokmd/Load/Referee", ["JSON"]),
     .module(
         "Load", "Sources/hokmd/Load/Generator",
-        ["CSodium", "HTTPClient", "Referee", "SVG", "Histogram"] + io),
+        ["CSodium", "Referee", "SVG", "Sockets", "Histogram"] + io),
 
     .program(
         "hokmd", "Sources/hokmd/Main",
@@ -186,7 +189,7 @@ var tools: [Target] = [
         "hokmd-simulate", "Tools/simulate/Command",
         ["CAllocations", "CMalloc", "ClusterSimulation", "ArgumentParser"]),
 
-    .module("Mocks", "Tools/mocks", ["CSodium", "Load", "NIOHTTP1"] + io),
+    .module("Mocks", "Tools/mocks", ["CSodium", "HTTPClient", "Load", "NIOHTTP1"] + io),
     .program(
         "hokmd-bench", "Tools/bench",
         ["CMalloc", "Gateway", "Load", "Mocks", "Backtest", "ArgumentParser", "NIOWebSocket"],

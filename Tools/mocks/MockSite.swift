@@ -1,4 +1,5 @@
 import CSodium
+import Core
 import Glibc
 import Logging
 package import NIOCore
@@ -45,7 +46,7 @@ package final class MockSite: Sendable {
 
         package func isSigned(with secret: SiteSecret) -> Bool {
             let code = secret.code(of: Array("\(id).\(timestamp).".utf8) + body)
-            return signatures.contains("v1,\(SiteSecret.base64(code))")
+            return signatures.contains("v1,\(Base64.encode(code))")
         }
     }
 
@@ -189,18 +190,12 @@ package struct SiteSecret: Sendable {
     package init() {}
 
     /// Its line in a `webhook-secret-file`.
-    package var line: String { "whsec_\(Self.base64(bytes))\n" }
+    package var line: String { "whsec_\(Base64.encode(bytes))\n" }
 
     /// HMAC-SHA256.
     func code(of content: [UInt8]) -> [UInt8] {
         var code = [UInt8](repeating: 0, count: 32)
         crypto_auth_hmacsha256(&code, content, UInt64(content.count), bytes)
         return code
-    }
-
-    static func base64(_ bytes: [UInt8], variant: CInt = sodium_base64_VARIANT_ORIGINAL) -> String {
-        var text = [CChar](repeating: 0, count: sodium_base64_encoded_len(bytes.count, variant))
-        sodium_bin2base64(&text, text.count, bytes, bytes.count, variant)
-        return String(decoding: text.dropLast().map(UInt8.init), as: UTF8.self)
     }
 }

@@ -1,4 +1,4 @@
-import CSodium
+import Core
 import HTTPClient
 package import JSON
 package import Load
@@ -30,7 +30,7 @@ package final class SiteOffice: Sendable {
         try Folder.make(folder)
         try PrivateFile.create(secretFile, Array(secret.line.utf8))
         let keys: JSONValue = [
-            "keys": [["kty": "oct", "alg": "HS256", "k": .string(Self.base64URL(key.bytes))]]
+            "keys": [["kty": "oct", "alg": "HS256", "k": .string(Base64URL.encode(key.bytes))]]
         ]
         try PrivateFile.create("\(folder)/keys", keys.bytes)
     }
@@ -114,12 +114,8 @@ package final class SiteOffice: Sendable {
             "sub": .string(user), "name": .string(String(user.suffix(5))),
             "exp": .int(SystemClock.seconds + 3_600),
         ]
-        let content = "\(Self.base64URL(header.bytes)).\(Self.base64URL(claims.bytes))"
-        return "\(content).\(Self.base64URL(key.code(of: Array(content.utf8))))"
-    }
-
-    private static func base64URL(_ bytes: [UInt8]) -> String {
-        SiteSecret.base64(bytes, variant: sodium_base64_VARIANT_URLSAFE_NO_PADDING)
+        let content = "\(Base64URL.encode(header.bytes)).\(Base64URL.encode(claims.bytes))"
+        return "\(content).\(Base64URL.encode(key.code(of: Array(content.utf8))))"
     }
 }
 

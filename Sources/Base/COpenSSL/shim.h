@@ -44,6 +44,10 @@ static inline int hokmd_SSL_CTX_add1_chain_cert(SSL_CTX *context, X509 *certific
     return SSL_CTX_add1_chain_cert(context, certificate);
 }
 
+static inline int hokmd_SSL_CTX_set1_verify_cert_store(SSL_CTX *context, X509_STORE *store) {
+    return SSL_CTX_set1_verify_cert_store(context, store);
+}
+
 static inline void hokmd_SSL_CTX_set_mode(SSL_CTX *context, long mode) {
     SSL_CTX_set_mode(context, mode);
 }

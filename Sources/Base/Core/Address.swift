@@ -50,6 +50,11 @@ public struct Address: Hashable, Sendable, CustomStringConvertible {
         isIPv4 ? (low >> 24) & 0xFF == 127 : high == 0 && low == 1
     }
 
+    /// Whether the address is in 169.254.0.0/16 or fe80::/10.
+    package var isLinkLocal: Bool {
+        isIPv4 ? (low >> 16) & 0xFFFF == 0xA9FE : high >> 54 == 0xFE80 >> 6
+    }
+
     /// Whether the address is 0.0.0.0 or ::. A node can listen on it, but not send to it.
     public var isUnspecified: Bool {
         high == 0 && (low == 0 || low == Address.mappedPrefix)

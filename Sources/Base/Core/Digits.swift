@@ -1,3 +1,5 @@
+internal import CSodium
+
 extension BinaryInteger {
     /// The digits of the number in lower case, after as many zeros as `width` digits need.
     package func zeroPadded(to width: Int, radix: Int = 10) -> String {
@@ -11,29 +13,34 @@ extension FixedWidthInteger where Self: UnsignedInteger {
     package var hexText: String { zeroPadded(to: Self.bitWidth / 4, radix: 16) }
 }
 
-// The time of these conversions depends on the bytes, so keys are converted by libsodium instead.
 extension Sequence<UInt8> {
     /// Two hexadecimal digits in lower case for each byte.
     package var hexText: String {
-        let digits = Array("0123456789abcdef".utf8)
-        var text: [UInt8] = []
-        for byte in self {
-            text.append(digits[Int(byte >> 4)])
-            text.append(digits[Int(byte & 15)])
-        }
-        return String(decoding: text, as: UTF8.self)
+        var digits = hexDigits
+        digits.removeLast()
+        return String(decoding: digits, as: UTF8.self)
+    }
+
+    /// The same as bytes, which the caller can wipe, with a terminating zero.
+    package var hexDigits: [UInt8] {
+        let bytes = [UInt8](self)
+        var digits = [UInt8](repeating: 0, count: 2 * bytes.count + 1)
+        sodium_bin2hex(&digits, 2 * bytes.count + 1, bytes, bytes.count)
+        return digits
     }
 }
 
 extension [UInt8] {
     /// Returns nil unless the text is an even number of hexadecimal digits, in either case.
-    package init?(hexText text: some StringProtocol) {
-        let digits = text.utf8.compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
-        guard digits.count == text.utf8.count, digits.count.isMultiple(of: 2) else { return nil }
-        self = stride(from: 0, to: digits.count, by: 2).map { (index: Int) -> UInt8 in
-            let high: Int = digits[index] << 4
-            return UInt8(high | digits[index + 1])
-        }
+    package init?(hexText text: some StringProtocol) { self.init(hexDigits: text.utf8) }
+
+    /// The same for a secret: no copy of the digits stays in memory.
+    package init?(hexDigits text: some Collection<UInt8>) {
+        var digits = text.map { CChar(truncatingIfNeeded: $0) }
+        defer { sodium_memzero(&digits, digits.count) }
+        self.init(repeating: 0, count: digits.count / 2)
+        guard sodium_hex2bin(&self, digits.count / 2, digits, digits.count, nil, nil, nil) == 0
+        else { return nil }
     }
 }
 

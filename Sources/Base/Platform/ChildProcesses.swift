@@ -46,11 +46,12 @@ package enum ChildProcesses {
         }
     }
 
-    /// Blocks until the child has ended.
-    package static func waitForEnd(of pid: CInt) {
+    /// Blocks until the child has ended, and returns its status.
+    @discardableResult
+    package static func waitForEnd(of pid: CInt) -> CInt? {
         var information = siginfo_t()
         while waitid(P_PID, id_t(pid), &information, WEXITED | WNOWAIT) < 0, errno == EINTR {}
-        _ = status(of: pid)
+        return status(of: pid)
     }
 
     /// Waits for the ended children that this program did not start. Does not block.

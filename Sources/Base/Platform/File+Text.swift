@@ -26,18 +26,15 @@ extension PrivateFile {
 
 private func decode(_ bytes: inout [UInt8], bytesMax: Int) throws(TextFileError) {
     func wipe(_ secret: inout [UInt8]) { explicit_bzero(&secret, secret.count) }
-    guard bytes.count <= bytesMax else {
-        wipe(&bytes)
-        throw .tooLarge(bytesMax: bytesMax)
-    }
-    do throws(TextError) {
-        guard let text = try TextDecoder.changed(bytes, wipe: wipe) else { return }
+    var text: [UInt8] = []
+    defer {
         wipe(&bytes)
         bytes = text
-    } catch {
-        wipe(&bytes)
-        throw .undecodable(error.description)
     }
+    guard bytes.count <= bytesMax else { throw .tooLarge(bytesMax: bytesMax) }
+    do throws(TextError) {
+        text = try TextDecoder.decode(bytes, wipe: wipe)
+    } catch { throw .undecodable(error.description) }
 }
 
 /// Why a text file can't be read. Its description follows the file's name.

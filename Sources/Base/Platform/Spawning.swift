@@ -1,14 +1,22 @@
 internal import CKernel
 internal import Glibc
 
-/// Starts a program in a process group of its own. The program inherits no open files, and has the
-/// default handling of every signal.
+/// Starts a program. The program inherits no open files, and has the default handling of every signal.
 package struct Spawning {
+    /// What the program leads.
+    package enum Lead: Sendable {
+        /// A session, and so also a process group.
+        case session
+        case group
+        /// The program stays in this process's group, so it can read the terminal and gets Ctrl-C.
+        case nothing
+    }
+
     private let program: String
     private let words: [String]
     private let environment: [String]
     private let standardFiles: [CInt?]
-    private let leadsSession: Bool
+    private let lead: Lead
 
     /// - Parameters:
     ///   - program: a path, or a name that is searched in PATH.
@@ -16,14 +24,13 @@ package struct Spawning {
     ///   - environment: as `NAME=value`. Nothing else is inherited from this process.
     ///   - input: with `output` and `errors`, the program's descriptors 0, 1 and 2; nil for
     ///     /dev/null.
-    ///   - leadsSession: whether the program also gets a session of its own.
     package init(
         program: String, name: String? = nil, arguments: [String], environment: [String],
-        input: CInt? = nil, output: CInt? = nil, errors: CInt? = nil, leadsSession: Bool = true
+        input: CInt? = nil, output: CInt? = nil, errors: CInt? = nil, leads lead: Lead = .session
     ) {
         self.program = program
         self.environment = environment
-        self.leadsSession = leadsSession
+        self.lead = lead
         words = [name ?? program] + arguments
         standardFiles = [input, output, errors]
     }
@@ -55,7 +62,12 @@ package struct Spawning {
         posix_spawnattr_setsigmask(&attributes, &signals)
         sigfillset(&signals)
         posix_spawnattr_setsigdefault(&attributes, &signals)
-        let group = leadsSession ? Self.newSession : POSIX_SPAWN_SETPGROUP
+        let group: CInt =
+            switch lead {
+            case .session: Self.newSession
+            case .group: POSIX_SPAWN_SETPGROUP
+            case .nothing: 0
+            }
         let flags = group | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF
         posix_spawnattr_setflags(&attributes, Int16(flags))
 

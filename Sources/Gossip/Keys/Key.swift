@@ -38,34 +38,13 @@ public final class Key: @unchecked Sendable, Equatable {
     }
 
     /// Parses a key from a line of the key file: standard base64 with padding.
-    public convenience init?(base64: some StringProtocol) {
-        var text = Array(base64.utf8)
-        defer { sodium_memzero(&text, text.count) }
-        // Read the array directly. A slice would be a second owner of the storage, and wiping the
-        // array would then wipe a copy.
-        guard var bytes = text.withUnsafeBytes({ Key.bytes(base64: $0) }) else { return nil }
-        defer { sodium_memzero(&bytes, bytes.count) }
-        self.init(bytes: bytes)
-    }
+    public convenience init?(base64: some StringProtocol) { self.init(base64: base64.utf8) }
 
-    convenience init?(base64 text: UnsafeRawBufferPointer) {
-        guard var bytes = Key.bytes(base64: text) else { return nil }
+    convenience init?(base64 text: some Collection<UInt8>) {
+        var bytes = Base64.decode(text) ?? []
         defer { sodium_memzero(&bytes, bytes.count) }
+        guard bytes.count == Key.bytesCount else { return nil }
         self.init(bytes: bytes)
-    }
-
-    /// Decodes a key. The caller must wipe the result.
-    private static func bytes(base64 text: UnsafeRawBufferPointer) -> [UInt8]? {
-        var bytes = [UInt8](repeating: 0, count: Key.bytesCount)
-        var count = 0
-        let result = sodium_base642bin(
-            &bytes, bytes.count, text.baseAddress?.assumingMemoryBound(to: CChar.self), text.count,
-            nil, &count, nil, sodium_base64_VARIANT_ORIGINAL)
-        guard result == 0, count == Key.bytesCount else {
-            sodium_memzero(&bytes, bytes.count)
-            return nil
-        }
-        return bytes
     }
 
     /// The form of a key id that operators see: 8 hexadecimal digits.
@@ -73,11 +52,9 @@ public final class Key: @unchecked Sendable, Equatable {
 
     /// The key's line in the key file. It is secret: the caller must not log it.
     public var base64: String {
-        let variant = sodium_base64_VARIANT_ORIGINAL
-        var text = [CChar](repeating: 0, count: sodium_base64_encoded_len(Key.bytesCount, variant))
-        let bytes = storage.assumingMemoryBound(to: UInt8.self)
-        sodium_bin2base64(&text, text.count, bytes, Key.bytesCount, variant)
-        return String(decoding: text.dropLast().map(UInt8.init(bitPattern:)), as: UTF8.self)
+        var bytes = bytes
+        defer { sodium_memzero(&bytes, bytes.count) }
+        return Base64.encode(bytes)
     }
 
     /// The key's bytes, to send them to another member in a sealed packet.

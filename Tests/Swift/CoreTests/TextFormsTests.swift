@@ -2,6 +2,16 @@ import Core
 import Testing
 
 @Suite struct TextFormsTests {
+    @Test func `base64 has two forms, and neither has letters beyond ASCII`() {
+        let bytes: [UInt8] = [0xFB, 0xFF]
+        #expect(Base64.encode(bytes) == "+/8=" && Base64URL.encode(bytes) == "-_8")
+        #expect(Base64.decode("+/8=") == bytes && Base64URL.decode("-_8") == bytes)
+        #expect(Base64.decode("+/8") == nil && Base64URL.decode("-_8=") == nil)
+        #expect(["+/8", "-_8="].map(Base64.decodeAnyForm) == [bytes, bytes])
+        #expect(Base64.decode("AAé") == nil && Base64URL.decode("AAé") == nil)
+        #expect(Base64.encode([]) == "" && Base64.decode("") == [])
+    }
+
     @Test func `hexadecimal text has two digits for each byte`() {
         #expect(([0, 10, 255] as [UInt8]).hexText == "000aff")
         #expect(UInt32(0xAB).hexText == "000000ab")

@@ -20,7 +20,7 @@ import Testing
     @Test(arguments: [true, false])
     func `a program leads its process group, and a session if it is asked to`(leads: Bool) throws {
         let pid = try Spawning(
-            program: "sleep", arguments: ["60"], environment: [], leadsSession: leads
+            program: "sleep", arguments: ["60"], environment: [], leads: leads ? .session : .group
         ).start()
         let running = ProcessStatus(of: pid)
         #expect(getpgid(pid) == pid)

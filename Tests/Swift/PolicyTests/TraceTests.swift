@@ -69,7 +69,7 @@ import Testing
             try Trace(
                 file: Array("Zeit;Z\u{E4}hler\n1;2\n2;3".unicodeScalars.map { UInt8($0.value) }))
         }
-        #expect(fault?.description.hasPrefix("1: byte 0xE4 is not UTF-8") == true)
+        #expect(fault?.description.hasPrefix("1: the text is not UTF-8") == true)
     }
 
     @Test func `dates that can be read in two ways are refused until the operator says how`() throws

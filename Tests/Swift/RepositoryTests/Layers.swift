@@ -6,7 +6,7 @@ struct Layers {
 
     /// These decide and do no I/O.
     static let pure: Set<String> = [
-        "Core", "SVG", "Text", "JSON", "YAML", "Game", "PlayerProtocol", "Keys",
+        "Core", "SVG", "Text", "URLs", "JSON", "YAML", "Game", "PlayerProtocol", "Keys",
         "Policy", "Backtest", "Referee", "EmbeddedFiles", "StoreReplication", "Simulation",
         "ClusterSimulation", "MemoryStore", "ClusterModel",
     ]

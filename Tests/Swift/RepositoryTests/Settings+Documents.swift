@@ -78,8 +78,8 @@ extension Settings {
           a YAML list.
         - IPv6 addresses need no quotation marks: `players: [::1]:8080`.
 
-        All text files that hokmd reads, and the bodies of requests to the admin port, may be UTF-8 or UTF-16,
-        with or without a byte-order mark, and with any line ends. Do not convert an audit log, though, because
+        All text files that hokmd reads, and the bodies of requests to the admin port, may be UTF-8, or UTF-16
+        with a byte-order mark, and may have any line ends. Do not convert an audit log, though, because
         `hokmd audit verify` needs its exact bytes. If a file has invalid JSON, a byte in another encoding, or a
         non-breaking space in place of a plain one, the error names the line and the column.
 

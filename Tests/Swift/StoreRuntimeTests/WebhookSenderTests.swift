@@ -131,6 +131,12 @@ import Testing
         #expect(site.openCount == 2)
     }
 
+    @Test(arguments: ["SSH", "200 OK", "HTTP/1.1", "HTTP/1.1 2000", "HTTP/1.1 +20"])
+    func `an answer without a status is refused`(line: String) async throws {
+        site.behave { _ in .answer("\(line)\r\nContent-Length: 0\r\n\r\n") }
+        #expect(try await sender().post("a") == .failure("the response is not valid HTTP"))
+    }
+
     @Test func `a head that breaks off is a failure`() async throws {
         site.behave { _ in .answer("HTTP/1.1 200 OK\r\nA: b\r\n") }
         let sender = try sender()

@@ -22,34 +22,33 @@ import Text
         } catch { return error.description }
     }
 
-    @Test(arguments: ["", "\u{FEFF}"])
-    func `UTF-8 and UTF-16 in both orders are read with and without a mark`(mark: String) throws {
-        let text = mark + Self.sample
-        #expect(try TextDecoder.decode(Array(text.utf8)) == Self.plain)
-        for isBigEndian in [false, true] {
-            let bytes = Self.utf16(text, isBigEndian: isBigEndian)
-            #expect(try TextDecoder.decode(bytes) == Self.plain, "\(isBigEndian)")
+    @Test func `UTF-8 is read with and without a mark, and UTF-16 with one`() throws {
+        let marked = "\u{FEFF}" + Self.sample
+        for bytes in [
+            Array(Self.sample.utf8), Array(marked.utf8), Self.utf16(marked, isBigEndian: false),
+            Self.utf16(marked, isBigEndian: true),
+        ] {
+            #expect(try TextDecoder.decode(bytes) == Self.plain)
         }
     }
 
-    @Test func `text that is UTF-8 with plain line ends is not copied`() throws {
-        #expect(try TextDecoder.changed(Self.plain) == nil)
-        #expect(try TextDecoder.changed([]) == nil)
-        #expect(try TextDecoder.changed([0xEF, 0xBB, 0xBF]) == [])
+    @Test(arguments: [[], [0xEF, 0xBB, 0xBF], [0xFF, 0xFE]] as [[UInt8]])
+    func `a file without characters is empty`(bytes: [UInt8]) throws {
+        #expect(try TextDecoder.decode(bytes) == [])
     }
 
-    @Test(arguments: [
-        // é and ش in Windows-1252 and Windows-1256, after text in UTF-8.
-        (Array("a: b\r\nحکم ".utf8) + [0xE9, 0x20], "2:5: byte 0xE9 is not UTF-8"),
-        ([0x61, 0x0D, 0xD4], "2:1: byte 0xD4 is not UTF-8"),
-        ([0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0], "1:1: the file is saved as UTF-32"),
-        ([0x61, 0, 0x0A, 0, 0x00, 0xD8, 0x61, 0], "2:1: the file is UTF-16 and damaged here"),
-        ([0xFE, 0xFF, 0, 0x61, 0], "1:2: the file is UTF-16 and damaged here"),
-    ])
-    func `invalid text is refused with position and cause`(
-        bytes: [UInt8], reason: String
-    ) {
-        #expect(problem(bytes)?.hasPrefix(reason) == true, "\(problem(bytes) ?? "accepted")")
+    @Test(
+        arguments: [
+            // é and ش in Windows-1252 and Windows-1256, after text in UTF-8.
+            (Array("a: b\r\nحکم ".utf8) + [0xE9, 0x20], "2:5"), ([0x61, 0x0D, 0xD4], "2:1"),
+            // UTF-32 in both orders, and UTF-16 without a mark.
+            ([0xFF, 0xFE, 0, 0, 0x61, 0, 0, 0], "1:1"), ([0, 0, 0xFE, 0xFF, 0, 0, 0, 0x61], "1:1"),
+            ([0x61, 0, 0x0A, 0], "1:2"), ([0, 0x61, 0, 0x0A], "1:1"),
+            // UTF-16 with half a pair, and with half a unit.
+            ([0xFF, 0xFE, 0x0A, 0, 0x00, 0xD8, 0x61, 0], "2:1"), ([0xFE, 0xFF, 0, 0x61, 0], "1:2"),
+        ] as [([UInt8], String)])
+    func `invalid text is refused with position and cause`(bytes: [UInt8], place: String) {
+        #expect(problem(bytes) == "\(place): the text is not UTF-8; save it as UTF-8")
     }
 
     @Test func `any text comes out the same from each encoding`() throws {
@@ -65,7 +64,7 @@ import Text
             let decoded = try TextDecoder.decode(Array(text.utf8))
             #expect(!decoded.contains(UInt8(ascii: "\r")), "SEED=\(seed)")
             for isBigEndian in [false, true] {
-                let bytes = Self.utf16(text, isBigEndian: isBigEndian)
+                let bytes = Self.utf16("\u{FEFF}" + text, isBigEndian: isBigEndian)
                 #expect(try TextDecoder.decode(bytes) == decoded, "SEED=\(seed)")
             }
             // Any bytes are read or refused.

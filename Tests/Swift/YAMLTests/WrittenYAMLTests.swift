@@ -17,7 +17,7 @@ import YAML
     @Test func `an older encoding is named as the cause`() {
         let text = Array("# caf".utf8) + [0xE9] + Array("\na: 1\n".utf8)
         let error = #expect(throws: YAMLError.self) { try YAMLNode.parse(text.span, file: "f") }
-        #expect(error?.description.hasPrefix("f:1:6: byte 0xE9 is not UTF-8;") == true)
+        #expect(error?.description.hasPrefix("f:1:6: the text is not UTF-8;") == true)
     }
 
     @Test(arguments: [

@@ -47,7 +47,7 @@ import Testing
                 try KeyFile.read($0)
             }
         }
-        #expect(failure?.reason.contains("1:7: byte 0xFC is not UTF-8") == true)
+        #expect(failure?.reason.contains("1:7: the text is not UTF-8") == true)
     }
 
     @Test func `a token file is read in any encoding`() throws {

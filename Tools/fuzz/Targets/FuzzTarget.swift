@@ -32,8 +32,6 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case trace
     /// The address of a container engine.
     case endpoint
-    /// The head of a response from a site or an engine.
-    case response
 
     package func run(_ bytes: [UInt8]) {
         switch self {
@@ -55,7 +53,6 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .minutes: ScalerFuzz.history(bytes)
         case .trace: TraceFuzz.read(bytes)
         case .endpoint: EndpointFuzz.parse(bytes)
-        case .response: ResponseFuzz.read(bytes)
         }
     }
 }

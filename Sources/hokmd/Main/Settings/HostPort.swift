@@ -1,3 +1,4 @@
+import URLs
 import YAML
 
 /// An address to listen on or connect to: a host name or IP address, and a port.
@@ -16,7 +17,8 @@ struct HostPort: SettingValue, Equatable {
 
     /// Parses `example.org:80`, `127.0.0.1:0` or `[::1]:8080`.
     init(text: String) throws(InvalidValue) {
-        if let address = Self.address(inURL: text) {
+        if let url = URLParts(text) {
+            let address = url.authority + (url.port == nil ? ":PORT" : "")
             throw InvalidValue(
                 "\(quoted(text)) is a URL where HOST:PORT is expected, as in \(quoted(address))")
         }
@@ -52,16 +54,7 @@ struct HostPort: SettingValue, Equatable {
 
     func with(port: Int) -> HostPort { HostPort(host: host, port: port) }
 
-    var text: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
-
-    /// The part of a URL between its scheme and its path; nil if the text is not a URL.
-    private static func address(inURL text: String) -> Substring? {
-        guard let slashes = text.indices.first(where: { text[$0...].hasPrefix("://") }) else {
-            return nil
-        }
-        let address = text[slashes...].dropFirst(3).prefix { $0 != "/" }
-        return address.contains(":") ? address : "\(address):PORT"
-    }
+    var text: String { URLParts.authority(host: host, port: port) }
 
     static func isNameByte(_ byte: UInt8) -> Bool {
         switch byte {

@@ -1,19 +1,20 @@
-import Core
 import Glibc
 import Rooms
+import URLs
 
 /// Passes the options of a scaler to the servers that it launches, by `Setting.inherited`.
 ///
 /// Every provisioner passes one variable with all of them. It contains no secret, only the names of
-/// files. A server uses its values only where it has none of its own, and older releases ignore it.
+/// files. A server uses its values only where it has none of its own.
 extension Settings {
-    /// The variable has `NAME=VALUE` pairs between commas, or the path of a file with that text.
+    /// The variable has `NAME=VALUE` pairs between commas, or the path of a file with that text. The
+    /// values are percent-encoded, because shells and templates pass the text on.
     static let inheritedVariable = "HOKMD_INSTANCE_INHERITED"
 
     /// The value of `inheritedVariable`; empty if all options have their defaults.
     var inheritedText: String {
         (Self.table + Self.testTable).filter { $0.inherited == .always && !hasDefault($0) }
-            .map { "\($0.name)=\(Self.escaped(text(of: $0)))" }.joined(separator: ",")
+            .map { "\($0.name)=\(PercentEncoding.encode(text(of: $0)))" }.joined(separator: ",")
     }
 
     /// The same for a server on this machine.
@@ -21,7 +22,7 @@ extension Settings {
         "machine=\(machineName)" + (inheritedText.isEmpty ? "" : ",\(inheritedText)")
     }
 
-    /// The flags for a server on this machine. They also reach a server of an older release.
+    /// The flags for a server on this machine.
     var inheritedFlags: [(name: String, text: String)] {
         // These are flags even with their default values. Scripts that wrap the program rely on
         // them.
@@ -54,7 +55,7 @@ extension Settings {
                 let setting = (Self.table + Self.testTable).first(where: { $0.name == pair[0] }),
                 setting.inherited == .always || setting.sets(\.machine), hasDefault(setting)
             else { continue }
-            let value = Self.unescaped(pair[1])
+            let value = PercentEncoding.decode(pair[1])
             if setting.sets(\.auditLog) {
                 auditsAtScaler = true
             } else if setting.sets(\.adminTokenFile), !Self.isReadableFile(value) {
@@ -78,23 +79,5 @@ extension Settings {
         var about = stat()
         return stat(path, &about) == 0 && about.st_mode & S_IFMT == S_IFREG
             && access(path, R_OK) == 0
-    }
-
-    /// Percent encoding (RFC 3986 section 2.1), because shells and templates pass the text on.
-    private static func escaped(_ text: String) -> String {
-        text.utf8.map { byte in
-            let character = Character(Unicode.Scalar(byte))
-            let isPlain = character.isLetter || character.isNumber || "/._-".contains(character)
-            if character.isASCII, isPlain { return String(character) }
-            return "%" + byte.hexText
-        }.joined()
-    }
-
-    private static func unescaped(_ text: Substring) -> String {
-        let parts = text.split(separator: "%", omittingEmptySubsequences: false)
-        let rest = parts.dropFirst().flatMap { part -> [UInt8] in
-            [UInt8(part.prefix(2), radix: 16) ?? 0] + Array(part.dropFirst(2).utf8)
-        }
-        return String(decoding: Array(parts[0].utf8) + rest, as: UTF8.self)
     }
 }

@@ -1,5 +1,6 @@
 import Gateway
 import StoreMessages
+import URLs
 
 /// The options that connect a node to a game site.
 struct SiteOptions: Sendable {
@@ -181,17 +182,15 @@ struct URLSetting: SettingValue, Equatable {
     let target: String
 
     init(text: String) throws(InvalidValue) {
-        let start = text.firstRange(of: "://")?.upperBound ?? text.endIndex
-        let end = text[start...].firstIndex { "/?#".contains($0) } ?? text.endIndex
-        guard !text[start..<end].contains("@") else {
+        let url = URLParts(text)
+        guard url?.hasUser != true else {
             throw InvalidValue("a URL with a user or password is not supported")
         }
-        let rest = text[end...].prefix { $0 != "#" }
-        guard let origin = WebOrigin(text[..<end]), origin.port > 0,
-            rest.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
+        guard let url, let origin = WebOrigin("\(url.scheme)://\(url.authority)"), origin.port > 0,
+            url.target.utf8.allSatisfy({ $0 < 0x7F })
         else { throw InvalidValue("expected a URL such as https://example.org/hooks/hokm") }
         self.origin = origin
-        target = rest.hasPrefix("/") ? String(rest) : "/\(rest)"
+        target = url.target
     }
 
     var text: String { "\(origin)\(target)" }

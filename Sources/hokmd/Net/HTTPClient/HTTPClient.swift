@@ -1,18 +1,19 @@
+internal import Core
 internal import DequeModule
+internal import Glibc
 package import NIOCore
-internal import NIOHTTP1
-internal import NIOPosix
+internal import Platform
 internal import Sockets
+internal import Synchronization
 
-/// An HTTP/1.1 client for one server. It follows no redirects and uses no proxy, so credentials go
-/// to the configured address only.
+/// An HTTP/1.1 client for one server, for callers on event loops. libcurl blocks, so each running request has a
+/// thread.
 ///
 /// A server may move while its former machine still answers. So after each request without success, the
 /// client closes its connections and looks the name up again.
 // `@unchecked` is safe: the variables are used only on `loop`.
 package final class HTTPClient: @unchecked Sendable {
     private struct Call {
-        let head: HTTPRequestHead
         let request: Request
         let deadline: NIODeadline
         /// The first outcome completes the promise, which ignores the later ones.
@@ -21,41 +22,47 @@ package final class HTTPClient: @unchecked Sendable {
 
     package let endpoint: HTTPEndpoint
     private let tls: ClientTLS
+    private let proxy: String?
     private let keptConnectionsMax: Int?
     private let loop: any EventLoop
-    /// Nil for a Unix socket.
+    /// Nil if there is no name, or if a proxy may be the only one that can look it up.
     private var addresses: ServerAddresses?
+    private let credentials = Mutex<(value: ClientCredentials, until: NIODeadline)?>(nil)
 
-    private var context: (value: EventLoopFuture<TLSContext?>, until: NIODeadline)?
     private var waiting: Deque<Call> = []
     private var runningCount = 0
-    private var idle: [HTTPConnection] = []
+    /// libcurl keeps a connection in each.
+    private var idle: [CurlHandle] = []
+    private var idleTimer: Scheduled<Void>?
 
-    /// Loading the system's authorities costs far more than a request. Renewed certificates are in
-    /// use after this time.
-    private static let contextLifetime = TimeAmount.seconds(60)
-    /// The runtime of Swift 6.3 can crash if two threads make the metadata of this generic class at the same
-    /// time. So the first client makes it, before any connection needs it.
-    private static let decoderMetadata: Void = withExtendedLifetime(
-        ByteToMessageHandler(HTTPResponseDecoder())
-    ) {}
+    /// libcurl itself reads `NO_PROXY`.
+    private static let configuredProxy = ["https_proxy", "HTTPS_PROXY"]
+        .compactMap { (name: String) in getenv(name).map { String(cString: $0) } }
+        .first { !$0.isEmpty }
+    /// Renewed certificates are in use after this time.
+    private static let credentialsLifetime = TimeAmount.seconds(60)
+    /// How long a caller waits for a body that it does not need, so that the connection can be used
+    /// again. It also limits how fast connections with endless bodies add up.
+    private static let bodyWaitMax = TimeAmount.seconds(1)
 
     /// - Parameters:
     ///   - keptConnectionsMax: the number of requests at a time, whose connections stay open. A
     ///     request is sent again if such a connection ends without a response, so it must be safe
     ///     to repeat. With nil, each request has a connection of its own and is sent at most once.
-    ///   - loop: one of a `MultiThreadedEventLoopGroup`.
+    ///   - loop: must run until the process ends, because a thread may outlast its request.
     package init(
         _ endpoint: HTTPEndpoint, tls: ClientTLS = ClientTLS(), keptConnectionsMax: Int? = nil,
         on loop: any EventLoop
     ) {
-        Self.decoderMetadata
         self.endpoint = endpoint
         self.tls = tls
         self.keptConnectionsMax = keptConnectionsMax
         self.loop = loop
-        guard case .tcp(let host, let port) = endpoint.transport else { return }
-        addresses = ServerAddresses(host: host, port: port, on: loop)
+        proxy = tls.mayUseProxy(for: endpoint) ? Self.configuredProxy : nil
+        guard proxy == nil, let host = endpoint.host, Address(host: host, port: 0) == nil else {
+            return
+        }
+        addresses = ServerAddresses(host: host, on: loop)
     }
 
     /// Sends a request from any thread. The result fails only with a `Fault`.
@@ -90,124 +97,80 @@ package final class HTTPClient: @unchecked Sendable {
             promise.fail(self.addresses?.isUnknown == true ? Fault.noNameServer : .timedOut)
         }
         promise.futureResult.whenComplete { _ in timer.cancel() }
-        do {
-            let head = try request.head(for: endpoint, keepsAlive: keptConnectionsMax != nil)
-            let call = Call(head: head, request: request, deadline: deadline, promise: promise)
-            loop.execute {
-                self.waiting.append(call)
-                self.runWaiting()
-            }
-        } catch {
-            promise.fail(error)
+        loop.execute {
+            self.waiting.append(Call(request: request, deadline: deadline, promise: promise))
+            self.runWaiting()
         }
         return promise
     }
 
     private func runWaiting() {
         while runningCount < (keptConnectionsMax ?? .max), let call = waiting.popFirst() {
-            guard .now() < call.deadline else { continue }
             runningCount += 1
-            call.promise.futureResult.whenComplete { _ in
-                // Later, because the connection may still be reading.
+            let transfer = Transfer(
+                call.request, to: endpoint, tls: tls, proxy: proxy, until: call.deadline
+            ) { [loop] head in
+                // The transfer goes on, because some servers cancel their work when the client leaves.
+                let end = min(.now() + Self.bodyWaitMax, call.deadline - .milliseconds(1))
+                loop.scheduleTask(deadline: end) { call.promise.succeed(head) }
+            }
+            call.promise.futureResult.whenComplete { outcome in
+                if case .failure = outcome { transfer.cancel() }
                 self.loop.execute {
                     self.runningCount -= 1
                     self.runWaiting()
                 }
             }
-            idle.removeAll { !$0.isIdle }
-            if let connection = idle.popLast() {
-                send(call, on: connection, isReused: true)
-            } else {
-                connect(for: call)
-            }
+            let ready = addresses?.refreshed() ?? loop.makeSucceededVoidFuture()
+            ready.whenSuccess { self.run(transfer, for: call) }
         }
     }
 
-    private func connect(for call: Call) {
-        let resolver = addresses?.resolver().map(Optional.some) ?? loop.makeSucceededFuture(nil)
-        tlsContext().and(resolver).flatMap { [loop, endpoint] context, resolver in
-            guard .now() < call.deadline else { return loop.makeFailedFuture(Fault.timedOut) }
-            let bootstrap = ClientBootstrap(group: loop).connectTimeout(call.deadline - .now())
-            let channel =
-                switch endpoint.transport {
-                case .unix(let path): bootstrap.connect(unixDomainSocketPath: path)
-                case .tcp(let host, let port):
-                    bootstrap.resolver(resolver).connect(host: host, port: port)
+    private func run(_ transfer: Transfer, for call: Call) {
+        guard transfer.isWanted else { return }
+        let known = addresses?.ordered
+        let handle = idle.popLast() ?? CurlHandle()
+        do {
+            guard known != [] else { throw Fault.unknownName }
+            try DetachedThread.start { [self] in
+                let outcome = Result {
+                    try transfer.perform(
+                        on: handle, addresses: known, credentials: readCredentials())
                 }
-            return channel.and(value: context)
-        }.flatMapThrowing { [self] (channel: any Channel, context: TLSContext?) in
-            // The handlers are added only now, because NIO tries a channel for each address.
-            let connection = try HTTPConnection(
-                on: channel, tls: context, serverName: tls.serverName ?? endpoint.host)
-            send(call, on: connection, isReused: false)
-        }.whenFailure { [self] error in
-            addresses?.requestFailed(at: nil)
-            call.promise.fail(Fault(.notConnected, error))
-        }
+                loop.execute { self.finish(call, on: handle, outcome) }
+            }
+        } catch { finish(call, on: handle, .failure(Fault(.notConnected, error))) }
     }
 
-    private func send(_ call: Call, on connection: HTTPConnection, isReused: Bool) {
-        connection.send(
-            call.head, call.request, until: call.deadline, cancelledBy: call.promise.futureResult
-        ) { [self] result in
-            // The server may have closed the idle connection while the request was on its way.
-            if isReused, case .failure(let fault) = result, fault.kind == .unanswered {
-                return connect(for: call)
+    private func finish(_ call: Call, on handle: CurlHandle, _ outcome: Result<Response, any Error>)
+    {
+        if (try? outcome.get())?.isSuccess != true {
+            addresses?.requestFailed(at: handle.peer)
+            idle = []
+        } else if idle.count < keptConnectionsMax ?? 0 {
+            idle.append(handle)
+            idleTimer?.cancel()
+            idleTimer = loop.scheduleTask(in: .seconds(Transfer.connectionSecondsMax)) {
+                self.idle = []
             }
-            if connection.isIdle { idle.append(connection) }
-            if (try? result.get())?.isSuccess != true {
-                addresses?.requestFailed(at: connection.peer)
-                while let kept = idle.popLast() { kept.close() }
-            }
-            call.promise.completeWith(result.mapError { $0 })
         }
+        call.promise.completeWith(outcome)
     }
 
-    private func tlsContext() -> EventLoopFuture<TLSContext?> {
-        guard endpoint.isTLS else { return loop.makeSucceededFuture(nil) }
-        if let context, .now() < context.until { return context.value }
-        let value = NIOThreadPool.singleton.runIfActive(eventLoop: loop) {
-            [tls] () -> TLSContext? in
-            let identity = tls.certificateFile.map {
-                CertificateFiles(certificate: $0, key: tls.keyFile ?? $0)
-            }
+    /// Blocks. Nil if the server is not verified.
+    private func readCredentials() throws -> ClientCredentials? {
+        guard endpoint.isTLS, tls.verifies else { return nil }
+        let identity = tls.certificateFile.map {
+            CertificateFiles(certificate: $0, key: tls.keyFile ?? $0)
+        }
+        return try credentials.withLock { known in
+            if let known, .now() < known.until { return known.value }
             do {
-                return try TLSContext.client(
-                    verifies: tls.verifies, authorityFile: tls.authorityFile, identity: identity)
+                let value = try ClientCredentials(
+                    authorityFile: tls.authorityFile, identity: identity)
+                known = (value, .now() + Self.credentialsLifetime)
+                return value
             } catch { throw Fault(.unusable, error) }
         }
-        context = (value, .now() + Self.contextLifetime)
-        value.whenFailure { _ in self.context = nil }
-        return value
-    }
-}
-
-/// How a client and a server with an `https` address authenticate each other.
-package struct ClientTLS: Equatable, Sendable {
-    /// A PEM file with the only trusted authorities; nil for those of the system.
-    package var authorityFile: String?
-    /// A PEM file with the client's certificate, for a server that asks for one.
-    package var certificateFile: String?
-    /// A PEM file with that certificate's key; nil if it is in `certificateFile`.
-    package var keyFile: String?
-    /// The name that the server's certificate must have; nil for the host of its address.
-    package var serverName: String?
-    fileprivate var verifies = true
-
-    package init(
-        authorityFile: String? = nil, certificateFile: String? = nil, keyFile: String? = nil,
-        serverName: String? = nil
-    ) {
-        self.authorityFile = authorityFile
-        self.certificateFile = certificateFile
-        self.keyFile = keyFile
-        self.serverName = serverName
-    }
-
-    /// Accepts any certificate, so a request may contain a secret only on loopback.
-    package static var unverified: ClientTLS {
-        var tls = ClientTLS()
-        tls.verifies = false
-        return tls
     }
 }

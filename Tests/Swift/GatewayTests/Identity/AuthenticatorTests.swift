@@ -1,4 +1,5 @@
 import COpenSSL
+import Core
 import JSON
 import PlayerProtocol
 import Testing
@@ -62,7 +63,7 @@ import Testing
     @Test func `a public key is no secret for HS256`() throws {
         let key = try fixture.key("EdDSA")
         let text = try #require(key["x"]?.string)
-        let secret = try #require([UInt8](base64URL: Array(text.utf8)[...]))
+        let secret = try #require(Base64URL.decode(text))
         #expect(
             try fixture.authenticator([key]).refusal(of: TokenFixture.signed(secret: secret))
                 == .algorithm)

@@ -1,3 +1,4 @@
+import Core
 import JSON
 import Testing
 
@@ -41,7 +42,7 @@ import Testing
     @Test func `a single key with a sign byte, padding and the standard alphabet is read`() throws {
         let text = try #require(try fixture.key("RS256")["n"]?.string)
         let modulus = TokenFixture.encoded(
-            [0] + (try #require(.init(base64URL: Array(text.utf8)[...]))))
+            [0] + (try #require(Base64URL.decode(text))))
         let standard = modulus.replacing("-", with: "+").replacing("_", with: "/") + "="
         let key = try fixture.key("RS256", ["n": .string(standard), "kid": .none])
         let authenticator = Authenticator(

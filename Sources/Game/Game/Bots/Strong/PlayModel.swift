@@ -1,3 +1,5 @@
+internal import Core
+
 /// A small neural network that rates the cards of the seat on turn, from what that seat can see.
 /// The strong bot uses it as its model of all four players (docs/decisions/game.md#the-strong-bot).
 ///
@@ -62,11 +64,11 @@ struct PlayModel: Sendable {
 extension PlayModel {
     /// The model with the weights in `PlayWeights`.
     static let trained: PlayModel = {
-        let digits = PlayWeights.hex.utf8.compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
+        let bytes = [UInt8](hexDigits: PlayWeights.hex.utf8.filter { $0 > 0x20 }) ?? []
         var rows = [Row](repeating: .zero, count: PlayFeatures.rowCount)
-        precondition(digits.count == 2 * rows.count * Row.scalarCount, "run `make train-bots`")
-        for index in 0..<digits.count / 2 {
-            let weight = digits[2 * index] * 16 + digits[2 * index + 1] - 128
+        precondition(bytes.count == rows.count * Row.scalarCount, "run `make train-bots`")
+        for index in bytes.indices {
+            let weight = Int(bytes[index]) - 128
             rows[index / Row.scalarCount][index % Row.scalarCount] = Int16(weight)
         }
         return PlayModel(rows: rows)

@@ -35,15 +35,9 @@ package final class AuditKey: @unchecked Sendable {
         // `take` leaves a single reference, so that the wiping reaches the bytes and not a copy.
         guard var text = contents.take() else { throw .exposed(path) }
         defer { sodium_memzero(&text, text.count) }
-        var bytes = [UInt8](repeating: 0, count: Self.bytesCount)
+        var bytes = [UInt8](hexDigits: text.drop { $0 <= 0x20 }.prefix { $0 > 0x20 }) ?? []
         defer { sodium_memzero(&bytes, bytes.count) }
-        var digits = text.drop { $0 <= 0x20 }.prefix { $0 > 0x20 }.map { CChar(bitPattern: $0) }
-        defer { sodium_memzero(&digits, digits.count) }
-        var count = 0
-        let result = sodium_hex2bin(&bytes, bytes.count, digits, digits.count, nil, &count, nil)
-        guard result == 0, count == Self.bytesCount, digits.count == 2 * Self.bytesCount else {
-            throw malformed
-        }
+        guard bytes.count == Self.bytesCount else { throw malformed }
         try self.init(bytes: bytes, path: path)
     }
 
@@ -53,8 +47,7 @@ package final class AuditKey: @unchecked Sendable {
         var bytes = [UInt8](repeating: 0, count: bytesCount)
         randombytes_buf(&bytes, bytes.count)
         defer { sodium_memzero(&bytes, bytes.count) }
-        var text = [UInt8](repeating: 0, count: 2 * bytesCount + 1)
-        sodium_bin2hex(&text, text.count, bytes, bytes.count)
+        var text = bytes.hexDigits
         text[2 * bytesCount] = 0x0A
         defer { sodium_memzero(&text, text.count) }
         do throws(SystemError) {

@@ -2,6 +2,7 @@ internal import Gateway
 internal import Link
 internal import NIOHTTP1
 internal import PlayerProtocol
+internal import URLs
 
 /// An HTTP request in the form that the routes use.
 struct AdminRequest: Equatable, Sendable {
@@ -78,7 +79,7 @@ struct AdminRequest: Equatable, Sendable {
         let text = plusIsSpace ? String(queryText.map { $0 == "+" ? " " : $0 }) : queryText
         for pair in text.split(separator: "&") {
             let parts = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            if parts[0] == name { return parts.count > 1 ? Self.decoded(parts[1]) : "" }
+            if parts[0] == name { return parts.count > 1 ? PercentEncoding.decode(parts[1]) : "" }
         }
         return nil
     }
@@ -165,23 +166,6 @@ struct AdminRequest: Equatable, Sendable {
             throw .invalid("forward must be true or false")
         }
         return forwards
-    }
-
-    /// Decodes percent encoding (RFC 3986 section 2.1). A `%` without two hex digits is kept.
-    static func decoded(_ text: Substring) -> String {
-        var rest = text.utf8
-        var bytes: [UInt8] = []
-        while let byte = rest.popFirst() {
-            let digits = rest.prefix(byte == UInt8(ascii: "%") ? 2 : 0)
-                .compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
-            guard digits.count == 2 else {
-                bytes.append(byte)
-                continue
-            }
-            bytes.append(UInt8(digits[0] * 16 + digits[1]))
-            rest.removeFirst(2)
-        }
-        return String(decoding: bytes, as: UTF8.self)
     }
 }
 

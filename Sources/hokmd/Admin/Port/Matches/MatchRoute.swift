@@ -1,6 +1,7 @@
 internal import JSON
 internal import Link
 internal import RoomMessages
+internal import URLs
 
 /// A site's request about one match.
 struct MatchRoute: Hashable, Sendable {
@@ -16,7 +17,7 @@ struct MatchRoute: Hashable, Sendable {
             throw .method(wantsRecord ? "GET, HEAD" : "GET, HEAD, PUT, DELETE")
         }
         self.wantsRecord = wantsRecord
-        id = AdminRequest.decoded(name[...])
+        id = PercentEncoding.decode(name[...])
         method = request.method
         body = request.body
         // Only the servers give IDs that begin with `~`, to matches that were not ordered.

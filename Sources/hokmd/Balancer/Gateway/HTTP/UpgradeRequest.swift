@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import Core
 internal import NIOHTTP1
 
 /// The checked opening handshake of a WebSocket client (RFC 6455 section 4.2.1).
@@ -67,9 +68,6 @@ enum HandshakeKey {
         let input = Array(key.utf8) + guid.utf8
         var digest = [UInt8](repeating: 0, count: Int(SHA_DIGEST_LENGTH))
         SHA1(input, input.count, &digest)
-        // 28 characters of base64, and a terminating zero.
-        var text = [UInt8](repeating: 0, count: 29)
-        let length = EVP_EncodeBlock(&text, digest, SHA_DIGEST_LENGTH)
-        return String(decoding: text.prefix(Int(length)), as: UTF8.self)
+        return Base64.encode(digest)
     }
 }

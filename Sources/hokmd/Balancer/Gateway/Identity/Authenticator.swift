@@ -1,3 +1,4 @@
+internal import Core
 package import JSON
 public import PlayerProtocol
 internal import Synchronization
@@ -109,7 +110,7 @@ public final class Authenticator: Sendable {
         guard token.utf8.count <= Self.tokenBytesMax else { throw .malformed }
         let parts = Array(token.utf8).split(
             separator: UInt8(ascii: "."), maxSplits: 3, omittingEmptySubsequences: false)
-        guard parts.count == 3, let signature = [UInt8](base64URL: parts[2]) else {
+        guard parts.count == 3, let signature = Base64URL.decode(parts[2]) else {
             throw .malformed
         }
         let header = try Self.object(parts[0])
@@ -209,7 +210,7 @@ public final class Authenticator: Sendable {
     }
 
     private static func object(_ part: ArraySlice<UInt8>) throws(AuthRefusal) -> JSONValue {
-        guard let bytes = [UInt8](base64URL: part), let value = try? JSONValue.parse(bytes),
+        guard let bytes = Base64URL.decode(part), let value = try? JSONValue.parse(bytes),
             value.kind == .object
         else { throw .malformed }
         return value

@@ -22,7 +22,7 @@ enum PEMKeys {
                 )
             }
             guard parts.count > 2,
-                let der = [UInt8](anyBase64: String(parts[1].filter { !$0.isWhitespace })),
+                let der = Base64.decodeAnyForm(String(parts[1].filter { !$0.isWhitespace })),
                 let key = jwk(of: der, label: parts[0])
             else { throw Invalid(reason: "block \(number) is no public key or certificate") }
             keys.append(key)

@@ -181,31 +181,3 @@ private enum DER {
         return element(0x30, encoded)
     }
 }
-
-extension [UInt8] {
-    /// Some tools write keys in the standard alphabet, or with padding.
-    init?(anyBase64 text: String) {
-        let bytes = text.utf8.filter { $0 != UInt8(ascii: "=") }.map {
-            $0 == UInt8(ascii: "+")
-                ? UInt8(ascii: "-") : $0 == UInt8(ascii: "/") ? UInt8(ascii: "_") : $0
-        }
-        self.init(base64URL: bytes[...])
-    }
-
-    /// Decodes URL-safe base64 without padding (RFC 7515, section 2).
-    init?(base64URL text: ArraySlice<UInt8>) {
-        // libsodium 1.0.18 decodes each byte above 127 like `_`.
-        guard text.allSatisfy({ $0 < 0x80 }) else { return nil }
-        var bytes = [UInt8](repeating: 0, count: text.count)
-        var count = 0
-        let status = text.withUnsafeBytes { text in
-            sodium_base642bin(
-                &bytes, text.count, text.assumingMemoryBound(to: CChar.self).baseAddress,
-                text.count,
-                nil, &count, nil, sodium_base64_VARIANT_URLSAFE_NO_PADDING)
-        }
-        guard status == 0 else { return nil }
-        bytes.removeLast(bytes.count - count)
-        self = bytes
-    }
-}

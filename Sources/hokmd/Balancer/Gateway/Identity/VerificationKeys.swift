@@ -1,3 +1,4 @@
+internal import Core
 internal import JSON
 internal import Text
 
@@ -81,7 +82,7 @@ public struct VerificationKeys: Sendable {
     /// gets its numbers from that.
     private static func normalized(_ entry: JSONValue) -> JSONValue {
         let members = (entry.members ?? []).filter { ![.null, "", []].contains($0.value) }
-        let certificate = entry["x5c"]?[0]?.string.flatMap { [UInt8](anyBase64: $0) }
+        let certificate = entry["x5c"]?[0]?.string.flatMap { Base64.decodeAnyForm($0) }
         let certified = certificate.flatMap { PEMKeys.jwk(of: $0, label: "CERTIFICATE") }
         // Of two members with one name, the later one counts.
         return .object((certified?.members ?? []) + members)
@@ -95,7 +96,7 @@ public struct VerificationKeys: Sendable {
     /// The number that identifies a key pair, also if a set lists it twice.
     private static func publicNumber(of entry: JSONValue) -> ArraySlice<UInt8>? {
         let text = entry[entry["kty"] == "RSA" ? "n" : "x"]?.string
-        return text.flatMap { [UInt8](anyBase64: $0) }?.drop { $0 == 0 }
+        return text.flatMap { Base64.decodeAnyForm($0) }?.drop { $0 == 0 }
     }
 
     /// Returns false for a key of another purpose or algorithm.
@@ -107,7 +108,7 @@ public struct VerificationKeys: Sendable {
             operations.contains("verify") || operations.contains("sign")
         else { return false }
         func member(_ name: String) throws(Invalid) -> [UInt8] {
-            guard let bytes = entry[name]?.string.flatMap({ [UInt8](anyBase64: $0) }) else {
+            guard let bytes = entry[name]?.string.flatMap({ Base64.decodeAnyForm($0) }) else {
                 throw Invalid(reason: "\(name) is missing or not base64url")
             }
             return bytes

@@ -10,7 +10,6 @@ package struct UserSigner: Sendable {
     private let secret: [UInt8]
     private let header: String
 
-    private static let variant = sodium_base64_VARIANT_URLSAFE_NO_PADDING
     private static let lifetimeSeconds: Int64 = 3_600
 
     /// Takes the first secret for HS256 from a key set, or from a single key (RFC 7517). Nil if there is none.
@@ -18,17 +17,10 @@ package struct UserSigner: Sendable {
         let key = (keys["keys"]?.array ?? [keys]).first {
             $0["kty"] == "oct" && [nil, "HS256"].contains($0["alg"]?.string)
         }
-        guard let written = key?["k"]?.string else { return nil }
-        let text = String(written.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 })
-        var bytes = [UInt8](repeating: 0, count: text.utf8.count)
-        var count = 0
-        guard
-            sodium_base642bin(
-                &bytes, bytes.count, text, text.utf8.count, "=", &count, nil, Self.variant) == 0
-        else { return nil }
+        guard let secret = key?["k"]?.string.flatMap(Base64.decodeAnyForm) else { return nil }
         var header: JSONValue = ["alg": "HS256"]
         header["kid"] = key?["kid"]
-        secret = Array(bytes.prefix(count))
+        self.secret = secret
         self.header = Base64URL.encode(header.bytes)
     }
 

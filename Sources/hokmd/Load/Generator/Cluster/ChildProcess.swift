@@ -68,7 +68,7 @@ package final class ChildProcess: Sendable {
             // The program has its own process group, so Ctrl-C on the terminal ends only this one.
             pid = try Spawning(
                 program: words.first ?? "", arguments: Array(words.dropFirst()),
-                environment: variables + environment, errors: errors.write, leadsSession: false
+                environment: variables + environment, errors: errors.write, leads: .group
             ).start()
         } catch {
             close(errors.read)

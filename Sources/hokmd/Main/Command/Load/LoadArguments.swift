@@ -1,6 +1,7 @@
 import ArgumentParser
 import Load
 import NIOCore
+import URLs
 import YAML
 
 /// A duration on the command line: `600s`, `200ms`.
@@ -75,19 +76,12 @@ struct LoadTarget: ExpressibleByArgument, Equatable {
     }
 
     init?(argument: String) {
-        let schemes = [("ws://", false, 80), ("wss://", true, 443)]
-        guard let (scheme, isSecure, port) = schemes.first(where: { argument.hasPrefix($0.0) })
+        guard let url = URLParts(argument), ["ws", "wss"].contains(url.scheme), !url.hasUser,
+            url.port != 0, url.target == "/" || url.target.hasSuffix(Endpoint.path),
+            let base = try? BasePathSetting(text: "/\(url.target.dropLast(Endpoint.path.count))")
         else { return nil }
-        var rest = argument.dropFirst(scheme.utf8.count)
-        let path = rest.drop { $0 != "/" }
-        rest = rest.dropLast(path.count)
-        guard path.count <= 1 || path.hasSuffix(Endpoint.path),
-            let base = try? BasePathSetting(text: "/\(path.dropLast(Endpoint.path.count))")
-        else { return nil }
-        let hasPort = rest.contains(":") && !rest.hasSuffix("]")
-        guard let address = try? HostPort(text: hasPort ? String(rest) : "\(rest):\(port)"),
-            address.port > 0
-        else { return nil }
+        let isSecure = url.scheme == "wss"
+        let address = HostPort(host: url.host, port: url.port ?? (isSecure ? 443 : 80))
         self.init(address, isSecure: isSecure)
         basePath = base.prefix
     }

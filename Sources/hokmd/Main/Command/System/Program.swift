@@ -21,26 +21,13 @@ enum Program {
     }
 
     private static func run(_ words: [String], output: CInt) throws(Failure) {
-        var actions = posix_spawn_file_actions_t()
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO)
-        let arguments = words.map { strdup($0) } + [nil]
-        let variables = EnvironmentVariables.assignments.map { strdup($0) } + [nil]
-        defer { for text in arguments + variables { free(text) } }
-        var attributes = posix_spawnattr_t()
-        posix_spawnattr_init(&attributes)
-        defer { posix_spawnattr_destroy(&attributes) }
-        // Swift's threads block signals. The attributes' mask is empty.
-        posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
-        var pid: pid_t = 0
-        var status: CInt = 0
-        let error = posix_spawnp(&pid, words[0], &actions, &attributes, arguments, variables)
-        guard error == 0 else {
-            throw Failure(.failed, "\(words[0]): \(SystemError(number: error))")
-        }
-        while waitpid(pid, &status, 0) < 0, errno == EINTR {}
-        guard status == 0 else {
+        let program = Spawning(
+            program: words[0], arguments: Array(words.dropFirst()),
+            environment: EnvironmentVariables.assignments, input: STDIN_FILENO, output: output,
+            errors: STDERR_FILENO, leads: .nothing)
+        let pid: CInt
+        do { pid = try program.start() } catch { throw Failure(.failed, "\(words[0]): \(error)") }
+        guard ChildProcesses.waitForEnd(of: pid) == 0 else {
             throw Failure(.failed, "\(words.prefix(2).joined(separator: " ")) failed")
         }
     }

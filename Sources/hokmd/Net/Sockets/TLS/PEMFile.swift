@@ -1,5 +1,6 @@
 internal import COpenSSL
 internal import Platform
+internal import Text
 
 /// A file with certificates or a private key, as PEM (RFC 7468) or DER.
 ///
@@ -13,7 +14,7 @@ final class PEMFile {
     }
 
     let path: String
-    /// These two may hold a key, and are wiped in `deinit`. `text` is `bytes` without zeros.
+    /// These two may hold a key, and are wiped in `deinit`. `text` is `bytes` as UTF-8, if they are text.
     private var bytes: [UInt8] = []
     private var text: [UInt8] = []
     private var blocks: [Block] = []
@@ -27,8 +28,8 @@ final class PEMFile {
     init(_ path: String) throws(TLSError) {
         self.path = path
         try read()
-        text.reserveCapacity(bytes.count)
-        for byte in bytes where byte != 0 { text.append(byte) }
+        // DER is no text, and the notes between the blocks may be in any encoding.
+        text = (try? TextDecoder.decode(bytes, wipe: Self.wipe)) ?? bytes.map { $0 }
         try findBlocks()
     }
 
@@ -159,7 +160,8 @@ final class PEMFile {
                 "this is PKCS #12; convert it with: openssl pkcs12 -in \(path) -noenc -out both.pem"
         }
         guard let label = blocks.first?.label else {
-            return bytes.isEmpty ? "the file is empty" : "the file is neither PEM nor DER"
+            return bytes.isEmpty
+                ? "the file is empty" : "the file is neither PEM nor DER; save PEM as UTF-8"
         }
         if label == "PKCS7" {
             return "this is PKCS #7; convert it with: openssl pkcs7 -in \(path) -print_certs"

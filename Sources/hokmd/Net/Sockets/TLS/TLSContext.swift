@@ -30,7 +30,7 @@ public final class TLSContext: @unchecked Sendable {
 
     /// The "intermediate" list of Mozilla's Server Side TLS 5.7 without the suites for finite-field
     /// Diffie-Hellman. Clients that support its AEAD suites also support one of the curves below.
-    private static let ciphers = [
+    static let ciphers = [
         "ECDHE-ECDSA-AES128-GCM-SHA256", "ECDHE-RSA-AES128-GCM-SHA256",
         "ECDHE-ECDSA-AES256-GCM-SHA384", "ECDHE-RSA-AES256-GCM-SHA384",
         "ECDHE-ECDSA-CHACHA20-POLY1305", "ECDHE-RSA-CHACHA20-POLY1305",
@@ -47,7 +47,7 @@ public final class TLSContext: @unchecked Sendable {
     private static let linkSuite = "TLS_AES_128_GCM_SHA256"
     /// Requires 112 bits of security: no SHA-1 and no RSA keys below 2,048 bits, even if
     /// openssl.cnf allows them.
-    private static let securityLevel: Int32 = 2
+    static let securityLevel: Int32 = 2
 
     /// Creates the context of the player port: TLS 1.3 and 1.2, HTTP/1.1, and for TLS 1.3 session
     /// tickets that every balancer accepts.
@@ -82,30 +82,13 @@ public final class TLSContext: @unchecked Sendable {
 
     /// Creates the context of a client: TLS 1.3 and 1.2.
     ///
-    /// - Parameters:
-    ///   - verifies: whether the server's certificate must be valid for its name and signed by a
-    ///     trusted authority.
-    ///   - authorityFile: a PEM file with the only trusted authorities. The default is those of the
-    ///     system (or of the file that the variable `SSL_CERT_FILE` names).
-    ///   - identity: the certificate for servers that ask for one.
-    public static func client(
-        verifies: Bool, authorityFile: String? = nil, identity: CertificateFiles? = nil
-    ) throws(TLSError) -> TLSContext {
+    /// - Parameter verifies: whether the server's certificate must be valid for its name and signed by an
+    ///   authority of the system, or of the file that the variable `SSL_CERT_FILE` names.
+    public static func client(verifies: Bool) throws(TLSError) -> TLSContext {
         let context = try TLSContext(role: .client, oldest: TLS1_2_VERSION)
         try context.require(SSL_CTX_set_cipher_list(context.pointer, ciphers) == 1)
         try context.require(SSL_CTX_set_ciphersuites(context.pointer, suites) == 1)
-        if let authorityFile {
-            let store = SSL_CTX_get_cert_store(context.pointer)
-            for authority in try PEMFile(authorityFile).certificates() {
-                try context.require(X509_STORE_add_cert(store, authority.pointer) == 1)
-            }
-            // The file may hold an intermediate authority, as in some Kubernetes clusters.
-            X509_VERIFY_PARAM_set_flags(
-                SSL_CTX_get0_param(context.pointer), UInt(X509_V_FLAG_PARTIAL_CHAIN))
-        } else {
-            try context.require(SSL_CTX_set_default_verify_paths(context.pointer) == 1)
-        }
-        if let identity { try CertificateChain(identity).load(into: context.pointer) }
+        try context.require(SSL_CTX_set_default_verify_paths(context.pointer) == 1)
         SSL_CTX_set_verify(context.pointer, verifies ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, nil)
         return context
     }

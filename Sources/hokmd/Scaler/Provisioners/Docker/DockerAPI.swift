@@ -2,6 +2,7 @@ internal import Core
 internal import JSON
 internal import NIOCore
 internal import Synchronization
+internal import URLs
 
 /// The calls of the Docker Engine API that the provisioner uses.
 ///
@@ -143,7 +144,7 @@ final class DockerAPI: Sendable {
         request.secrets.append(parts[1])
     }
 
-    private static func path(_ id: String) -> String { "/containers/\(EngineRequest.escape(id))" }
+    private static func path(_ id: String) -> String { "/containers/\(PercentEncoding.encode(id))" }
 
     private func send(
         _ request: EngineRequest, with other: EngineClient? = nil, until deadline: NIODeadline

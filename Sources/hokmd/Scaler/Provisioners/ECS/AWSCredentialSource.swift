@@ -76,9 +76,8 @@ enum AWSCredentialSource: Equatable, Sendable {
         case .container(let endpoint, var token, let tokenFile):
             if let tokenFile { token = try await EngineFile.text(tokenFile) }
             // Errors name the endpoint, so it must not contain the path: that is the task's secret.
-            let origin = HTTPEndpoint(
-                String(endpoint.description.dropLast(endpoint.pathPrefix.count)))
-            guard let origin else { preconditionFailure("a URL stays valid without its path") }
+            var origin = endpoint
+            origin.pathPrefix = ""
             var request = EngineRequest(
                 "GET", endpoint.pathPrefix, headers: token.map { [("Authorization", $0)] } ?? [])
             request.label = "GET"

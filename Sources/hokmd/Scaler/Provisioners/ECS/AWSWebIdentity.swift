@@ -2,6 +2,7 @@ internal import Core
 internal import HTTPClient
 internal import NIOCore
 internal import Policy
+internal import URLs
 
 /// A role that is assumed with an OpenID Connect token, such as that of an EKS service account.
 struct AWSWebIdentity: Equatable, Sendable {
@@ -20,13 +21,13 @@ struct AWSWebIdentity: Equatable, Sendable {
         let form = [
             ("Action", action), ("Version", "2011-06-15"), ("RoleArn", role),
             ("RoleSessionName", session), ("WebIdentityToken", token),
-        ].map { "\($0)=\(EngineRequest.escape($1))" }
+        ].map { "\($0)=\(PercentEncoding.encode($1))" }
         var request = EngineRequest(
             "POST", "/", headers: [("Content-Type", "application/x-www-form-urlencoded")],
             isIdempotent: true)
         request.body = Array(form.joined(separator: "&").utf8)
         request.label = action
-        request.secrets = [token, EngineRequest.escape(token)]
+        request.secrets = [token, PercentEncoding.encode(token)]
         var client = EngineClient(
             "AWS credentials of the web identity", at: endpoint, timeMax: timeMax, in: context)
         // STS reports these temporary failures with status 400.

@@ -1,3 +1,5 @@
+internal import CSodium
+internal import Core
 internal import HTTPClient
 internal import JSON
 internal import NIOCore
@@ -32,6 +34,13 @@ struct ECSClient: Sendable {
         "https://\(service).\(region).amazonaws.com\(region.hasPrefix("cn-") ? ".cn" : "")"
     }
 
+    /// SHA-256 as 64 hexadecimal digits, for names and tokens of a limited length.
+    static func digest(_ text: String) -> String {
+        var hash = [UInt8](repeating: 0, count: crypto_hash_sha256_bytes())
+        crypto_hash_sha256(&hash, text, UInt64(text.utf8.count))
+        return hash.hexText
+    }
+
     /// Sends an action, which must be idempotent, and returns the response whatever its status is.
     func send(
         _ action: String, _ parameters: JSONValue, until deadline: NIODeadline
@@ -55,8 +64,12 @@ struct ECSClient: Sendable {
             request.label = action
             let credentials = try await cache.credentials(
                 at: .now, wereRefused: attempt.renewsCredentials, until: deadline)
-            AWSSigner(credentials: credentials, region: region, service: "ecs")
-                .sign(&request, for: http.endpoint, at: .now)
+            if let token = credentials.token {
+                request.headers.append(("X-Amz-Security-Token", token))
+            }
+            request.awsKey = HTTPClient.AWSKey(
+                id: credentials.keyID, secret: credentials.secret, region: region, service: "ecs")
+            request.secrets.append(credentials.secret)
             return request
         }
     }

@@ -166,7 +166,7 @@ final class ECSProvisioner: Provisioner {
         var parameters: JSONValue = [
             "taskDefinition": .string(definition),
             "startedBy": .string(startedBy),
-            "clientToken": .string(AWSSigner.digest(Array("\(startedBy) \(name) \(token)".utf8))),
+            "clientToken": .string(ECSClient.digest("\(startedBy) \(name) \(token)")),
             "networkConfiguration": ["awsvpcConfiguration": network],
             "overrides": ["containerOverrides": [container]],
             "propagateTags": "TASK_DEFINITION",

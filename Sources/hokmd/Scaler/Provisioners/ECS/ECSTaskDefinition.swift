@@ -41,7 +41,7 @@ struct ECSTaskDefinition: Sendable {
     /// The family of this revision's copy. Each scaler computes the same name, and the original
     /// family keeps its latest revision.
     func familyOfCopy(with image: ContainerImage) -> String {
-        "\(family)-v-\(AWSSigner.digest(Array("\(arn) \(image)".utf8)).prefix(16))"
+        "\(family)-v-\(ECSClient.digest("\(arn) \(image)").prefix(16))"
     }
 
     /// The parameters of RegisterTaskDefinition.

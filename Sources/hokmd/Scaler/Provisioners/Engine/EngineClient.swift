@@ -96,9 +96,10 @@ struct EngineClient: Sendable {
         let label = "\(name): \(request.label)"
         guard !Task.isCancelled else { throw .failed("\(label): the call was cancelled") }
         guard .now() < deadline else { throw .timedOut(label, timeMax) }
-        let message = HTTPClient.Request(
+        var message = HTTPClient.Request(
             request.method, request.target, headers: request.headers, body: request.body,
             responseBytesMax: responseBytesMax)
+        message.awsKey = request.awsKey
         let attemptEnd =
             request.isIdempotent
             ? min(deadline, .now() + TimeAmount(timeMax * attemptShare)) : deadline

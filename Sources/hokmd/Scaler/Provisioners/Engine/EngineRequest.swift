@@ -1,10 +1,11 @@
-internal import Core
+internal import HTTPClient
 internal import JSON
+internal import URLs
 
 /// An HTTP request to an engine.
 struct EngineRequest: Sendable {
     var method: String
-    /// Sent as it is: use `escape` for its variable parts.
+    /// Sent as it is: use `PercentEncoding` for its variable parts.
     var path: String
     var query: [(String, String)]
     var headers: [(String, String)]
@@ -13,6 +14,7 @@ struct EngineRequest: Sendable {
     var isIdempotent: Bool
     /// Texts that must not appear in an error, besides the credentials in `headers`.
     var secrets: [String] = []
+    var awsKey: HTTPClient.AWSKey?
     /// The request's name in errors.
     var label: String
 
@@ -29,19 +31,6 @@ struct EngineRequest: Sendable {
         label = "\(method) \(path)"
     }
 
-    /// Percent-encodes all but the unreserved characters (RFC 3986, section 2.3).
-    static func escape(_ text: String) -> String {
-        text.utf8.map { byte -> String in
-            let character = Character(Unicode.Scalar(byte))
-            if character.isASCII,
-                character.isLetter || character.isNumber || "-._~".contains(character)
-            {
-                return String(character)
-            }
-            return "%" + byte.hexText.uppercased()
-        }.joined()
-    }
-
     /// Some engines quote the request in their error messages, credentials included.
     var allSecrets: [String] {
         let credentials = headers.filter { name, _ in
@@ -55,7 +44,7 @@ struct EngineRequest: Sendable {
 
     /// The path and the query.
     var target: String {
-        let pairs = query.map { "\(Self.escape($0.0))=\(Self.escape($0.1))" }
+        let pairs = query.map { "\(PercentEncoding.encode($0.0))=\(PercentEncoding.encode($0.1))" }
         return pairs.isEmpty ? path : "\(path)?\(pairs.joined(separator: "&"))"
     }
 }

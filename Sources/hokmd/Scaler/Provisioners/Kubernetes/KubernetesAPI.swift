@@ -1,5 +1,6 @@
 internal import JSON
 internal import NIOCore
+internal import URLs
 
 /// The requests to the Kubernetes API server during one call of the provisioner. They share one
 /// deadline.
@@ -122,11 +123,11 @@ struct KubernetesAPI: Sendable {
     // MARK: Requests
 
     private func path(_ group: String, _ resource: String) -> String {
-        "\(group)/namespaces/\(EngineRequest.escape(namespace))/\(resource)"
+        "\(group)/namespaces/\(PercentEncoding.encode(namespace))/\(resource)"
     }
 
     private func path(of pod: KubernetesPod) -> String {
-        path("/api/v1", "pods/\(EngineRequest.escape(pod.name))")
+        path("/api/v1", "pods/\(PercentEncoding.encode(pod.name))")
     }
 
     private var deploymentPath: String {

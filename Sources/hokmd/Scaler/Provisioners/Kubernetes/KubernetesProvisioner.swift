@@ -27,10 +27,11 @@ final class KubernetesProvisioner: Provisioner {
 
     init(_ settings: KubernetesSettings, in context: ProvisionerContext) {
         self.settings = settings
+        var tls = ClientTLS(authorityFile: settings.authorityFile)
+        // The address that Kubernetes gives a pod exists only inside the cluster.
+        tls.allowsProxy = settings.address != nil
         client = (settings.address ?? Self.endpoint(in: context.environment)).map {
-            EngineClient(
-                "kubernetes", at: $0, tls: ClientTLS(authorityFile: settings.authorityFile),
-                timeMax: settings.timeMax, in: context)
+            EngineClient("kubernetes", at: $0, tls: tls, timeMax: settings.timeMax, in: context)
         }
     }
 

@@ -1,5 +1,6 @@
 internal import JSON
 internal import NIOCore
+internal import URLs
 
 /// Spreads servers over Nomad's clients, and finds those on a client that drains, during one call of
 /// the provisioner. Nomad does neither for batch jobs with one allocation each
@@ -38,7 +39,8 @@ struct NomadPlacement: Sendable {
         }
         // The next launch must count this job. The launch has succeeded even if this fails.
         for _ in 0..<Self.looksMax {
-            let found = try? await get("/v1/evaluation/\(EngineRequest.escape(evaluation))").json()
+            let found = try? await get("/v1/evaluation/\(PercentEncoding.encode(evaluation))")
+                .json()
             guard found?["Status"]?.string == "pending" else { return }
             await client.http.pause(Self.lookEvery)
         }

@@ -2,6 +2,7 @@ internal import Core
 internal import JSON
 internal import NIOCore
 internal import Synchronization
+internal import URLs
 
 /// Runs each server as a job of its own, which is dispatched or copied from a parameterized Nomad job.
 /// Unlike an allocation of a group with a count, such a job can be given a name and can be stopped
@@ -122,7 +123,7 @@ final class NomadProvisioner: Provisioner {
 
     /// The job is not purged, so that operators can still read its log.
     private func stop(_ job: Job, until deadline: NIODeadline) async throws(ProvisionerError) {
-        let request = EngineRequest("DELETE", "/v1/job/\(EngineRequest.escape(job.id))")
+        let request = EngineRequest("DELETE", "/v1/job/\(PercentEncoding.encode(job.id))")
         _ = try await client.get().send(request, until: deadline)
     }
 

@@ -1,4 +1,5 @@
 internal import CSodium
+internal import Core
 internal import Platform
 
 /// The secrets that sign webhooks, by the Standard Webhooks specification 1.0.0. There are several
@@ -22,7 +23,6 @@ package final class WebhookSecrets: @unchecked Sendable {
     /// Each adds 48 bytes to a header.
     private static let countMax = 8
     private static let fileBytesMax = 16 << 10
-    private static let base64 = sodium_base64_VARIANT_ORIGINAL
 
     /// Reads a file with one secret in each line. Empty lines and comments with `#` are skipped.
     ///
@@ -78,17 +78,11 @@ package final class WebhookSecrets: @unchecked Sendable {
     deinit { keys.withUnsafeMutableBytes { sodium_memzero($0.baseAddress, $0.count) } }
 
     private func add(_ text: ArraySlice<UInt8>) -> Bool {
-        var secret = [UInt8](repeating: 0, count: Self.sizes.upperBound)
+        var secret = Base64.decode(text, ignoring: " \t") ?? []
         defer { sodium_memzero(&secret, secret.count) }
-        var count = 0
-        let result = text.withUnsafeBytes {
-            sodium_base642bin(
-                &secret, Self.sizes.upperBound, $0.baseAddress?.assumingMemoryBound(to: CChar.self),
-                $0.count, " \t", &count, nil, Self.base64)
-        }
-        guard result == 0, Self.sizes.contains(count) else { return false }
+        guard Self.sizes.contains(secret.count) else { return false }
         keys.append(crypto_auth_hmacsha256_state())
-        crypto_auth_hmacsha256_init(&keys[keys.count - 1], secret, count)
+        crypto_auth_hmacsha256_init(&keys[keys.count - 1], secret, secret.count)
         return true
     }
 
@@ -101,10 +95,7 @@ package final class WebhookSecrets: @unchecked Sendable {
             var code = [UInt8](repeating: 0, count: Int(crypto_auth_hmacsha256_BYTES))
             crypto_auth_hmacsha256_update(&state, content, UInt64(content.count))
             crypto_auth_hmacsha256_final(&state, &code)
-            var text = [CChar](
-                repeating: 0, count: sodium_base64_encoded_len(code.count, Self.base64))
-            sodium_bin2base64(&text, text.count, code, code.count, Self.base64)
-            return "v1," + String(decoding: text.dropLast().map(UInt8.init), as: UTF8.self)
+            return "v1," + Base64.encode(code)
         }.joined(separator: " ")
     }
 

@@ -6,6 +6,7 @@ internal import Platform
 package import StoreMessages
 internal import StoreReplication
 internal import Synchronization
+internal import URLs
 
 /// Posts signed events to the site, by the Standard Webhooks specification 1.0.0.
 package final class WebhookSender: Sendable {
@@ -26,7 +27,7 @@ package final class WebhookSender: Sendable {
     ///
     /// - Parameters:
     ///   - timeMax: for a whole request. The specification recommends 15 to 30 s.
-    ///   - loop: one of a `MultiThreadedEventLoopGroup`.
+    ///   - loop: must run until the process ends.
     package init(
         to address: WebhookAddress, secretFile: String, authorizationFile: String? = nil,
         timeMax: Duration = .seconds(15),
@@ -106,11 +107,11 @@ package struct WebhookAddress: Sendable, CustomStringConvertible {
     package static let forms = "http://HOST[:PORT][/PATH] or https://HOST[:PORT][/PATH]"
 
     package init?(_ url: String) {
-        guard let scheme = ["http://", "https://"].first(where: url.hasPrefix) else { return nil }
-        let rest = url.dropFirst(scheme.count).drop { !"/?".contains($0) }
-        guard let endpoint = HTTPEndpoint(String(url[..<rest.startIndex])) else { return nil }
+        guard let parts = URLParts(url), let endpoint = HTTPEndpoint(serverOf: parts) else {
+            return nil
+        }
         self.endpoint = endpoint
-        target = String(rest)
+        target = parts.target
     }
 
     package var description: String { endpoint.description }

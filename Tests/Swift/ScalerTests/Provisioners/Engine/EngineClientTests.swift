@@ -1,8 +1,8 @@
-import HTTPClient
 import JSON
 import Synchronization
 import Testing
 
+@testable import HTTPClient
 @testable import Provisioners
 @testable import Scaler
 
@@ -129,6 +129,19 @@ import Testing
             try await client.send(EngineRequest("GET", "/", headers: [("X-Token", "a\r\nB: c")]))
         }
         #expect(received.count == 1)
+    }
+
+    @Test(arguments: [
+        ("https://a.example", true), ("https://10.0.0.1", true), ("http://a.example", false),
+        ("unix:///a", false), ("https://localhost", false), ("https://127.0.0.2", false),
+        ("https://[::1]", false), ("https://169.254.170.2", false), ("https://[fe80::1]", false),
+    ])
+    func `a proxy gets only requests with TLS that leave this machine's link`(
+        url: String, isProxied: Bool
+    ) throws {
+        let endpoint = try #require(HTTPEndpoint(url))
+        #expect(ClientTLS().mayUseProxy(for: endpoint) == isProxied)
+        #expect(!ClientTLS.unverified.mayUseProxy(for: endpoint))
     }
 
     @Test func `addresses are parsed strictly`() {

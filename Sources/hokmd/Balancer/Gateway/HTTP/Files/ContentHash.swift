@@ -1,4 +1,5 @@
 internal import CSodium
+internal import Core
 
 /// The SHA-256 hash of a file or of a part of the page.
 struct ContentHash {
@@ -18,12 +19,5 @@ struct ContentHash {
     }
 
     /// The source expression with which a content security policy allows this inline content.
-    var policySource: String {
-        let variant = sodium_base64_VARIANT_ORIGINAL
-        let size = sodium_base64_encoded_len(digest.count, variant)
-        var text = [CChar](repeating: 0, count: size)
-        sodium_bin2base64(&text, size, digest, digest.count, variant)
-        let base64 = String(decoding: text.dropLast().map { UInt8($0) }, as: UTF8.self)
-        return "'sha256-\(base64)'"
-    }
+    var policySource: String { "'sha256-\(Base64.encode(digest))'" }
 }

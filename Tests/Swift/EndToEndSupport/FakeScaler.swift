@@ -25,7 +25,7 @@ final class FakeScaler: Sendable {
                 """
             let decisions = number > count ? decision : ""
             return """
-                {"active":true,"acting":"b1","instances":[],\
+                {"active":true,"acting":"b1","instances":[],"more":false,\
                 "policy":{"name":"watched","file":"policy.yaml","loaded_at":"2026-01-01T00:00:00Z"},\
                 "decisions":[\(decisions)]}
                 """

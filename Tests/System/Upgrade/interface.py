@@ -30,7 +30,7 @@ def commands(program: str, words: tuple[str, ...] = ()) -> frozenset[str]:
     """Each command, option and listed value in the program's help, as a user would type it."""
     text = subprocess.check_output([program, *words, "--help"], text=True)
     # The help refers to these lists instead of containing them.
-    for topic in set(re.findall(r"hokmd help (options|commands)", text)):
+    for topic in set(re.findall(r"hokmd\s+help\s+(options|commands)", text)):
         text += subprocess.check_output([program, "help", topic], text=True)
     found = {" ".join(words)}
     for option, value in re.findall(r"^  (?:-\w, )?(--[\w-]+)(?: (<\S+|\S+$))?", text, re.MULTILINE):

@@ -18,6 +18,12 @@ struct SampleCollector {
                         + "a trace is one series in the order of time, in UTC where clocks are put back"
                 )
             }
+            guard max(moment - last.at, last.at - moment) <= PolicyLimits.traceGapMax else {
+                throw Trace.Fault(
+                    line: line,
+                    reason: "\(moment.text) is more than a year away from \(last.at.text) in the "
+                        + "line before; correct or remove the wrong time")
+            }
         }
         guard samples.count < PolicyLimits.traceSamplesMax else {
             throw Trace.Fault(line: line, reason: "more than \(PolicyLimits.traceSamplesMax) lines")

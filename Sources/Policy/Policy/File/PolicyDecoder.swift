@@ -70,7 +70,7 @@ private struct PolicyDecoder {
                 ?? "there are: \(names.joined(separator: ", "))"
             throw YAMLError(at: use.mark, "no policy \(quoted(use.name)); \(hint)")
         }
-        try refuseCycles(policies)
+        try PolicyReferences(policies: policies).check()
         let provisioner = if let given { given } else { try provisioner(root["provisioner"]) }
         return ScalingPolicy(
             active: active, mode: try root["mode"]?.choice() ?? .act, limits: limits,
@@ -151,22 +151,6 @@ private struct PolicyDecoder {
         guard let node else { return ProvisionerChoice(type: .process, settings: nil) }
         _ = try node.mapping()
         return ProvisionerChoice(type: try node.required("type").choice(), settings: node)
-    }
-
-    /// Throws an error if a policy refers to itself through others, because it would never reach a
-    /// decision.
-    private func refuseCycles(_ policies: [NamedPolicy]) throws(YAMLError) {
-        for policy in policies {
-            var seen = Set<String>()
-            var open = policy.body.names
-            while let name = open.popLast() {
-                guard name != policy.name else {
-                    throw YAMLError(at: policy.mark, "policy \(quoted(name)) leads back to itself")
-                }
-                guard seen.insert(name).inserted else { continue }
-                open += policies.first { $0.name == name }?.body.names ?? []
-            }
-        }
     }
 }
 

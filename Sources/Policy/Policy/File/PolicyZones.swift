@@ -38,7 +38,9 @@ struct PolicyZones {
             }
         guard isGood, let bytes = zone(name) else {
             throw YAMLError(
-                at: mark, "no time zone \(quoted(name)) on this machine (such as Asia/Tehran)")
+                at: mark,
+                "no time zone \(quoted(name)) on this machine (such as Asia/Tehran); "
+                    + "older names, such as Iran, may need the package tzdata-legacy")
         }
         guard let read = Zone(name: name, file: bytes) else {
             throw YAMLError(at: mark, "the system's file of time zone \(quoted(name)) is bad")

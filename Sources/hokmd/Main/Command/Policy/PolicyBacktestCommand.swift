@@ -90,7 +90,7 @@ struct PolicyBacktestCommand: ParsableCommand {
     @OptionGroup var options: OperatorOptions
 
     /// The largest trace in bytes. Ten years with a line a minute have about 150 MB.
-    private static let traceBytesMax = 256 << 20
+    private static let traceBytesMax = 250_000_000
 
     mutating func validate() throws {
         let positive = [capacity, startTime, peak].compactMap { $0 }
@@ -139,6 +139,14 @@ struct PolicyBacktestCommand: ParsableCommand {
         _ trace: Trace, through policies: [(name: String, policy: ScalingPolicy)],
         period: RecordedPeriod?
     ) throws {
+        let stepMin = (trace.end - trace.start).inSeconds / Double(PolicyLimits.backtestStepsMax)
+        guard step >= stepMin else {
+            throw Failure(
+                .failed,
+                "the load from \(trace.start.text) to \(trace.end.text) needs more than "
+                    + "\(PolicyLimits.backtestStepsMax) decisions; shorten it, or use --step \(Int(stepMin) + 1)"
+            )
+        }
         let start = period?.from ?? trace.start
         if capacity == nil,
             policies.contains(where: { $0.policy.capacity.playersPerInstance == nil })

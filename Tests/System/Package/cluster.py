@@ -58,7 +58,7 @@ class Node(Admin):
         text = open(path).read()
         for key, value in changes.items():
             text, count = re.subn(rf"(?m)^(# )?{key}: .*$", f"{key}: {value}", text)
-            assert count == 1, f"{key} stands {count} times in hokmd.yaml"
+            text += f"{key}: {value}\n" * (count == 0)
         open(path, "w").write(text)
 
     def start(self):

@@ -123,7 +123,7 @@ class Machine:
         for key, value in changes.items():
             key = key.replace("_", "-")
             text, count = re.subn(rf"(?m)^(# )?{key}: .*$", f"{key}: {value}", text)
-            assert count == 1, f"{key} stands {count} times in hokmd.yaml"
+            text += f"{key}: {value}\n" * (count == 0)
         open(path, "w").write(text)
 
     def end(self):

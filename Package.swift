@@ -158,7 +158,9 @@ let sources: [Target] = [
         "Scaler", "Sources/hokmd/Scaler/Controller",
         ["Backtest", "CZlib", "EmbeddedFiles", "Monitoring", "Provisioners"] + io),
 
-    .module("Admin", "Sources/hokmd/Admin/Port", ["Gateway", "Monitoring", "URLs", "YAML"] + io),
+    .module(
+        "Admin", "Sources/hokmd/Admin/Port",
+        ["CKernel", "Gateway", "Monitoring", "URLs", "YAML"] + io),
 
     .module("Referee", "Sources/hokmd/Load/Referee", ["JSON"]),
     .module(

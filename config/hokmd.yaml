@@ -1,10 +1,11 @@
-# Every option of hokmd with its default. Start with `hokmd --config FILE`; `hokmd check
-# --config FILE` checks a file. Flags override variables, and variables override the file.
+# Every option of hokmd with its default. Remove the `#` only of those that you change, so that a
+# later release can improve the others. Start with `hokmd --config FILE`; `hokmd check --config
+# FILE` checks a file. Flags override variables, and variables override the file.
 
 # The node's role: `server` hosts rooms, `balancer` keeps the players' connections, `scaler` adds
 # and removes servers, and `all` does everything in one process.
 # --mode server|balancer|scaler|all, HOKMD_MODE
-mode: all
+# mode: all
 
 # The node's name, unique in its cluster: letters, digits, `.`, `_` and `-`. Default: the one in
 # `state-dir`, or the host's name.
@@ -13,7 +14,7 @@ mode: all
 
 # The name of the node's cluster. Nodes with another cluster name are ignored.
 # --cluster CLUSTER, HOKMD_CLUSTER
-cluster: hokm
+# cluster: hokm
 
 # The `gossip` address of a node to join through; several may be given. They are tried until one
 # answers, and host names are resolved again for each attempt. Default: none: this node founds a
@@ -34,7 +35,7 @@ cluster: hokm
 # The ports for the further servers of this machine, such as those that the scaler launches. Each
 # takes two, for `gossip` and `link`.
 # --server-ports FIRST-LAST, HOKMD_SERVER_PORTS
-server-ports: 7700-7799
+# server-ports: 7700-7799
 
 # The host at which other nodes reach this one, if it differs from the listening address. A name is
 # looked up every 10 s. Default: the address at which the first other machine reaches this node.
@@ -69,12 +70,12 @@ server-ports: 7700-7799
 # The region that holds the copies of this server's rooms. With `other`, rooms survive the loss of
 # their region, and each move waits for a round trip between regions.
 # --region-copies same|other, HOKMD_REGION_COPIES
-region-copies: same
+# region-copies: same
 
 # Whether this server runs on a spot instance. Its rooms are then copied to servers without this
 # option, even if those are in the same zone or in another region.
 # --spot true|false, HOKMD_SPOT
-spot: false
+# spot: false
 
 # The file with the cluster's keys, one per line; the first one encrypts. `hokmd keygen` creates it.
 # Only its owner may read it, and its group if root owns it. SIGHUP reloads it. Default: none:
@@ -88,16 +89,16 @@ spot: false
 # state-dir: DIR
 
 # When rooms are written to a `state-dir` of the cluster. `auto` stores a room after each hand, and
-# after each move while no other server has a copy. `move` stores each move, and games wait while no
-# disk works. `off` stores nothing.
+# after each move if it is a match of an order or a pool, or while no other machine has a copy.
+# `move` stores each move, and games wait while no disk works. `off` stores nothing.
 # --durability auto|move|off, HOKMD_DURABILITY
-durability: auto
+# durability: auto
 
 # The number of nodes that must meet to create a new cluster: more than half of those that start
 # together. With 0, a node without `join` creates one alone, and a node with `join` never does. From
 # 0 to 200.
 # --bootstrap-expect N, HOKMD_BOOTSTRAP_EXPECT
-bootstrap-expect: 0
+# bootstrap-expect: 0
 
 # The address for players' browsers and WebSocket clients. Port 0 picks a free port, which is
 # logged. Default: [::]:8080 in the modes all and balancer.
@@ -107,7 +108,7 @@ bootstrap-expect: 0
 # The address for operators, scrapers and health probes: `hokmd status`, `/metrics`, `/readyz`.
 # Beyond loopback it needs a token and TLS. Port 0 picks a free port.
 # --admin HOST:PORT, HOKMD_ADMIN
-admin: 127.0.0.1:7801
+# admin: 127.0.0.1:7801
 
 # A file with the admin port's token on one line, or with a line `NAME:ROLE:TOKEN` for each
 # operator, protected like the key file. Clients must send the token as `Authorization: Bearer …`.
@@ -124,7 +125,7 @@ admin: 127.0.0.1:7801
 # How many older files of the audit log are kept, 16 MiB each. Beyond that the oldest is deleted,
 # and the log records this. From 1 to 10000.
 # --audit-files N, HOKMD_AUDIT_FILES
-audit-files: 64
+# audit-files: 64
 
 # The scaling policy in the modes `scaler` and `all`: a file like `config/policy.yaml`. A valid edit
 # takes effect within a second. An invalid one changes nothing and is logged with its line and
@@ -135,7 +136,7 @@ audit-files: 64
 # The scaler records its decisions but does not carry them out, whatever the policy's mode. SIGHUP
 # reloads it.
 # --dry-run true|false, HOKMD_DRY_RUN
-dry-run: false
+# dry-run: false
 
 # The player port's certificate with its chain, as PEM; the port then speaks HTTPS and wss only.
 # Changed files are reloaded within seconds. If they are invalid, the previous certificate stays in
@@ -159,67 +160,67 @@ dry-run: false
 # Whether the player port uses `tls-cert`. With `--players-tls=false` only the admin port does: for
 # a node behind a proxy that ends TLS.
 # --players-tls true|false, HOKMD_PLAYERS_TLS
-players-tls: true
+# players-tls: true
 
 # Whether hokmd takes the TLS 1.3 connections of players and links over from OpenSSL after the
 # handshake. That saves memory and time, and lets players stay connected through `hokmd upgrade`.
 # With `--tls-own-records=false` OpenSSL keeps them.
 # --tls-own-records true|false, HOKMD_TLS_OWN_RECORDS
-tls-own-records: true
+# tls-own-records: true
 
 # The number of event loops for players' connections, each with a thread. 0: one for each core that
 # the process may use, in a container as many as its CPU limit allows. From 0 to 256.
 # --loops N, HOKMD_LOOPS
-loops: 0
+# loops: 0
 
 # The maximum number of players on this server who are connected or have just lost their connection.
 # Further players get no seat on it. If absent players hold further seats, the server makes space by
 # ending the room that has been empty for longest. `auto` derives the number at the start from the
 # node's CPU and memory.
 # --capacity N|auto, HOKMD_CAPACITY
-capacity: auto
+# capacity: auto
 
 # An event loop with 500 players or more refuses new tables while its messages wait longer than
 # this. 0 turns that off. From 0 to 40ms.
 # --overload-delay TIME, HOKMD_OVERLOAD_DELAY
-overload-delay: 8ms
+# overload-delay: 8ms
 
 # How many servers hold each room, including its owner. With 3, acknowledged moves survive the
 # failure of two servers at once, and each move waits for both copies. Only a cluster of five or
 # more nodes is sure to continue after such a failure. Must be the same on all servers. From 2 to 3.
 # --replicas N, HOKMD_REPLICAS
-replicas: 2
+# replicas: 2
 
 # This server's share of new rooms, in percent of a normal server's share: 10 for a canary that
 # tests a new version. It also applies to rooms that move when servers join or leave. From 1 to
 # 1000.
 # --weight N, HOKMD_WEIGHT
-weight: 100
+# weight: 100
 
 # Join without taking rooms, until the scaler assigns some or no other server is left. The scaler
 # sets this for the servers that it launches in a rollout.
 # --standby true|false, HOKMD_STANDBY
-standby: false
+# standby: false
 
 # The maximum number of player connections; more are refused with 503. From 1 to 1000000.
 # --connections-max N, HOKMD_CONNECTIONS_MAX
-connections-max: 20000
+# connections-max: 20000
 
 # The maximum number of player connections from one IPv4 address or one IPv6 /64; an IPv6 /48 may
 # have four times as many. Loopback is not counted. Behind a proxy that `proxy-protocol-from` does
 # not name, all players have the proxy's address. From 1 to 1000000.
 # --connections-per-address-max N, HOKMD_CONNECTIONS_PER_ADDRESS_MAX
-connections-per-address-max: 256
+# connections-per-address-max: 256
 
 # How many rooms one address may open in a minute, with `create` or `quick`; one that its player
 # leaves is not counted. `auto`: 256, or `connections-per-address-max` if that is higher.
 # --rooms-per-address-max N|auto|off, HOKMD_ROOMS_PER_ADDRESS_MAX
-rooms-per-address-max: auto
+# rooms-per-address-max: auto
 
 # How many codes of rooms that do not exist one address may try in a minute. `auto`: 64, or a
 # quarter of `connections-per-address-max` if that is higher.
 # --wrong-codes-per-address-max N|auto|off, HOKMD_WRONG_CODES_PER_ADDRESS_MAX
-wrong-codes-per-address-max: auto
+# wrong-codes-per-address-max: auto
 
 # A file with the words that are refused in names and chat, one per line. An edit takes effect
 # within seconds; an empty file switches the filter off. Default: no filter.
@@ -241,46 +242,46 @@ wrong-codes-per-address-max: auto
 # Whether connections from `proxy-protocol-from` begin with a PROXY protocol header. `required`:
 # those without one are refused. `never`: those with one are refused, and `X-Forwarded-For` names
 # the player. `optional`: the first bytes decide, so a client behind a proxy that only forwards TCP
-# can name any address.
+# can name any address. Default: none: `proxy-protocol-from` needs it.
 # --proxy-protocol optional|required|never, HOKMD_PROXY_PROTOCOL
-proxy-protocol: optional
+# proxy-protocol: optional|required|never
 
 # How long a player's connection stays open while the room is unreachable. Then it is closed with
 # code 1013 (try again later). From 1s to 10m.
 # --hold TIME, HOKMD_HOLD
-hold: 30s
+# hold: 30s
 
 # The time over which a stopping node closes the players' sockets, so that they do not all reconnect
 # at once. At most 1s in mode `all`. From 0 to 10m.
 # --drain-spread TIME, HOKMD_DRAIN_SPREAD
-drain-spread: 10s
+# drain-spread: 10s
 
 # The strength of the bots that fill free seats.
 # --bots easy|normal|strong, HOKMD_BOTS
-bots: normal
+# bots: normal
 
 # How long a bot waits before a move: a random time in this range. Use `0` in tests: below 220ms,
 # rooms also don't wait for pages to show each step.
 # --bot-think TIME..TIME, HOKMD_BOT_THINK
-bot-think: 500ms..1400ms
+# bot-think: 500ms..1400ms
 
 # Adds `GET /v1/echo`, a WebSocket that sends back what it gets, up to 16 MiB a message: for
 # conformance suites and load generators, not for the open network. With `?room=CODE` a message, of
 # less than 1 MiB, passes through the server that owns the room's code.
 # --echo true|false, HOKMD_ECHO
-echo: false
+# echo: false
 
 # The lowest level that is logged. SIGHUP reloads it.
 # --log-level trace|debug|info|notice|warning|error|critical, HOKMD_LOG_LEVEL
-log-level: info
+# log-level: info
 
 # The format of log lines.
 # --log-format logfmt|json, HOKMD_LOG_FORMAT
-log-format: logfmt
+# log-format: logfmt
 
 # Whether players need a token that the site signed. `optional` also admits guests.
 # --auth off|optional|required, HOKMD_AUTH
-auth: off
+# auth: off
 
 # The JWKS or PEM file with the keys that verify players' tokens. A valid edit takes effect within
 # seconds.
@@ -304,7 +305,7 @@ auth: off
 # --auth-issuer TEXT, HOKMD_AUTH_ISSUER
 # auth-issuer: TEXT
 
-# The `aud` that a token must have. Default: any.
+# The `aud` that a token must have. Default: none: a token with `aud` is refused.
 # --auth-audience TEXT, HOKMD_AUTH_AUDIENCE
 # auth-audience: TEXT
 
@@ -314,7 +315,7 @@ auth: off
 
 # The path below which the player port serves everything.
 # --base-path PATH, HOKMD_BASE_PATH
-base-path: /
+# base-path: /
 
 # A folder with the page's title, logo, colours, card back and texts.
 # --brand-dir DIR, HOKMD_BRAND_DIR
@@ -338,7 +339,7 @@ base-path: /
 
 # The disk space for results, in `state-dir` or in PostgreSQL. From 1MiB to 1TiB.
 # --results-size SIZE, HOKMD_RESULTS_SIZE
-results-size: 1GiB
+# results-size: 1GiB
 
 # The file with the libpq URL of a PostgreSQL database that stores the rooms, orders and results,
 # protected like the key file. Set it on every node with a `state-dir`. `hokmd store import` moves

@@ -542,6 +542,22 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Refusal"}
+  /v1/token:
+    post:
+      operationId: token
+      tags: [actions]
+      summary: Issues a token for the dashboard, on a node without a token file.
+      description: "`done` is the token. It is secret, and valid on this node for 12 hours or until its restart."
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                by: {$ref: "#/components/schemas/By"}
+      responses:
+        "200": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Refusal"}
   /v1/forget:
     post:
       operationId: forget
@@ -1396,7 +1412,15 @@ components:
         elsewhere:
           description: The number on each other server, up to a second old.
           type: array
-          items: {type: object, properties: {node: {type: string}, rooms: {type: integer}}}
+          items:
+            type: object
+            properties:
+              node: {type: string}
+              rooms: {type: integer}
+              listed:
+                description: The first of these rooms; null without `forward`, or if that server has not answered.
+                type: [array, "null"]
+                items: {$ref: "#/components/schemas/Room"}
 
     Room:
       description: >-

@@ -244,7 +244,15 @@ Rooms:
     elsewhere:
       description: The number on each other server, up to a second old.
       type: array
-      items: {type: object, properties: {node: {type: string}, rooms: {type: integer}}}
+      items:
+        type: object
+        properties:
+          node: {type: string}
+          rooms: {type: integer}
+          listed:
+            description: The first of these rooms; null without `forward`, or if that server has not answered.
+            type: [array, "null"]
+            items: {$ref: "#/Room"}
 
 Room:
   description: >-

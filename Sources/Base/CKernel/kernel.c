@@ -26,11 +26,11 @@ int hokmd_hide_memory(void) {
     return prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
 }
 
-int hokmd_file_identity(int folder, const char *name, unsigned long long *identity) {
+int hokmd_file_identity(int folder, const char *name, unsigned long long *birth, unsigned long long *inode) {
     struct statx status;
     if (statx(folder, name, AT_SYMLINK_NOFOLLOW, STATX_BTIME | STATX_INO, &status) != 0) return -1;
-    const unsigned long long birth = status.stx_btime.tv_sec * 1000000000ULL + status.stx_btime.tv_nsec;
-    *identity = (status.stx_mask & STATX_BTIME) && birth != 0 ? birth : status.stx_ino;
+    *birth = status.stx_mask & STATX_BTIME ? status.stx_btime.tv_sec * 1000000000ULL + status.stx_btime.tv_nsec : 0;
+    *inode = status.stx_ino;
     return 0;
 }
 

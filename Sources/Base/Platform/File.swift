@@ -47,16 +47,7 @@ package struct File: Sendable {
 
     /// Whether anything has this name. It throws if that is unknown.
     package static func exists(_ path: String) throws(SystemError) -> Bool {
-        try identity(path) != nil
-    }
-
-    /// A number that differs between a file and its copy: the time of birth in nanoseconds or, if
-    /// the file system has none, the inode. Nil if there is no such file.
-    package static func identity(_ path: String) throws(SystemError) -> UInt64? {
-        var identity: CUnsignedLongLong = 0
-        guard hokmd_file_identity(AT_FDCWD, path, &identity) != 0 else { return identity }
-        guard errno == ENOENT else { throw .last }
-        return nil
+        try FileIdentity(of: path) != nil
     }
 
     /// Creates a pipe whose ends child processes don't inherit.

@@ -1,7 +1,7 @@
 internal import Glibc
 
 /// Keeps a file that is replaced, under a name that no other file has: `NAME.old`, `NAME.old.2`,
-/// and so on. Only an operator deletes such files.
+/// and so on. Only an operator or an erasure deletes such files.
 package enum FormerFile {
     package static let label = "old"
 

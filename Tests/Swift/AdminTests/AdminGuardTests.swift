@@ -15,7 +15,10 @@ import Testing
     ) -> Int? {
         let accessGuard = AdminGuard(host: "ops.internal", tokens: token.map { [$0] } ?? [])
         let request = AdminRequest(method, path, headers: headers, body: body)
-        guard case .refused(let response, _) = accessGuard.verdict(on: request) else { return nil }
+        let peer = AdminPeer(address: "127.0.0.1", isPrivileged: true)
+        guard case .refused(let response, _) = accessGuard.verdict(on: request, from: peer) else {
+            return nil
+        }
         return response.status
     }
 

@@ -68,7 +68,8 @@ import Testing
                 let request = AdminRequest(
                     method, path.text(name: "x"),
                     headers: ["host": ["h"], "authorization": ["Bearer \(role)-0123456789abcdef"]])
-                let verdict = AdminGuard(host: "h", tokens: tokens).verdict(on: request)
+                let verdict = AdminGuard(host: "h", tokens: tokens).verdict(
+                    on: request, from: AdminPeer(address: "::1", isPrivileged: true))
                 return if case .allowed = verdict { true } else { false }
             }
             let site = isForSites || path == .resendWebhook ? ["site"] : []

@@ -45,18 +45,16 @@ extension EndToEnd {
             }
         }
 
-        @Test func `a node does not start without its word list`() async throws {
-            let process = try await ServerProcess.spawn([
-                "--players", "127.0.0.1:0", "--word-filter", "/nonexistent/words.txt",
-            ])
-            #expect(try await process.ended() != .exit(0))
-            let errors = try await process.remainingErrors()
-            #expect(errors.contains { $0.contains("word filter: /nonexistent/words.txt") })
+        @Test func `a check names a missing word list`() async throws {
+            let outcome = try await hokmd(["check", "--word-filter", "/nonexistent/words.txt"])
+            #expect(outcome.ending == .exit(1))
+            #expect(outcome.errors.contains { $0.contains("word filter: /nonexistent/words.txt") })
         }
 
         @Test func `the limits count the networks that a trusted proxy names`() async throws {
             try await withNode([
-                "--proxy-protocol-from", "127.0.0.0/8", "--rooms-per-address-max", "1",
+                "--proxy-protocol-from", "127.0.0.0/8", "--proxy-protocol", "optional",
+                "--rooms-per-address-max", "1",
                 "--wrong-codes-per-address-max", "1", "--loops", "2",
             ]) { node in
                 let addresses = ["2001:db8::1", "2001:db8::2", "2001:db8:1::1", nil, nil]

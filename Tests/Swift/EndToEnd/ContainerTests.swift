@@ -15,7 +15,8 @@ extension EndToEnd {
             "mount -t tmpfs none /usr/share/zoneinfo && exec \"$@\"", "-", ServerProcess.binary,
         ]
 
-        @Test func `a node without time zones starts, unless its policy needs one`() async throws {
+        @Test func `a scaler without time zones starts, unless its policy needs one`() async throws
+        {
             let node = try await ClusterNode.start(
                 "z1", mode: "all", through: Array(withoutZones.dropLast()),
                 ["--players", "127.0.0.1:0"])
@@ -40,7 +41,7 @@ extension EndToEnd {
                 """, file)
             fclose(file)
             let refused = try await ServerProcess.spawn(
-                Array(withoutZones.dropFirst()) + ["--players", "127.0.0.1:0", "--policy", path],
+                Array(withoutZones.dropFirst()) + ["--mode", "scaler", "--policy", path],
                 program: withoutZones[0])
             #expect(try await refused.ended() == .exit(78))
             let reason =

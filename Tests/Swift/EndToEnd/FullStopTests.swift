@@ -59,6 +59,7 @@ extension EndToEnd {
         {
             let tables = 4
             try await withFleet(flags: ["--durability", durability]) { fleet in
+                fleet.hasMachines = true
                 try await fleet.start(all: 3)
                 let clients = try await fleet.play(tables: tables)
                 // A hand has at most 53 moves.

@@ -116,7 +116,8 @@ extension EndToEnd {
             async throws
         {
             let flags = [
-                "--proxy-protocol-from", "127.0.0.1", "--connections-per-address-max", "1",
+                "--proxy-protocol-from", "127.0.0.1", "--proxy-protocol", "optional",
+                "--connections-per-address-max", "1",
             ]
             try await withNode(flags) { node, port in
                 func admitted(_ addresses: [String]) async throws -> Int {

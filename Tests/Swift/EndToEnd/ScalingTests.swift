@@ -226,14 +226,14 @@ extension EndToEnd {
             }
         }
 
-        @Test func `a policy with an error ends the start, and says where it is`() async throws {
+        @Test func `a policy with an error ends the start of a scaler, and says where it is`()
+            async throws
+        {
             let file = try policy("{min: 9, max: 5}")
-            for mode in ["all", "scaler"] {
-                let process = try await ServerProcess.spawn(["--mode", mode, "--policy", file])
-                #expect(try await process.ended() == .exit(78))
-                let errors = try await process.remainingErrors()
-                #expect(errors.last == "hokmd: \(file):4:15: min 9 is above max 5")
-            }
+            let process = try await ServerProcess.spawn(["--mode", "scaler", "--policy", file])
+            #expect(try await process.ended() == .exit(78))
+            let errors = try await process.remainingErrors()
+            #expect(errors.last == "hokmd: \(file):4:15: min 9 is above max 5")
         }
     }
 }

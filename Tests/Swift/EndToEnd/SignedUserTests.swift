@@ -85,7 +85,8 @@ extension EndToEnd {
 
         @Test func `users behind one address do not use up each other's quotas`() async throws {
             try await withSite([
-                "--proxy-protocol-from", "127.0.0.0/8", "--rooms-per-address-max", "1",
+                "--proxy-protocol-from", "127.0.0.0/8", "--proxy-protocol", "never",
+                "--rooms-per-address-max", "1",
                 "--wrong-codes-per-address-max", "1",
             ]) { _, port in
                 let forger = try await Caller(port: port, from: "192.0.2.1")

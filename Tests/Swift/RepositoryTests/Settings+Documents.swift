@@ -4,8 +4,9 @@ extension Settings {
     /// The text of `config/hokmd.yaml`: every option of the file with its default and its meaning.
     static var defaultFile: String {
         var text = """
-            # Every option of hokmd with its default. Start with `hokmd --config FILE`; `hokmd check
-            # --config FILE` checks a file. Flags override variables, and variables override the file.
+            # Every option of hokmd with its default. Remove the `#` only of those that you change, so that a
+            # later release can improve the others. Start with `hokmd --config FILE`; `hokmd check --config
+            # FILE` checks a file. Flags override variables, and variables override the file.
 
             """
         for setting in table where setting.inFile {
@@ -14,7 +15,7 @@ extension Settings {
             for line in Help.wrapped(setting.help + absent, width: 98) { text += "# \(line)\n" }
             text += "# \(setting.flag) \(setting.placeholder), \(setting.variable)\n"
             switch (setting.defaultText, setting.arity) {
-            case (let value?, _): text += "\(setting.name): \(value)\n"
+            case (let value?, _): text += "# \(setting.name): \(value)\n"
             case (nil, .list): text += "# \(setting.name): [\(setting.placeholder)]\n"
             case (nil, _): text += "# \(setting.name): \(setting.placeholder)\n"
             }
@@ -115,7 +116,7 @@ extension Settings {
         | 1 | The node failed while running, or `hokmd check` found a mistake. |
         | 64 | A flag or a variable is invalid. |
         | 69 | An address to listen on is in use or not local, the node's name is taken, its `state-dir` can't be used, or the cluster was recovered without it. |
-        | 78 | The configuration file is invalid, or a key, token, certificate or policy that it names. The node also exits with 78 if its settings would lose stored rooms, or if the cluster runs an incompatible release. |
+        | 78 | The configuration file is invalid, or a key, token or certificate that it names. A node of mode `scaler` also needs a valid policy. The node also exits with 78 if its settings would lose stored rooms, or if the cluster runs an incompatible release. |
         | 130, 143 | A second signal ended the node at once: 130 for SIGINT, and 143 for SIGTERM. |
 
         """

@@ -63,7 +63,7 @@ import Testing
         let postgres = try database.open(sizeMax: -file.usage().excessBytes)
         let subjects = [Subject(file), Subject(postgres, in: database)]
         var machines = subjects.map {
-            StoreMachine($0.contents, events: Set(WebhookEvent.allCases))
+            StoreMachine($0.contents, events: Set(WebhookEvent.allCases), cluster: "hokm")
         }
         let view = View(
             number: 3, lineage: 1 << 63, servers: [.init(id: NodeID(rawValue: 1), instance: 1)],

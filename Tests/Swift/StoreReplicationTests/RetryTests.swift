@@ -21,7 +21,7 @@ import Testing
 
         /// - Parameter result: makes the entries results with this `data`.
         init(entries: Int, result: String? = nil) {
-            machine = StoreMachine(disk, events: [.alarm, .matchEnded])
+            machine = StoreMachine(disk, events: [.alarm, .matchEnded], cluster: "hokm")
             run([])
             run(
                 (0..<entries).map { number in

@@ -9,7 +9,7 @@ import Testing
 @Suite struct StoreMachineTests {
     @Test func `no event is sent before the import has ended`() throws {
         let disk = MemoryStorage()
-        var machine = StoreMachine(disk, events: [.alarm])
+        var machine = StoreMachine(disk, events: [.alarm], cluster: "hokm")
         func due(
             _ phase: StorePhase = .inUse, _ commands: [StoreCommand] = [],
             now: Instant = 0

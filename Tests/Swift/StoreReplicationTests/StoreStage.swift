@@ -68,7 +68,7 @@ final class StoreStage {
         (node.instance, node.jobs, node.view) = (node.instance + 1, [], 0)
         node.machine = StoreNode(
             ServerInstance(id: node.id, instance: node.instance), stamp: random.next())
-        node.worker = StoreDisk(node.disk, events: [.matchEnded])
+        node.worker = StoreDisk(node.disk, events: [.matchEnded], cluster: "hokm")
         node.machine.linkUp(
             relay, to: ServerInstance(id: NodeID(rawValue: 9), instance: 1), now: now)
         node.machine.receive(

@@ -29,7 +29,8 @@ import Testing
             number: 1, lineage: GossipLimits.lineageMin, servers: [], voters: Voters([]),
             store: store)
         var transaction = Transaction(
-            on: disk, header: header, in: view, events: [.matchEnded], hasWebhook: hasWebhook)
+            on: disk, header: header, in: view, events: [.matchEnded], cluster: "hokm",
+            hasWebhook: hasWebhook)
         let value = try body(&transaction)
         let base = disk.contents.state.position
         let position = StorePosition(lineage: 1, view: 1, number: (base?.number ?? 0) + 1, stamp: 1)
@@ -46,14 +47,28 @@ import Testing
         var order = SiteEntry.result("m1", fingerprint: 7)
         order.event = nil
         let replies = try apply(
-            .save(code, room(1), order), .save(code, room(1, revision: 2), .result("m1")),
-            .post(order), .post(.result("m1")),
-            .save(code, room(1, revision: 3), .result("m1", fingerprint: 2)))
-        #expect(replies == [.done, .done, .done, .done, .refused])
+            .save(code, room(1), order), .post(order),
+            .save(code, room(1, revision: 2), .result("m1")), .post(.result("m1")),
+            .save(code, room(1, revision: 3), .result("m1", fingerprint: 2)), .post(order))
+        #expect(replies == [.done, .done, .done, .done, .refused, .refused])
         #expect(
             try apply(.load(code), .lookUp("m1")) == [
-                .room(room(1, revision: 2)), .entry(.result("m1")),
+                .room(room(1, revision: 2)),
+                .entry(SiteEntry.result("m1").withLastingID(in: "hokm")),
             ])
+    }
+
+    @Test
+    func `only the room of the stored order gives its result, and an earlier result keeps its ID`()
+        throws
+    {
+        var order = SiteEntry.result("m1")
+        order.event = nil
+        var otherRoom = SiteEntry.result("m1")
+        otherRoom.webhookID = "msg_other"
+        #expect(try apply(.post(order), .post(otherRoom)) == [.done, .refused])
+        #expect(try apply(.adopt(.result("m2")), .post(.result("m2"))) == [.done, .done])
+        #expect(disk.contents.entries["m2"]?.entry.webhookID == "msg_m2")
     }
 
     @Test func `only an event on its way to a site can't be amended`() throws {
@@ -108,7 +123,7 @@ import Testing
             .adopt(.result("m2")),
             .adopt(.result("m3"), isGivenUp: true))
         let entries = disk.contents.entries
-        #expect(entries["m1"]?.entry == .result("m1"))
+        #expect(entries["m1"]?.entry == SiteEntry.result("m1").withLastingID(in: "hokm"))
         #expect(
             ["m1", "m2", "m3"].map { entries[$0]?.stage } == [.scheduled, .scheduled, .settled])
     }

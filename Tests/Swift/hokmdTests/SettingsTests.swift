@@ -251,6 +251,7 @@ import YAML
     @Test func `proxies and times reach the player port`() throws {
         let settings = try settings([
             "--proxy-protocol-from", "10.0.0.0/8", "--proxy-protocol-from", "::1", "--hold", "5s",
+            "--proxy-protocol", "never",
         ])
         #expect(settings.gatewayLimits.proxies.map(\.description) == ["10.0.0.0/8", "::1/128"])
         #expect(settings.gatewayLimits.holdTimeMax == .seconds(5))
@@ -268,7 +269,8 @@ import YAML
     }
 
     @Test func `the commented default file says what the defaults are`() throws {
-        #expect(Settings.shippedFile.contains("\nmode: all\n"))
+        #expect(Settings.shippedFile.contains("\n# mode: all\n"))
+        #expect(Settings.shippedFile.split(separator: "\n").allSatisfy { $0.hasPrefix("#") })
         #expect(try settings(file: Settings.shippedFile) == (try settings(file: "{}")))
         #expect(Settings.shippedFile.split(separator: "\n").allSatisfy { $0.count <= 100 })
     }

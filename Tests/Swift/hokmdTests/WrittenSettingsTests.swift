@@ -35,7 +35,8 @@ import Testing
     }
 
     @Test func `IPv6 addresses need no quotation marks in the file`() throws {
-        let file = "players: [::1]:80\njoin: [[::1]:1, a:2]\nproxy-protocol-from: [::1, ::/0]"
+        let file =
+            "players: [::1]:80\njoin: [[::1]:1, a:2]\nproxy-protocol-from: [::1, ::/0]\nproxy-protocol: never"
         let settings = try settings(file: file)
         #expect(settings.players == HostPort(host: "::1", port: 80))
         #expect(settings.join.map(\.text) == ["[::1]:1", "a:2"])

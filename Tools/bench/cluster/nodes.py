@@ -23,10 +23,13 @@ def connect(scheme: str, port: int, path: str) -> Client:
 
 
 class Node(BareNode):
+    """It stands for a machine of its own, since rooms without a copy on another machine store each move."""
+
     def __init__(self, cluster: "Cluster", name: str, mode: str, flags: Sequence[object]) -> None:
         common = [str(flag).replace("{name}", name) for flag in cluster.flags]
         super().__init__(cluster.workspace.folder, name, mode, cluster.servers[0] if cluster.servers else None,
-                         ["--key-file", "cluster.key", "--echo", *flags, *common], patience=PATIENCE_SECONDS)
+                         ["--key-file", "cluster.key", "--echo", "--machine", name, *flags, *common],
+                         patience=PATIENCE_SECONDS)
         self.cluster = cluster
         self.start(cluster.program)
 

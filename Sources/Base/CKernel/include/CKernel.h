@@ -30,9 +30,12 @@ int hokmd_entropy_is_ready(void);
    none for a process with CAP_IPC_LOCK. */
 int hokmd_may_lock_memory(long bytes);
 
-/* A number that differs between a file and a copy of it, and that chown and a remount keep: its time of
-   birth in nanoseconds or, if the file system has none, its inode. 0 when the kernel has the file. */
-int hokmd_file_identity(int folder, const char *name, unsigned long long *identity);
+/* A file's inode, and its time of birth in nanoseconds or else 0. Returns 0 when the kernel has the file. */
+int hokmd_file_identity(int folder, const char *name, unsigned long long *birth, unsigned long long *inode);
+
+/* The user whose TCP socket on this machine is connected from one sockaddr to the other, by sock_diag(7); -1
+   when no open socket is. It does not block. */
+long hokmd_socket_owner(const void *from, const void *to);
 
 /* The program's name and its arguments, and NULL after the last. Swift's CommandLine searches for them
    in front of `environ`, and finds none if a preloaded library has called setenv. */

@@ -35,6 +35,7 @@ package enum AdminPath: String, CaseIterable, Sendable {
     case forget = "/v1/forget"
     case recover = "/v1/recover"
     case invite = "/v1/invite"
+    case token = "/v1/token"
     case addKey = "/v1/keys/add"
     case useKey = "/v1/keys/use"
     case removeKey = "/v1/keys/remove"
@@ -96,6 +97,8 @@ package enum AdminAction: Hashable, Sendable {
     case recoverDatabase
     /// Issues an invitation for one new node. The answer is secret and never logged.
     case invite(expires: String?)
+    /// Issues a token for the dashboard of a port without a token file. The answer is secret and never logged.
+    case issueToken
     /// Accepts an additional cluster key, given as a line of a key file. The line is secret and
     /// never logged.
     case addKey(String)
@@ -141,6 +144,7 @@ package enum AdminAction: Hashable, Sendable {
             ("recover", ["subject": lost.isEmpty ? nil : lost.joined(separator: ",")])
         case .recoverDatabase: ("recover --database", [:])
         case .invite(let expires): ("invite", ["expires": expires])
+        case .issueToken: ("token", [:])
         case .addKey: ("keys add", [:])
         case .useKey(let id): ("keys use", ["subject": id])
         case .removeKey(let id): ("keys remove", ["subject": id])
@@ -155,14 +159,14 @@ package enum AdminAction: Hashable, Sendable {
             ("webhooks resend", ["subject": id, "since": since])
         case .giveUpWebhook(let id, let before):
             ("webhooks give-up", ["subject": id, "before": before])
-        case .removeUser(let user): ("users remove", ["subject": user])
-        case .eraseUser(let user):
-            // The audit log must not keep what was erased.
-            (
-                "users erase",
-                ["subject": "blake2b:" + Hex.encode(ShortHash.bytes(of: Array(user.utf8)))]
-            )
+        case .removeUser(let user): ("users remove", ["subject": Self.hash(ofUser: user)])
+        case .eraseUser(let user): ("users erase", ["subject": Self.hash(ofUser: user)])
         }
+    }
+
+    /// No erasure can change the audit log, so that must not have a user's ID.
+    private static func hash(ofUser user: String) -> String {
+        "blake2b:" + ShortHash.bytes(of: Array(user.utf8)).hexText
     }
 }
 
@@ -241,6 +245,7 @@ enum AdminRoute: Hashable, Sendable {
         case .recover: return .perform(try body().recovery())
         case .invite:
             return .perform(.invite(expires: try body().line("expires", "a time")))
+        case .token: return .perform(.issueToken)
         case .addKey: return .perform(.addKey(try body().required("key")))
         case .useKey: return .perform(.useKey(id: try body().required("id")))
         case .removeKey:

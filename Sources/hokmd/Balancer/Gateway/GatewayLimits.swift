@@ -55,7 +55,7 @@ public struct GatewayLimits: Sendable {
     /// protocol header or in `X-Forwarded-For`.
     public var proxies: [AddressNetwork] = []
     /// Whether connections from `proxies` begin with a PROXY protocol header.
-    public var proxyProtocol = ProxyProtocolUse.optional
+    public var proxyProtocol: ProxyProtocolUse?
     /// Whether a connection beyond these limits may show that a signed user returns to a seat on it.
     public var admitsReturns = false
     /// How many refused connections may wait for that, or for a 503 response.

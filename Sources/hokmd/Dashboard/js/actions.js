@@ -2,7 +2,7 @@
 
 import { refresh, request } from "./api.js";
 import { answering, hasMode, isLaunched, isOld, isSilent, members, moment, money, policyComparison, statusTime } from "./cluster.js";
-import { field, menu, openDialog } from "./dialog.js";
+import { field, menu, mustSignIn, openDialog } from "./dialog.js";
 import { cut, h, text } from "./dom.js";
 import { DAY, HOUR, comparison, count, known, minutes, plural, ratio } from "./format.js";
 import { claimedName, state, update } from "./store.js";
@@ -25,6 +25,7 @@ export const operatorName = () => state.status?.operator?.name ?? claimedName.va
 
 export function actionObstacle() {
   if (!state.status || isOld()) return "actions need an answer from this node";
+  if (mustSignIn()) return "sign in at the top of the page first";
   return state.status.operator?.role === "look" ? "your token may only look" : null;
 }
 

@@ -19,17 +19,24 @@ export const menu = (label, name, options, chosen) =>
   h("label", label, h("select", { name }, options.map(([value, title]) =>
     h("option", { key: value, value, selected: value === chosen }, title))));
 
+/// Without a token file, the node lets only root and its own user act.
+const isGuest = (status) => status?.operator?.role === "look" && !status.operator.tokens;
+export const mustSignIn = () => !state.needsToken && isGuest(state.status);
+
 export const tokenQuestion = ({ secret = "" }) => ({
-  title: state.needsToken ? "This admin port needs a token" : "Use another token",
-  body: field("Your token from admin-token-file", "secret", { type: "password" }),
+  title: state.needsToken ? "This admin port needs a token" : mustSignIn() ? "Sign in for actions" : "Use another token",
+  body: mustSignIn()
+    ? [h("p", "Run ", h("code", "sudo hokmd token"), " on the node's machine."), field("The token that it prints", "secret", { type: "password" })]
+    : field("Your token from admin-token-file", "secret", { type: "password" }),
   note: "Kept until you close this tab",
   verb: "Sign in",
   isValid: secret.trim(),
   async submit() {
     const refusal = "The node does not accept this token.";
     if (/[^ -~]/.test(secret)) return refusal;
-    const { error, reason } = await request("/v1/status", undefined, secret.trim());
-    if (error) return error === "unauthorized" ? refusal : reason;
+    const { data, error, reason } = await request("/v1/status", undefined, secret.trim());
+    if (error === "unauthorized" || isGuest(data)) return refusal;
+    if (error) return reason;
     token.set(secret.trim());
     update({ needsToken: false, askingSince: Date.now() });
     refresh();

@@ -12,7 +12,7 @@ struct Hokmd: AsyncParsableCommand {
         groupedSubcommands: [
             group(
                 "watching", StatusCommand.self, TopCommand.self, MembersCommand.self,
-                RoomsCommand.self, AuditCommand.self, LogLevelCommand.self),
+                RoomsCommand.self, AuditCommand.self, LogLevelCommand.self, TokenCommand.self),
             group(
                 "setting up", CheckCommand.self, HTTPSCommand.self, KeygenCommand.self,
                 KeysCommand.self),

@@ -54,7 +54,8 @@ struct Daemon: Sendable {
         let connectionsMax = raiseDescriptors(log)
         logCapacity(to: log)
         let keyring = try KeyFile.keyring(of: settings)
-        let policy = settings.mode.hasScaler ? try ScalerRuntime.InitialPolicy(settings) : nil
+        // A node of mode `all` also has games, which need no policy.
+        if settings.mode == .scaler { _ = try InitialPolicy(settings) }
         try FilesCheck(settings: settings).requireUsable()
         try settings.requireAddresses()
         let store = try await StoreStart(settings, keyring: keyring, log: log)
@@ -73,7 +74,6 @@ struct Daemon: Sendable {
         if Lifeline.isHeld { try await Lifeline.watch(gossip) }
         let start = NodeServices.Start(
             settings: settings, reload: reload, keyring: keyring, gossip: gossip, store: store,
-            policy: policy,
             inheritance: inheritance, manager: manager, output: output, log: log)
         let services = NodeServices(start)
         let outcome = await result {

@@ -95,7 +95,7 @@ struct GameService: Service {
     private func makeStore(on loop: SocketLoop) async throws -> StoreService? {
         guard let folder = settings.stateDirectory?.text else { return nil }
         let options = StoreOptions(
-            folder: folder, database: storeStart.database,
+            cluster: settings.cluster.text, folder: folder, database: storeStart.database,
             bytesMax: settings.site.resultsSize.bytes,
             site: try settings.makeWebhook(log: log), timeScale: settings.timeScale)
         let disk = StoreThread(options, keyring: keyring, log: log) {

@@ -14,8 +14,6 @@ struct NodeServices: Sendable {
         let keyring: Keyring
         let gossip: GossipService
         let store: StoreStart
-        /// Nil if the node has no scaler.
-        let policy: ScalerRuntime.InitialPolicy?
         /// Nil unless this process takes the node over from another one.
         let inheritance: NodeInheritance?
         let manager: ServiceManager?
@@ -50,7 +48,7 @@ struct NodeServices: Sendable {
             keyring: start.keyring, timeScale: gossip.timeScale, counted: instruments.counted,
             log: start.log)
         siteEvents = SiteEvents(queries)
-        revocations = RevocationFollower(queries)
+        revocations = RevocationFollower(queries, stateFolder: settings.stateDirectory?.text)
         recent = settings.stateDirectory.map { [history, succession] folder in
             RecentFile(folder: folder.text, history: history, isHandover: start.inheritance != nil)
             {
@@ -63,11 +61,13 @@ struct NodeServices: Sendable {
                 gossip: gossip,
                 mode: settings.mode.text, isMain: start.inheritance == nil)
         }
-        scaler = start.policy.map { [reports, instruments, audit, siteEvents] policy in
-            ScalerRuntime(
-                settings, policy: policy, gossip: gossip, keyring: start.keyring, reports: reports,
+        scaler =
+            !settings.mode.hasScaler
+            ? nil
+            : ScalerRuntime(
+                settings, wasMember: start.store.viewNumber != nil, gossip: gossip,
+                keyring: start.keyring, reports: reports,
                 instruments: instruments, audit: audit, siteEvents: siteEvents, log: start.log)
-        }
         let desk = QueryDesk(
             queries: queries, game: game, scaler: scaler, history: history, audit: audit,
             revocations: revocations, revenue: RevenueDesk(queries))

@@ -3,11 +3,13 @@ import Gossip
 import JSON
 import Link
 import NIOCore
+import NIOPosix
 import Platform
 import PlayerProtocol
 import Rooms
 import StoreMessages
 import StoreRuntime
+import StoreSQLite
 import Synchronization
 
 /// Keeps this node's copy of the store's revocations, for its rooms and for its check of tokens.
@@ -33,6 +35,8 @@ final class RevocationFollower: Sendable {
 
     private let queries: NodeQueries
     private let state = Mutex(State())
+    /// Nil without a state directory.
+    private let formerCopies: Mutex<FormerCopies?>
 
     private static let beforeAll = StoreTime(milliseconds: -1)
     private static let interval = Duration.seconds(5)
@@ -44,7 +48,10 @@ final class RevocationFollower: Sendable {
     /// with a stake begins then, and a user who was removed loses the seat as soon as the store is back.
     private static let loadingMax = Duration.seconds(5)
 
-    init(_ queries: NodeQueries) { self.queries = queries }
+    init(_ queries: NodeQueries, stateFolder: String?) {
+        self.queries = queries
+        formerCopies = Mutex(stateFolder.map(FormerCopies.init))
+    }
 
     func attach(_ rooms: RoomsService) async { await update { $0.rooms = rooms } }
     func attach(_ store: StoreService) { state.withLock { $0.store = store } }
@@ -53,12 +60,30 @@ final class RevocationFollower: Sendable {
     }
 
     /// Answers the query `revoked` when the user has left this node's tables and its queue.
-    func receive(_ query: NodeQuery) async -> NodeAnswer {
+    func receive(_ query: NodeQuery, hasUnsentFiles: Bool) async -> NodeAnswer {
         guard let revocation = Revocation(query) else { return .refused(.invalid, "no revocation") }
+        if revocation.isErasureMark { return await beginErasure(hasUnsentFiles: hasUnsentFiles) }
         await add([revocation])
         let now = UInt64(clamping: SystemClock.seconds)
         let latest = state.withLock { $0.authenticator?.latestIssue(at: now) }
         return .json(Receipt(latestIssue: latest).encodedJSON)
+    }
+
+    private func beginErasure(hasUnsentFiles: Bool) async -> NodeAnswer {
+        // Those results would bring the user back.
+        guard !hasUnsentFiles else {
+            return .refused(.conflict, "\(queries.name) still adds the results of a former file")
+        }
+        do { try await discardFormerCopies(before: nil) } catch {
+            return .refused(.conflict, "\(queries.name) can't delete its former files: \(error)")
+        }
+        return .json(Array("{}".utf8))
+    }
+
+    private func discardFormerCopies(before mark: Revocation?) async throws {
+        try await NIOThreadPool.singleton.runIfActive {
+            try self.formerCopies.withLock { try $0?.discard(before: mark) }
+        }
     }
 
     func run() async {
@@ -84,7 +109,8 @@ final class RevocationFollower: Sendable {
                 isComplete = await read(from: primary, after: &last)
                 let (store, mark) = state.withLock { ($0.store, $0.erasure) }
                 if isComplete, let mark {
-                    // The next round repeats it after a failure.
+                    // The next round repeats these after a failure.
+                    try? await discardFormerCopies(before: mark)
                     try? await store?.discardSpareFile(before: mark, in: snapshot)
                 }
             }

@@ -2,6 +2,15 @@ import Gateway
 import Sockets
 
 extension Settings {
+    /// Each value lets a client name any address behind the wrong kind of proxy, so there is no default.
+    func checkProxies() throws(SettingsError) {
+        guard mode.hasBalancer, !gatewayLimits.proxies.isEmpty, gatewayLimits.proxyProtocol == nil
+        else { return }
+        throw .flag(
+            "proxy-protocol-from needs proxy-protocol: set it to required if the proxy sends a PROXY "
+                + "protocol header, or to never if it speaks HTTP and sets X-Forwarded-For")
+    }
+
     /// This node's name: the configured one, the one in its state directory, or the host's name.
     /// This may block.
     var nodeName: String {

@@ -45,6 +45,7 @@ extension Settings {
         guard isWhole else { return }
         try checkLocation()
         try checkDurability()
+        try checkProxies()
         try checkSite()
     }
 
@@ -101,7 +102,7 @@ extension Settings {
 /// on another node's port.
 ///
 /// So for these two options the configuration file takes precedence over the variables, with two
-/// exceptions. If the file contains only the default, as the shipped file does, the variables win.
+/// exceptions. If the file contains only the default, the variables win.
 /// They also win if `HOKMD_ADMIN` has port 0 or stands for all addresses: no command could use
 /// that, so it is meant for the node.
 extension Settings {

@@ -145,7 +145,7 @@ struct Settings: Sendable {
         ),
         Setting(
             "durability", \.rooms.durability, inherited: .always,
-            "When rooms are written to a `state-dir` of the cluster. `auto` stores a room after each hand, and after each move while no other server has a copy. `move` stores each move, and games wait while no disk works. `off` stores nothing."
+            "When rooms are written to a `state-dir` of the cluster. `auto` stores a room after each hand, and after each move if it is a match of an order or a pool, or while no other machine has a copy. `move` stores each move, and games wait while no disk works. `off` stores nothing."
         ),
         Setting(
             "bootstrap-expect", \.bootstrapExpect, in: 0...200, inherited: .never,
@@ -264,7 +264,8 @@ struct Settings: Sendable {
             "A network whose proxies are trusted to report the player's address, as in 10.0.0.0/8: by PROXY protocol version 1 or 2 in front of the connection's bytes, or by `X-Forwarded-For`. From anywhere else a PROXY protocol header is refused, and `X-Forwarded-For` is ignored."
         ),
         Setting(
-            "proxy-protocol", \.gatewayLimits.proxyProtocol, inherited: .never,
+            "proxy-protocol", optional: \.gatewayLimits.proxyProtocol,
+            absent: "none: `proxy-protocol-from` needs it", inherited: .never,
             "Whether connections from `proxy-protocol-from` begin with a PROXY protocol header. `required`: those without one are refused. `never`: those with one are refused, and `X-Forwarded-For` names the player. `optional`: the first bytes decide, so a client behind a proxy that only forwards TCP can name any address."
         ),
         Setting(

@@ -46,7 +46,8 @@ extension Settings {
             "auth-issuer", optional: \.site.authIssuer, absent: "any", inherited: .never,
             "The `iss` that a token must have."),
         Setting(
-            "auth-audience", optional: \.site.authAudience, absent: "any", inherited: .never,
+            "auth-audience", optional: \.site.authAudience,
+            absent: "none: a token with `aud` is refused", inherited: .never,
             "The `aud` that a token must have."),
         Setting(
             "embed-origin", list: \.site.embedOrigins, absent: "none", inherited: .never,

@@ -91,7 +91,7 @@ public struct RoomSettings: Sendable {
 
 /// When rooms are written to the store.
 public enum Durability: String, CaseIterable, Sendable {
-    /// At the end of a hand, and with every move while no other server has a copy.
+    /// At the end of a hand, and with every move that has a stake or no copy on another machine.
     case auto
     /// With every move. Games wait while the store can't commit.
     case move

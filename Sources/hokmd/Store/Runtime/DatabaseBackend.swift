@@ -17,11 +17,11 @@ final class DatabaseBackend: StoreBackend {
     /// A measurement costs a query and a sync, so it can't follow each job. The timer must not just miss it.
     private static let measureInterval = Duration.milliseconds(900)
 
-    init(_ store: PostgresStore, events: Set<WebhookEvent>, meter: StoreMeter) {
+    init(_ store: PostgresStore, events: Set<WebhookEvent>, cluster: String, meter: StoreMeter) {
         self.store = store
         self.meter = meter
         mark = MarkFile(in: meter.totals.folder)
-        worker = DatabaseWorker(store, events: events)
+        worker = DatabaseWorker(store, events: events, cluster: cluster)
     }
 
     var reader: any StoreReader { PostgresReader(store) }

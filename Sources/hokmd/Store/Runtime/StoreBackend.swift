@@ -30,10 +30,10 @@ final class FileBackend: StoreBackend {
     /// The latest loss that the file itself has reported.
     private var loss: String?
 
-    init(_ file: ReplicaFile, events: Set<WebhookEvent>, meter: StoreMeter) {
+    init(_ file: ReplicaFile, events: Set<WebhookEvent>, cluster: String, meter: StoreMeter) {
         self.file = file
         self.meter = meter
-        disk = StoreDisk(file, events: events)
+        disk = StoreDisk(file, events: events, cluster: cluster)
     }
 
     var reader: any StoreReader { file }

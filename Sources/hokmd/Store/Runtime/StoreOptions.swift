@@ -4,6 +4,8 @@ package import StorePostgres
 
 /// The options of a node's store.
 package struct StoreOptions: Sendable {
+    /// The cluster's name.
+    package var cluster: String
     /// The state directory.
     package var folder: String
     /// Nil with the built-in store.
@@ -15,9 +17,10 @@ package struct StoreOptions: Sendable {
     package var timeScale: TimeScale
 
     package init(
-        folder: String, database: PostgresURL?, bytesMax: Int, site: SiteWebhook?,
+        cluster: String, folder: String, database: PostgresURL?, bytesMax: Int, site: SiteWebhook?,
         timeScale: TimeScale
     ) {
+        self.cluster = cluster
         self.folder = folder
         self.database = database
         self.bytesMax = bytesMax

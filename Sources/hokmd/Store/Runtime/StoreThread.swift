@@ -50,11 +50,11 @@ package final class StoreThread: Sendable {
             guard let database = options.database else {
                 let file = ReplicaFile(
                     folder: options.folder, sizeMax: options.bytesMax, keyring: keyring)
-                return FileBackend(file, events: events, meter: meter)
+                return FileBackend(file, events: events, cluster: options.cluster, meter: meter)
             }
             let session = PostgresSession(database, timeLimit: PostgresSession.nodeTimeLimit)
             let store = PostgresStore(session, sizeMax: options.bytesMax, keyring: keyring)
-            return DatabaseBackend(store, events: events, meter: meter)
+            return DatabaseBackend(store, events: events, cluster: options.cluster, meter: meter)
         }
         timer = DispatchSource.makeTimerSource(queue: queue)
         timer.setEventHandler { [weak self] in

@@ -158,11 +158,13 @@ import Testing
         (#""iss":"site","aud":["shop"]"#, .audience), (#""iss":"site""#, .audience),
         (#""iss":"Site","aud":"hokm""#, .issuer), (#""aud":"hokm""#, .issuer),
     ])
-    func `issuer and audience are checked only if set`(claims: String, cause: AuthRefusal?) throws {
+    func `an issuer is checked only if set, and an audience in any case`(
+        claims: String, cause: AuthRefusal?
+    ) throws {
         let token = TokenFixture.signed(#"{"sub":"u","exp":2e9,\#(claims)}"#)
         let strict = try fixture.authenticator(issuer: "site", audience: "hokm")
         #expect(strict.refusal(of: token) == cause)
-        #expect(authenticator.refusal(of: token) == nil)
+        #expect(authenticator.refusal(of: token) == (claims.contains("aud") ? .audience : nil))
     }
 
     @Test func `the mode decides about guests, and refusals are counted`() throws {

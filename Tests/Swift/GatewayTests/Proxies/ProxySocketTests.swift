@@ -9,6 +9,7 @@ import Testing
     private func limits(from network: String) throws -> GatewayLimits {
         var limits = GatewayLimits.patient
         limits.proxies = [try #require(AddressNetwork(network))]
+        limits.proxyProtocol = .optional
         limits.connectionsPerAddressMax = 1
         limits.countsLoopback = true
         return limits

@@ -85,15 +85,26 @@ import Testing
 
     @Test func `a hand that was dealt anew stays in the record`() throws {
         let (stage, voters, servers) = DiskStage.cluster()
-        stage.startOrdered()
+        stage.seatFour()
         stage.play(5)
         stage.kill(voters[0], voters[1], voters[2], servers[0], servers[1])
         stage.restart(voters[0], voters[1], voters[2], servers[0], servers[1])
         stage.resumeAll()
-        stage.finishHand()
+        while stage.table?.position.isRunning == true { stage.finishHand() }
         let result = try #require(stage.results.first)
         #expect(result["hands"]?[0]?["hand"]?.int ?? 0 > 1)
         #expect(try MatchRecord(of: result) != nil)
+    }
+
+    @Test func `the hand of an order is not dealt anew`() throws {
+        let (stage, voters, servers) = DiskStage.cluster()
+        stage.startOrdered()
+        stage.play(5)
+        let before = stage.table?.snapshot(at: 0)
+        stage.kill(voters[0], voters[1], voters[2], servers[0], servers[1])
+        stage.restart(voters[0], voters[1], voters[2], servers[0], servers[1])
+        stage.resumeAll()
+        #expect(before != nil && stage.table?.snapshot(at: 0) == before)
     }
 
     @Test func `any change of a result is found`() throws {

@@ -45,9 +45,14 @@ final class DiskStage {
         var latest: [UInt8] = []
     }
 
+    /// The rooms that a server has logged as unreadable.
+    private(set) var unreadable: [RoomCode] = []
     let code = RoomCode("ABC234")!
     let tokens = SeatTokens(key: [UInt8](repeating: 7, count: 32))
     var durability: Durability
+    var isOneMachine = false
+    /// Whether the offers of copies have a record that no server can read.
+    var damagesOffers = false
     var lineage = GossipLimits.lineageMin
     var wallClock: UInt64 = 1_700_000_000
     var seesMajority = true
@@ -160,6 +165,7 @@ final class DiskStage {
             state: draining.contains(node.instance) ? .draining : .ready, disk: node.disk,
             lineage: lineage)
         metadata.deliversResults = node.hasDisk && store.hasWebhook
+        metadata.machine = isOneMachine ? "one" : "\(node.id)"
         return metadata
     }
 
@@ -269,7 +275,14 @@ final class DiskStage {
         case .sendToGateway(let batch, _): batch.frames.forEach(receive)
         case .sendToStore(let batch, let link): store.receive(sent(batch), from: node, on: link)
         case .sendToPeer(let batch, let peer, _) where !isolated.contains(peer.id):
+            let frames = batch.frames.map { frame -> PeerFrame in
+                guard damagesOffers, case .offer(var offer) = frame else { return frame }
+                offer.record = [.max]
+                return .offer(offer)
+            }
+            let batch = FrameBatch(view: batch.view, frames: frames)
             self.node(peer.id.rawValue).server?.receive(batch, from: node.instance, now: now)
+        case .unreadable(let room, _): unreadable.append(room)
         case .answer(let ticket, let answer): answers[ticket] = answer
         default: break
         }

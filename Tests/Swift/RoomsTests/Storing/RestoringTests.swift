@@ -51,6 +51,26 @@ import Testing
         #expect(stage.players.allSatisfy { $0.notices == ["dealt_anew"] })
     }
 
+    @Test func `a copy on the same machine is no reason to skip the disk`() {
+        stage.isOneMachine = true
+        let (first, second) = (stage.add(), stage.add())
+        let before = play()
+        stage.restart(first, second)
+        expectExact(before)
+    }
+
+    @Test func `a room whose copy is unreadable is logged, and continues from the store`() {
+        stage.durability = .move
+        let nodes = [stage.add(), stage.add()]
+        let before = play()
+        stage.damagesOffers = true
+        for owner in nodes where owner.server?.manager.rooms[stage.code] != nil {
+            stage.restart(owner)
+        }
+        #expect(Set(stage.unreadable) == [stage.code])
+        expectExact(before)
+    }
+
     @Test func `tokens that players got during the hand work after a new deal`() {
         let (first, second) = (stage.add(), stage.add())
         let before = play()

@@ -45,7 +45,7 @@ final class StageStore {
         guard node.hasDisk else { return }
         let disk = disks[node.id] ?? MemoryStorage()
         (disks[node.id], workers[node.id]) = (
-            disk, StoreDisk(disk, events: hasWebhook ? events : [])
+            disk, StoreDisk(disk, events: hasWebhook ? events : [], cluster: "hokm")
         )
         machines[node.id] = StoreNode(
             node.instance, stamp: node.id.rawValue << 56 | node.number << 40)

@@ -58,6 +58,7 @@ final class RoomOracle {
     private var lineage: UInt64?
     private(set) var deck = DeckOracle()
     private var alive: [Int: ServerInstance] = [:]
+    private(set) var nodeOfServer: [NodeID: Int] = [:]
     private let replicas: Int
     /// Whether players change seats and rules. Then `SightCheck` takes the place of `deck`.
     private let seatsChange: Bool
@@ -77,7 +78,11 @@ final class RoomOracle {
 
     // MARK: Events
 
-    func began(_ server: ServerInstance, at node: Int) { alive[node] = server }
+    func began(_ server: ServerInstance, at node: Int) {
+        alive[node] = server
+        nodeOfServer[server.id] = node
+    }
+
     func ended(node: Int) { alive[node] = nil }
 
     func excuse(_ instance: UInt64) { excused.insert(instance) }
@@ -215,8 +220,7 @@ final class RoomOracle {
             guard let text = event["text"]?.string else { continue }
             if let before = chatTexts[text] {
                 expect(
-                    false,
-                    .inputOnce,
+                    false, .inputOnce,
                     "'\(text)' appeared at version \(before.version) and at \(place.version)")
             }
             chatTexts[text] = place

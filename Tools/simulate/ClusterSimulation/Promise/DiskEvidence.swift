@@ -230,6 +230,6 @@ extension SiteEntry {
 
     /// A result stands for its order too.
     fileprivate func covers(_ other: SiteEntry) -> Bool {
-        isSame(as: other) || isResult && other.isOrder && webhookID == other.webhookID
+        isSame(as: other) || isResult && other.isOrder && continues(other)
     }
 }

@@ -6,8 +6,8 @@ internal import Rooms
 internal import Simulation
 
 /// Checks the store's promise for rooms. A restored room has each finished hand that players saw. It
-/// is exact in `durability: move`, without a successor, and after clean stops, and otherwise has a new
-/// deal. A room that has ended never returns.
+/// is exact in `durability: move`, with a stake, without a copy on another machine, and after clean stops.
+/// Otherwise it has a new deal. A room that has ended never returns.
 ///
 /// What a table without a stake shows while the store is down is not owed (`Limit.playedOn`). All
 /// that it has shown before still is.
@@ -104,7 +104,8 @@ final class RoomPromise {
         rooms[status.instance]?.ranAt = clients.now
         let playsOn = isStoreDown && mayPlayOn(status.code)
         if playsOn, hasShown { rooms[status.instance]?.hasPlayedOn = true }
-        if durability == .auto && status.holders.count > 1 || playsOn {
+        let nodes = status.holders.compactMap { clients.oracle.nodeOfServer[$0.id] }
+        if mayPlayOn(status.code) && Set(nodes.map(run.machineOfNode)).count > 1 || playsOn {
             rooms[status.instance]?.latest?.isExact = false
         }
     }

@@ -31,10 +31,11 @@ final class DiskThread {
         storage.logBytesMax = run.sizes.log
         storage.entryBytesMax = run.sizes.entries
         let events: Set<WebhookEvent> = run.clients.site == nil ? [] : [.matchEnded, .matchStarted]
-        disk = StoreDisk(storage, events: events)
+        disk = StoreDisk(storage, events: events, cluster: "simulated")
         guard let database = run.database else { return }
         worker = DatabaseWorker(
-            SimulatedConnection(to: database, of: file, seed: random.next()), events: events)
+            SimulatedConnection(to: database, of: file, seed: random.next()), events: events,
+            cluster: "simulated")
     }
 
     func add(_ job: DiskJob, now: Instant) {

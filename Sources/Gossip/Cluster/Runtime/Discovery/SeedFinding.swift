@@ -89,8 +89,11 @@ extension ClusterSnapshot {
                 + "open that port for UDP, or set advertise to an address of this node"
         }
         if let blockingConflict { return "incompatible versions: \(blockingConflict)" }
-        return seedFindings.first(where: \.isRefusal)?.description
+        return loneReason == nil ? seedFindings.first(where: \.isRefusal)?.description : nil
     }
+
+    /// Why a node that works as a cluster of its own has not joined its seeds; nil for any other node.
+    public var loneReason: String? { view != nil && seesMajority ? seedProblems : nil }
 
     /// The problems with the seeds, as text for operators; nil if none is known.
     var seedProblems: String? {

@@ -33,7 +33,9 @@ final class SeedInquiry {
     /// Called every half second.
     func inquire(now: Instant, driver: GossipDriver) {
         let hasView = driver.views.installed != nil
-        guard !(hasView && (driver.swim.hasJoined || driver.views.seesMajority)) else {
+        // A node that has once founded a cluster by itself is its own majority.
+        let isSelfSufficient = driver.views.seesMajority && driver.options.seeds.isEmpty
+        guard !(hasView && (driver.swim.hasJoined || isSelfSufficient)) else {
             if !findings.isEmpty || self.isUnreached { driver.publisher.isChanged = true }
             findings = []
             self.isUnreached = false

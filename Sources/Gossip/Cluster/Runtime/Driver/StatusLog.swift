@@ -32,6 +32,9 @@ final class StatusLog {
     }
 
     func warnIfWithoutCluster(now: Instant, driver: GossipDriver) {
+        if let reason = driver.publisher.snapshot.loneReason, joinWarning.isDue(now: now) {
+            driver.log.warning("seeds not joined", metadata: ["reason": "\(reason)"])
+        }
         if let reason = driver.publisher.snapshot.noClusterReason(
             founders: driver.options.foundersCount),
             joinWarning.isDue(now: now)

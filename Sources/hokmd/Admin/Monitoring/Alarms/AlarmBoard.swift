@@ -18,6 +18,6 @@ package final class AlarmBoard: Sendable {
 
     /// - Parameter reason: why the latest content of a reloaded file is not used; nil if it is.
     package func post(_ kind: AlarmKind, refusal reason: String?) {
-        post(kind, reason.map { "The last valid content stays in use: \($0)." })
+        post(kind, reason.map { "The last valid content stays in use, if there is one: \($0)." })
     }
 }

@@ -30,10 +30,19 @@ package struct AlarmDefinition: Sendable {
             todo: "Stop one of the two nodes."),
         .init(
             .refused, .critical,
-            todo: "Correct the option or release that the reason names."),
+            todo:
+                "Correct the option or release that the reason names. `hokmd invite` passes the key on."
+        ),
         .init(
             .noCluster, .critical,
-            todo: "Check join, bootstrap-expect, and the cluster's name and key."),
+            todo:
+                "Check join, bootstrap-expect, and the cluster's name and key, or join with `hokmd invite`."
+        ),
+        .init(
+            .notJoined, .warning,
+            todo:
+                "Run `hokmd invite` on a node of that cluster, and its line here. To stay alone, remove join."
+        ),
         .init(
             .noQuorum, .critical,
             todo: "Bring the missing voters back."),
@@ -181,6 +190,9 @@ package struct AlarmDefinition: Sendable {
             todo: "Check the URL, and that the balancer can reach it."),
         .init(
             .brandRefused, .warning,
+            todo: "Correct the file."),
+        .init(
+            .wordFilterRefused, .warning,
             todo: "Correct the file."),
 
         // MARK: Scaling

@@ -7,6 +7,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case nameTaken = "name_taken"
     case refused
     case noCluster = "no_cluster"
+    case notJoined = "not_joined"
     case noQuorum = "no_quorum"
     case noServers = "no_servers"
     case noBalancers = "no_balancers"
@@ -46,6 +47,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case authKeysRefused = "auth_keys_refused"
     case authKeysMissing = "auth_keys_missing"
     case brandRefused = "brand_refused"
+    case wordFilterRefused = "word_filter_refused"
     case certificateExpired = "certificate_expired"
     case certificateExpires = "certificate_expires"
     case restartNeeded = "restart_needed"

@@ -52,6 +52,9 @@ package struct ClusterCauses {
             causes.append(
                 .advising(.isolated, "No other node answers this one.", about: [snapshot.own.name]))
         }
+        if let reason = snapshot.loneReason {
+            causes.append(.advising(.notJoined, "This node runs alone, and can't join: \(reason)."))
+        }
         if let reason = snapshot.refusal {
             causes.append(
                 .init(

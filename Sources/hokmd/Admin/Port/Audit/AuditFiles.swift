@@ -103,8 +103,13 @@ package struct AuditFiles {
         return (try? file.read(from: start, bytesMax: bytesMax)) ?? []
     }
 
+    /// A node begins a new file long before this size.
+    package static let bytesMax = 8 * AuditLog.fileBytesMax
+
     /// The whole content of a file; nil if it can't be read.
-    package static func read(_ path: String) -> [UInt8]? { try? File.read(path, bytesMax: .max) }
+    package static func read(_ path: String) -> [UInt8]? {
+        try? File.read(path, bytesMax: bytesMax)
+    }
 
     /// The head stored beside the log; nil if there is none.
     package var head: AuditHead? {

@@ -24,14 +24,6 @@ final class AuditedActions: Sendable {
         self.log = log
     }
 
-    func perform(
-        _ action: AdminAction, on source: any AdminSource, for requester: Requester
-    ) async throws(AdminRefusal) -> String {
-        try await perform(action.fields + requester.fields) { () throws(AdminRefusal) in
-            try await source.perform(action, by: requester.name ?? requester.claimed)
-        }
-    }
-
     func perform<Outcome>(
         _ fields: [(key: String, value: String)], _ action: () async throws(AdminRefusal) -> Outcome
     ) async throws(AdminRefusal) -> Outcome {

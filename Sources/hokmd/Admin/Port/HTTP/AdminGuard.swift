@@ -14,15 +14,17 @@ struct AdminGuard: Sendable {
     var tokens: [AdminToken]
     /// See `AdminConfiguration.isLocked`.
     var isLocked = false
+    /// These count only while `tokens` is empty.
+    var issuedTokens: [AdminToken] = []
 
     enum Verdict {
-        /// The operator is nil if the request needed no token.
+        /// The operator is nil if the request is open to every client.
         case allowed(Operator?)
         /// The operator is set if the token is valid, but its role does not allow the request.
         case refused(AdminResponse, Operator? = nil)
     }
 
-    func verdict(on request: AdminRequest) -> Verdict {
+    func verdict(on request: AdminRequest, from peer: AdminPeer) -> Verdict {
         // Health probes send any `Host` or none, and the response reveals only the node's health.
         guard !request.isHealthCheck else { return .allowed(nil) }
         guard !isLocked else {
@@ -33,7 +35,8 @@ struct AdminGuard: Sendable {
         }
         if let refusal = refusal(ofOrigin: request) { return .refused(refusal) }
         // The dashboard's page contains no data.
-        guard !tokens.isEmpty, request.path != "/" else { return .allowed(nil) }
+        guard request.path != "/" else { return .allowed(nil) }
+        guard !tokens.isEmpty else { return verdictWithoutTokens(on: request, from: peer) }
         guard let given = Self.bearer(request),
             let owner = AdminToken.owner(of: given, among: tokens)
         else {
@@ -45,6 +48,22 @@ struct AdminGuard: Sendable {
         guard let lack = Self.lack(of: owner.role, for: request) else { return .allowed(owner) }
         let reason = "this token has the role \(owner.role); \(lack)"
         return .refused(AdminResponse(403, error: "forbidden", reason: reason), owner)
+    }
+
+    /// Other users of the machine may only look. They get no room's code, which would let them in at its table.
+    private func verdictWithoutTokens(on request: AdminRequest, from peer: AdminPeer) -> Verdict {
+        let holder = Self.bearer(request).flatMap { AdminToken.owner(of: $0, among: issuedTokens) }
+        // An issued token must not prolong itself.
+        if peer.isPrivileged || holder != nil && request.path != AdminPath.token.rawValue {
+            return .allowed(Operator())
+        }
+        if Self.lack(of: .look, for: request) == nil,
+            !request.path.hasPrefix(AdminPath.rooms.rawValue)
+        {
+            return .allowed(Operator(role: .look))
+        }
+        let reason = "only root and the node's user may do this; use sudo, or set admin-token-file"
+        return .refused(AdminResponse(403, error: "forbidden", reason: reason))
     }
 
     /// Why the role does not allow the request; nil if it does.

@@ -10,8 +10,7 @@ final class AdminHandler: ChannelInboundHandler {
     typealias OutboundOut = HTTPServerResponsePart
 
     private let responder: AdminResponder
-    /// The client's IP address.
-    private let peer: String
+    private let peer: AdminPeer
     private let deadline: AdminDeadline
     private let connections: AdminConnections
     private var state = State.awaitingHead
@@ -32,7 +31,7 @@ final class AdminHandler: ChannelInboundHandler {
     }
 
     init(
-        responder: AdminResponder, peer: String, deadline: AdminDeadline,
+        responder: AdminResponder, peer: AdminPeer, deadline: AdminDeadline,
         connections: AdminConnections
     ) {
         self.deadline = deadline

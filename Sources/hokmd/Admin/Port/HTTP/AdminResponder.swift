@@ -13,23 +13,24 @@ struct AdminResponder: Sendable {
     var metrics: @Sendable () async -> [UInt8]
     var actions: AuditedActions
     let cache = ResponseCache()
+    let issuedTokens = IssuedTokens()
 
     /// - Parameters:
     ///   - isFirst: whether this is the connection's first request.
     ///   - onAccess: called if the request has access to more than what is open to every client.
     func reply(
-        to request: AdminRequest, from peer: String, isFirst: Bool, onAccess: () -> Void
+        to request: AdminRequest, from peer: AdminPeer, isFirst: Bool, onAccess: () -> Void
     ) -> AdminReply {
         let accessGuard = AdminGuard(
             host: configuration.host, tokens: tokens?.tokens(at: .now) ?? [],
-            isLocked: configuration.isLocked)
-        switch accessGuard.verdict(on: request) {
+            isLocked: configuration.isLocked, issuedTokens: issuedTokens.tokens(at: .now))
+        switch accessGuard.verdict(on: request, from: peer) {
         case .refused(let response, let owner):
-            let requester = Requester(address: peer, name: owner?.name)
+            let requester = Requester(address: peer.address, name: owner?.name)
             actions.refused(response.status, path: request.path, of: requester)
             return .ready(response)
         case .allowed(let owner):
-            let requester = Requester(address: peer, name: owner?.name)
+            let requester = Requester(address: peer.address, name: owner?.name)
             if request.isHealthCheck {
                 if let reason = configuration.unhealthyReason() {
                     return .ready(AdminResponse(503, text: reason))
@@ -37,7 +38,7 @@ struct AdminResponder: Sendable {
             } else if request.path != "/" {
                 onAccess()
             }
-            if owner != nil { actions.loggedIn(requester) }
+            if owner != nil, tokens != nil { actions.loggedIn(requester) }
             do throws(AdminRequestError) {
                 let route = try AdminRoute(request)
                 let ignored = request.ignoredParameters
@@ -127,8 +128,13 @@ struct AdminResponder: Sendable {
 
     private func perform(_ action: AdminAction, for requester: Requester) async -> AdminResponse {
         do throws(AdminRefusal) {
-            let done = try await actions.perform(action, on: source, for: requester)
             let fields = action.fields + requester.fields
+            let done = try await actions.perform(fields) { () throws(AdminRefusal) in
+                guard action == .issueToken, tokens == nil else {
+                    return try await source.perform(action, by: requester.name ?? requester.claimed)
+                }
+                return issuedTokens.issue(at: .now)
+            }
             await cluster.recordAction(Dictionary(fields.map { ($0.key, $0.value) }) { $1 })
             cache.removeAll()
             return AdminResponse(report: ActionReport(done: done))

@@ -93,8 +93,8 @@ package struct AdminServer: Sendable {
         _ channel: any Channel, _ configuration: AdminConfiguration, _ responder: AdminResponder,
         _ connections: AdminConnections
     ) throws {
-        let peer = channel.remoteAddress?.ipAddress ?? "?"
-        connections.add(channel, from: peer)
+        let peer = AdminPeer(of: channel)
+        connections.add(channel, from: peer.address)
         let pipeline = channel.pipeline.syncOperations
         let deadline = AdminDeadline(requestTimeMax: configuration.requestTimeMax)
         try pipeline.addHandler(deadline)

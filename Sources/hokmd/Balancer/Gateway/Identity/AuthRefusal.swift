@@ -27,7 +27,7 @@ public enum AuthRefusal: String, Error, CaseIterable, Sendable {
         case .unknownKey: "the token's kid is missing, or names no key of this server"
         case .signature: "the token's signature is wrong"
         case .issuer: "the token's iss is not the issuer that this server accepts"
-        case .audience: "the token's aud does not name this server's audience"
+        case .audience: "the token's aud does not match this server's option auth-audience"
         case .noExpiry: "the token needs exp, in seconds since 1970"
         case .expired: "the token has expired"
         case .notYetValid: "the token's nbf is in the future"

@@ -142,9 +142,10 @@ public final class Authenticator: Sendable {
     /// Checks whom the token is for, and when.
     private func check(_ claims: JSONValue, now: Double) throws(AuthRefusal) {
         if let issuer, claims["iss"]?.string != issuer { throw .issuer }
-        if let audience {
-            let named = claims["aud"].map { $0.array ?? [$0] } ?? []
-            guard named.contains(.string(audience)) else { throw .audience }
+        // A token that names an audience is for no other service (RFC 7519, section 4.1.3).
+        let named = try Self.member(claims["aud"]) { $0.array ?? [$0] }
+        if audience != nil || named != nil {
+            guard let audience, named?.contains(.string(audience)) == true else { throw .audience }
         }
         guard let expiry = claims["exp"]?.double, expiry < Self.secondsMax else { throw .noExpiry }
         guard now < expiry + Self.leewaySeconds else { throw .expired }

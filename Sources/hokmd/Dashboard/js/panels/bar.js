@@ -2,7 +2,7 @@
 
 import { actionButton, actionObstacle, askAnnounce, askName, operatorName } from "../actions.js";
 import { statusAge, statusTime } from "../cluster.js";
-import { openDialog, tokenQuestion } from "../dialog.js";
+import { mustSignIn, openDialog, tokenQuestion } from "../dialog.js";
 import { h } from "../dom.js";
 import { duration, exactClock } from "../format.js";
 import { TABS, state } from "../store.js";
@@ -19,6 +19,7 @@ export function topBar() {
       h("span.wide", "Node ", clipped(status.self)),
       h("span", `${exactClock(statusTime() + statusAge())} UTC`, h("span.wide", `, updated ${duration(statusAge())} ago`)),
       actionButton("announce", "Announce…", actionObstacle(), askAnnounce, "wide"),
-      operatorName() && h("button.plain", { id: "operator", title: "Change the operator", onclick: changeOperator },
+      mustSignIn() && h("button", { id: "sign-in", onclick: () => openDialog(tokenQuestion) }, "Sign in…"),
+      !mustSignIn() && operatorName() && h("button.plain", { id: "operator", title: "Change the operator", onclick: changeOperator },
         clipped(operatorName()), status.operator?.role === "look" && h("span.wide", ", may only look"))));
 }

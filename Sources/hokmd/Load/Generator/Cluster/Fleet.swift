@@ -17,6 +17,8 @@ package final class Fleet {
     package private(set) var nodes: [Node] = []
     /// The number of servers that the scaler is to run beside the fleet's own.
     package internal(set) var scaled = 0
+    /// Whether each node counts as a machine of its own.
+    package var hasMachines = false
     /// How often the scaler's policy was written: names of policies end with it.
     var policyWrites = 0
 
@@ -78,6 +80,7 @@ package final class Fleet {
         var words =
             (namespace?.commandPrefix ?? []) + [binary, "--mode", mode.rawValue, "--name", name]
         words += ["--cluster", "fleet", "--key-file", "\(folder)/key"]
+        if hasMachines { words += ["--machine", name] }
         if !more.contains("--admin") { words += ["--admin", "127.0.0.1:0"] }
         for flag in ["--gossip", "--link"] + (mode.hasPlayers ? ["--players"] : [])
         where !more.contains(flag) {

@@ -47,6 +47,9 @@ final class OperatorActions: Sendable {
         case .invite(let expires):
             return try await invitations.issue(
                 expires: expires)
+        case .issueToken:
+            // A port without a token file has answered this itself.
+            throw AdminRefusal(.conflict, "this node has an admin-token-file: use your token in it")
         case .addKey(let text): return try await keys.addKey(text)
         case .useKey(let id): return try await keys.useKey(id)
         case .removeKey(let id): return try await keys.removeKey(id)

@@ -38,7 +38,9 @@ struct QueryDesk: Sendable {
             return await RunningMatchList(queries: queries).answer(query, with: game.parts?.rooms)
         case .rooms:
             return await RoomFinder(queries: queries, service: game.parts?.rooms).answer(query)
-        case .revoked: return await revocations.receive(query)
+        case .revoked:
+            let hasUnsentFiles = game.parts?.importer?.files.hasUnsent == true
+            return await revocations.receive(query, hasUnsentFiles: hasUnsentFiles)
         case .revenue:
             return await revenue.answer(field: query.parameters["field"] ?? "", with: game.store)
         case .costs: return await revenue.adding(to: askOwnScaler(query))

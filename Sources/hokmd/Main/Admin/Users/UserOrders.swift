@@ -58,6 +58,7 @@ struct UserOrders {
                     "the user has a match without a result; repeat this when it has ended")
             }
         }
+        try await discardFormerCopies()
         var query = NodeQuery(.erase, ["user": user])
         var count = 0
         var undelivered = 0
@@ -80,5 +81,14 @@ struct UserOrders {
             )
         }
         return done
+    }
+
+    /// A node that does not answer does the same when it finds the erasure in the store.
+    private func discardFormerCopies() async throws(AdminRefusal) {
+        let notice = Revocation.erasureMark.query(.revoked)
+        for (_, answer) in await queries.askAll(queries.gossip.snapshot.participants, notice) {
+            guard case .failure(let refusal) = answer, refusal.code == .conflict else { continue }
+            throw AdminRefusal(.unavailable, "\(refusal.reason); repeat this")
+        }
     }
 }

@@ -18,6 +18,9 @@ struct NodeCauses: Sendable {
     func all(in snapshot: ClusterSnapshot) -> [AlarmCause] {
         let name = snapshot.own.name
         var causes = scaler?.status?.causes(at: .now) ?? []
+        if let mistake = scaler?.policyMistake {
+            causes.append(.advising(.policyRefused, "\(name) runs without scaling: \(mistake)."))
+        }
         if let fault = audit.log?.fault {
             causes.append(
                 .init(

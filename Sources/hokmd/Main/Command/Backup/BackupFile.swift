@@ -86,6 +86,9 @@ enum BackupFile {
         private var offset: Int
         private var checksum: [UInt8] = []
 
+        /// Longer than a chunk of rows, which is thus read only once.
+        private static let pieceBytes = 4 << 20
+
         /// Copies of a reader share its file, which stays open until the process ends.
         init(_ path: String) throws(Failure) {
             let file = try failing(as: .failed, about: path) { try Self.seekable(path) }
@@ -126,12 +129,26 @@ enum BackupFile {
         /// Nil after the last chunk.
         mutating func next() throws(Failure) -> (kind: Chunk, payload: [UInt8])? {
             let head = try read(5)
-            let payload = try read(head.dropFirst().reversed().reduce(0) { $0 << 8 | Int($1) })
+            let length = head.dropFirst().reversed().reduce(0) { $0 << 8 | Int($1) }
+            if length > Self.pieceBytes { try verify(payloadOf: length, after: head) }
+            let payload = try read(length)
             checksum = ShortHash.bytes(of: checksum + head + payload)
             guard try read(checksum.count) == checksum, let kind = Chunk(rawValue: head[0]) else {
                 throw damaged
             }
             return kind == .end ? nil : (kind, payload)
+        }
+
+        /// Reads a long chunk in pieces, so that a damaged length takes no memory.
+        private func verify(payloadOf length: Int, after head: [UInt8]) throws(Failure) {
+            var reader = self
+            var start: [UInt8]? = checksum + head
+            let end = offset + length
+            let expected = try ShortHash.bytes(ofPieces: { () throws(Failure) in
+                if let start = start.take() { return start }
+                return try reader.read(min(Self.pieceBytes, end - reader.offset))
+            })
+            guard try reader.read(expected.count) == expected else { throw damaged }
         }
 
         private mutating func read(_ count: Int) throws(Failure) -> [UInt8] {

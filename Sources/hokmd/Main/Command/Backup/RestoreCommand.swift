@@ -5,6 +5,7 @@ import Gossip
 import Monitoring
 import Platform
 import StoreMessages
+import StoreSQLite
 import Text
 
 /// `hokmd restore`: makes a fresh machine the node of a backup.
@@ -136,7 +137,7 @@ struct RestoreCommand: ParsableCommand {
             throw Failure(
                 .failed, "a node has run in \(folder); stop it, and move that folder away")
         }
-        let prefix = "before-restore"
+        let prefix = FormerCopies.restorePrefix
         let former = "\(folder)/\(prefix).\(SystemClock.milliseconds)"
         try failing(as: .failed, about: folder) {
             try Folder.make(former)
@@ -145,6 +146,10 @@ struct RestoreCommand: ParsableCommand {
                 try SystemError.check(rename("\(folder)/\(name)", "\(former)/\(name)"))
             }
         }
+        // The node deletes the databases in that folder at an erasure.
+        var owned = OwnedFile(private: former)
+        owned.mode = 0o700
+        try owned.adopt()
     }
 
     private func list(_ orders: [SiteEntry], of manifest: BackupFile.Manifest) throws(Failure) {

@@ -10,9 +10,9 @@ struct CheckCommand: AsyncParsableCommand {
         abstract: "Checks a configuration and this machine; accepts a node's flags.",
         usage: "hokmd check [--json] [--config FILE] [flags]",
         discussion: """
-            Exits with 0 if a node would start, possibly with warnings, and with 1 if it would \
-            not. Run it as the user that the node runs as. Without flags, it checks the \
-            package's service, for which it needs sudo. `hokmd help options` lists the flags.
+            Exits with 0 if a node would start and use all its files, possibly with warnings, and \
+            otherwise with 1. `hokmd help options` lists the flags. Run it as the user that the \
+            node runs as. Without flags, it checks the package's service, for which it needs sudo.
             """)
 
     @OptionGroup var arguments: SettingsArguments

@@ -13,25 +13,31 @@ struct FilesCheck {
     let settings: Settings
 
     var findings: [CheckFinding] {
-        [keyFile, stateDirectory] + policy + auditLog + adminPort + certificate + reloadedFiles
+        [keyFile, stateDirectory] + policy + auditLog + adminPort + certificate + contents + secrets
     }
 
-    /// Throws if the admin port, a reloaded file or a certificate would prevent the node
+    /// Throws if the admin port, a file with secrets or a certificate would prevent the node
     /// from starting. Called before gossip starts: otherwise the node would join or found a cluster, or
     /// launch servers, only to leave at once.
     func requireUsable() throws(Failure) {
-        if let wrong = (adminPort + reloadedFiles).first(where: { $0.outcome == .error }) {
+        if let wrong = (adminPort + secrets).first(where: { $0.outcome == .error }) {
             throw Failure(.badConfiguration, "\(wrong.subject): \(wrong.text)")
         }
         guard let files = try settings.certificate() else { return }
         _ = try failing(as: .badConfiguration) { try files.validity() }
     }
 
-    private var reloadedFiles: [CheckFinding] {
+    /// A node starts although these have a mistake, since they protect nothing.
+    private var contents: [CheckFinding] {
         [
             settings.wordFilterPath.map(WordFilterFile.finding),
-            settings.brandPath.map(BrandFolder.finding), settings.webhookFinding,
-        ].compactMap { $0 } + AuthKeys.findings(for: settings)
+            settings.brandPath.map(BrandFolder.finding),
+        ]
+        .compactMap(\.self)
+    }
+
+    private var secrets: [CheckFinding] {
+        [settings.webhookFinding].compactMap(\.self) + AuthKeys.findings(for: settings)
     }
 
     private var keyFile: CheckFinding {

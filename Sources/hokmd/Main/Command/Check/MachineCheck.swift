@@ -85,13 +85,13 @@ struct MachineCheck {
         let refused = wanted.map { ($0, $0.refusal) }
         // If this node is already running, it uses the ports itself, which is not an error.
         let isTaken = refused.contains { if case .taken = $0.1 { true } else { false } }
-        let isRunning = isTaken && AdminClient.status(of: settings)?.ownName == settings.nodeName
+        let isRunning = isTaken && isNodeRunning
         return refused.map { port, refusal in
             let subject = "port \(port.name)"
             let address = port.wanted.text
             switch refusal {
             case nil: return CheckFinding(subject, .ok, "\(address): free")
-            case .taken where isRunning:
+            case .taken where isRunning && PortOwner(of: port.wanted)?.isOtherProgram != true:
                 return CheckFinding(
                     subject, .ok, "\(address): used by the running node \(settings.nodeName)")
             case .taken:
@@ -103,6 +103,24 @@ struct MachineCheck {
             case let refusal?: return CheckFinding(subject, .error, refusal.description)
             }
         }
+    }
+
+    /// The operator may have edited any address, so one sign of the node is enough.
+    private var isNodeRunning: Bool {
+        if AdminClient.status(of: settings)?.ownName == settings.nodeName { return true }
+        if let folder = settings.stateDirectory?.text,
+            let lock = try? File(StateFile.lock.path(in: folder))
+        {
+            defer { lock.close() }
+            if flock(lock.descriptor, LOCK_SH | LOCK_NB) != 0, errno == EWOULDBLOCK { return true }
+        }
+        guard
+            let keyring = try? settings.keyFile.map({ try KeyFile.read($0.text) })
+                ?? DevelopmentKey(cluster: settings.cluster.text).present()
+        else { return false }
+        let addresses = Set(settings.gossipAddress.local.seed.resolved())
+        return NodeProbe.answers(at: addresses, cluster: settings.cluster.text, keyring: keyring)
+            .values.contains { if case .node(settings.nodeName, _) = $0 { true } else { false } }
     }
 
     /// Finds ports that look open to other machines, but miss the address by which those reach this one.

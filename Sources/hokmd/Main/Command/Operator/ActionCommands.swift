@@ -47,6 +47,17 @@ struct AnnounceCommand: ParsableCommand {
     func run() throws { try options.perform(.announce, [("text", text)]) }
 }
 
+/// `hokmd token`: lets an operator's browser act on a node that has no token file.
+struct TokenCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "token", abstract: "Prints a token that signs you in to the dashboard.",
+        discussion: "The token is valid on this node for 12 hours, or until the node restarts.")
+
+    @OptionGroup var options: OperatorOptions
+
+    func run() throws { try options.perform(.token) }
+}
+
 /// `hokmd log-level`: shows or changes the log level of a running node.
 struct LogLevelCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

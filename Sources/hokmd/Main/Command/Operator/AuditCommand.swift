@@ -76,7 +76,15 @@ struct AuditPart {
     let bytes: [UInt8]
 
     init(file: String) throws(Failure) {
-        let bytes = try failing(as: .failed, about: file) { try File.read(file, bytesMax: .max) }
+        let bytes = try failing(as: .failed, about: file) {
+            try File.read(file, bytesMax: AuditFiles.bytesMax + 1)
+        }
+        guard bytes.count <= AuditFiles.bytesMax else {
+            throw Failure(
+                .failed,
+                "\(file) has more than \(AuditFiles.bytesMax >> 20) MiB, so it is no file of an audit log"
+            )
+        }
         guard !AuditFiles.isCompressed(bytes) else {
             throw Failure(.failed, "\(file) is compressed: name it as <(zcat \(file))")
         }

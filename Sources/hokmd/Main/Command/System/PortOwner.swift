@@ -39,6 +39,9 @@ struct PortOwner: CustomStringConvertible {
         return owner.map { "taken by \($0)" } ?? "taken"
     }
 
+    /// False if the process is hokmd, or if this user can't see it.
+    var isOtherProgram: Bool { process.map { Self.lines("\($0)/comm") != ["hokmd"] } ?? false }
+
     /// The systemd service that the process belongs to.
     var unit: String? {
         let group = process.flatMap { Self.lines("\($0)/cgroup").last?.split(separator: "/").last }

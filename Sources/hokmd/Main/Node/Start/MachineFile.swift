@@ -7,7 +7,8 @@ import StoreSQLite
 /// The file `machine` in a state directory, which tells the original from a clone. Every call blocks.
 ///
 /// Each line is a hash: of the identity of the file `lock`, which a copy of the files changes; of
-/// the machine's ID; and of each network card's address, which a copy of a virtual machine changes.
+/// the machine's ID; and of each network card's address, which a copy of a virtual machine changes. The
+/// file `lock-identity` has the whole identity, which still matches when the kernel reports other parts of it.
 struct MachineFile {
     let folder: String
 
@@ -20,6 +21,9 @@ struct MachineFile {
     /// Call this when the node has claimed the directory. A full disk does not prevent the start.
     func save() {
         if place != storedPlace { try? AtomicFile.write(Array(place.utf8), to: folder + "/place") }
+        if let text = lock?.text, text != storedLock {
+            try? AtomicFile.write(Array(text.utf8), to: folder + "/lock-identity")
+        }
         let traits = traits
         guard traits != stored else { return }
         try? AtomicFile.write(
@@ -52,13 +56,19 @@ struct MachineFile {
 
     private var storedPlace: String { File.content(folder + "/place") }
 
+    private var lock: FileIdentity? { try? FileIdentity(of: StateFile.lock.path(in: folder)) }
+    private var storedLock: String { File.content(folder + "/lock-identity") }
+
     private var isOriginal: Bool {
         let stored = stored
         guard !stored.isEmpty else { return !isOwnerFileCopied }
         let traits = traits
         let cards = Set(traits.dropFirst(2))
         let formerCards = stored.dropFirst(2)
-        return stored.prefix(2) == traits.prefix(2)
+        let hasSameLock =
+            lock?.matches(storedLock) == true
+            || lock?.numbers.contains { Self.hash("\($0)") == stored[0] } == true
+        return hasSameLock && stored.dropFirst().first == traits[1]
             && (formerCards.isEmpty || !cards.isDisjoint(with: formerCards))
     }
 
@@ -66,7 +76,7 @@ struct MachineFile {
     private var isOwnerFileCopied: Bool {
         var status = stat()
         guard stat(folder + "/owner", &status) == 0,
-            let birth = try? File.identity(folder + "/owner")
+            let birth = try? FileIdentity(of: folder + "/owner")?.birth
         else { return false }
         return (Int(birth / 1_000_000_000), Int(birth % 1_000_000_000))
             > (status.st_mtim.tv_sec, status.st_mtim.tv_nsec)
@@ -84,9 +94,11 @@ struct MachineFile {
                     && File.content($0 + "/addr_assign_type") == "0\n"
             }
             .map { File.content($0 + "/address") }
-        let lock = (try? File.identity(StateFile.lock.path(in: folder))) ?? 0
-        return (["\(lock)", File.content("/etc/machine-id")] + cards.sorted()).map {
-            String(ShortHash.number(of: Array("hokmd \($0)".utf8)), radix: 16)
-        }
+        return (["\(lock?.numbers[0] ?? 0)", File.content("/etc/machine-id")] + cards.sorted())
+            .map(Self.hash)
+    }
+
+    private static func hash(_ trait: String) -> String {
+        String(ShortHash.number(of: Array("hokmd \(trait)".utf8)), radix: 16)
     }
 }

@@ -37,7 +37,7 @@ final class AuthKeys: Sendable {
     /// Any client can send a token with an unknown `kid`.
     private static let fetchIntervalMin = Duration.seconds(10)
     private static let audienceWarning =
-        "public keys without auth-audience also admit the tokens that their owner signs for other services"
+        "without auth-audience, each token that has the claim aud is refused"
 
     init(_ settings: Settings, alarms: AlarmBoard, revocations: RevocationFollower, log: Logger)
         async throws(SettingsError)
@@ -104,6 +104,11 @@ final class AuthKeys: Sendable {
     /// Starts the reads that are due. Call it every few seconds.
     func refresh() {
         NIOThreadPool.singleton.submit { _ in self.reloadFile() }
+        if site.authAudience == nil, authenticator.refusals[.audience] != nil,
+            state.withLock({ !exchange(&$0.hasWarned, with: true) })
+        {
+            log.warning("\(Self.audienceWarning)")
+        }
         guard url != nil else { return }
         let isDue = state.withLock { state in
             func hasWaited(_ time: Duration) -> Bool {
@@ -167,11 +172,6 @@ final class AuthKeys: Sendable {
             let text = problem.map { "\(effect): \($0)." }
             alarms.post(.authKeysRefused, text)
             alarms.post(.authKeysMissing, site.auth == .required && !hasKeys ? text : nil)
-            guard site.authAudience == nil,
-                state.file.keys.hasPublicKey || state.url.keys.hasPublicKey,
-                !exchange(&state.hasWarned, with: true)
-            else { return }
-            log.warning("\(Self.audienceWarning)")
         }
     }
 }

@@ -13,7 +13,6 @@ struct SiteFiles: Sendable {
     let keys: AuthKeys?
     private let words: WordFilterFile?
     private let brand: BrandFolder?
-    private let alarms: AlarmBoard
 
     /// How often the files are read.
     private static let interval = Duration.seconds(2)
@@ -21,17 +20,19 @@ struct SiteFiles: Sendable {
     init(_ settings: Settings, alarms: AlarmBoard, revocations: RevocationFollower, log: Logger)
         async throws
     {
-        self.alarms = alarms
+        let stateFolder = settings.stateDirectory?.text
         moderation = Moderation(limits: settings.gatewayLimits)
-        words = try settings.wordFilterPath.map { [moderation] in
-            try WordFilterFile(path: $0, moderation: moderation, log: log)
+        words = settings.wordFilterPath.map { [moderation] in
+            WordFilterFile(
+                path: $0, stateFolder: stateFolder, moderation: moderation, alarms: alarms, log: log
+            )
         }
         keys =
             settings.checksTokens
             ? try await AuthKeys(settings, alarms: alarms, revocations: revocations, log: log) : nil
         site = settings.webSite
-        brand = try settings.brandPath.map { [site] in
-            try BrandFolder(path: $0, site: site, log: log)
+        brand = settings.brandPath.map { [site] in
+            BrandFolder(path: $0, stateFolder: stateFolder, site: site, alarms: alarms, log: log)
         }
     }
 
@@ -41,9 +42,7 @@ struct SiteFiles: Sendable {
             _ in
             moderation.expire(now: timeScale.instant(.now()))
             if let words { NIOThreadPool.singleton.submit { _ in words.reloadIfChanged() } }
-            if let brand {
-                NIOThreadPool.singleton.submit { _ in brand.reloadIfChanged(reportingTo: alarms) }
-            }
+            if let brand { NIOThreadPool.singleton.submit { _ in brand.reloadIfChanged() } }
             keys?.refresh()
         }
     }

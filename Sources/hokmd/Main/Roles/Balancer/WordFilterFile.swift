@@ -1,26 +1,35 @@
 import Gateway
 import Logging
+import Monitoring
+import Platform
 import Synchronization
 
 /// Loads the operator's word list into the gateway, and again whenever the file changes.
 final class WordFilterFile: Sendable {
     private let path: String
+    /// Where the last valid list is kept for the next start; nil without a state directory.
+    private let copy: String?
     private let moderation: Moderation
+    private let alarms: AlarmBoard
     private let log: Logger
     /// The result of the latest read, so that each change is handled and logged once.
-    private let latest: Mutex<Result<[UInt8], SettingsError>>
+    private let latest = Mutex<Result<[UInt8], SettingsError>?>(nil)
 
     /// Room for about 25,000 words.
     private static let bytesMax = 256 << 10
 
-    init(path: String, moderation: Moderation, log: Logger) throws(SettingsError) {
-        let bytes = Self.read(path)
-        moderation.filter = try Self.parse(try bytes.get(), of: path)
+    init(
+        path: String, stateFolder: String?, moderation: Moderation, alarms: AlarmBoard, log: Logger
+    ) {
         self.path = path
         self.moderation = moderation
+        self.alarms = alarms
         self.log = log
-        latest = Mutex(bytes)
-        log.info("word filter loaded", metadata: ["entries": "\(moderation.filter.count)"])
+        copy = stateFolder.map { "\($0)/last-good-words.txt" }
+        if let copy, let filter = try? Self.parse(Self.read(copy).get(), of: copy) {
+            moderation.filter = filter
+        }
+        reloadIfChanged()
     }
 
     /// Checks the file without using it.
@@ -36,12 +45,19 @@ final class WordFilterFile: Sendable {
         latest.withLockIfAvailable { latest in
             let bytes = Self.read(path)
             guard bytes != latest else { return }
-            latest = bytes
+            let event = exchange(&latest, with: bytes) == nil ? "loaded" : "reloaded"
             do throws(SettingsError) {
-                moderation.filter = try Self.parse(try bytes.get(), of: path)
+                let list = try bytes.get()
+                moderation.filter = try Self.parse(list, of: path)
+                // A full disk only costs the copy.
+                if let copy { try? AtomicFile.write(list, to: copy) }
                 log.notice(
-                    "word filter reloaded", metadata: ["entries": "\(moderation.filter.count)"])
-            } catch { log.error("word filter refused", metadata: ["reason": "\(error)"]) }
+                    "word filter \(event)", metadata: ["entries": "\(moderation.filter.count)"])
+                alarms.post(.wordFilterRefused, refusal: nil)
+            } catch {
+                log.error("word filter refused", metadata: ["reason": "\(error)"])
+                alarms.post(.wordFilterRefused, refusal: error.description)
+            }
         }
     }
 

@@ -5,6 +5,7 @@ internal import Keys
 internal import Link
 internal import Logging
 internal import Monitoring
+internal import NIOCore
 internal import NIOPosix
 internal import Platform
 internal import Policy
@@ -19,7 +20,10 @@ internal import Synchronization
 /// that end with this process are stopped last, when the cluster no longer needs them.
 final class ScalerRuntime: Service {
     private let settings: Settings
-    private let policy: InitialPolicy
+    /// Whether the node has been in its cluster before this start.
+    private let wasMember: Bool
+    /// Why the scaler does not run yet; nil unless it waits for a valid policy.
+    private let mistake = Mutex<String?>(nil)
     private let reports: ReportStore
     private let instruments: Instruments
     private let audit: AuditTrail
@@ -47,32 +51,16 @@ final class ScalerRuntime: Service {
     /// rooms to other nodes first.
     private static let drainTimeMax = Duration.seconds(10)
     private static let settlingMax = Duration.seconds(2)
-
-    /// The policy as it was read when the node started.
-    struct InitialPolicy {
-        let policy: ScalingPolicy
-        /// The file's signature from before it was read, so that every later change is detected.
-        let signature: FileStamp?
-        /// Whether the node has been in its cluster before this start.
-        let wasMember: Bool
-
-        init(_ settings: Settings) throws(Failure) {
-            wasMember =
-                settings.stateDirectory.map {
-                    access(StateFile.promises.path(in: $0.text), F_OK) == 0
-                } ?? false
-            signature = settings.policy.flatMap { FileStamp($0.text) }
-            policy = try settings.scalingPolicy()
-        }
-    }
+    /// How often an invalid policy file is read while the scaler waits for a valid one.
+    private static let policyInterval = TimeAmount.milliseconds(400)
 
     init(
-        _ settings: Settings, policy: InitialPolicy, gossip: GossipService, keyring: Keyring,
+        _ settings: Settings, wasMember: Bool, gossip: GossipService, keyring: Keyring,
         reports: ReportStore, instruments: Instruments, audit: AuditTrail, siteEvents: SiteEvents,
         log: Logger
     ) {
         self.settings = settings
-        self.policy = policy
+        self.wasMember = wasMember
         self.reports = reports
         self.instruments = instruments
         self.audit = audit
@@ -91,11 +79,13 @@ final class ScalerRuntime: Service {
 
     var status: ScalerStatus? { service?.status }
 
+    var policyMistake: String? { mistake.withLock { $0 } }
+
     func run() async throws {
+        guard let initial = try? await cancelWhenGracefulShutdown(validPolicy) else { return }
         // Links use this node's instance number, which is final only now.
         await gossip.waitForView(within: Self.settlingMax)
-        let signature = policy.signature
-        let policy = policy.policy
+        let policy = initial.policy
         var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
         scaling.isDryRun = settings.dryRun
         scaling.launchedShare =
@@ -103,11 +93,11 @@ final class ScalerRuntime: Service {
         scaling.isLaunchedShareGuessed =
             settings.capacity == .auto && policy.provisioner.type != .process
         var options = ScalerOptions(
-            policy: policy, policyFile: settings.policy?.text, policySignature: signature,
+            policy: policy, policyFile: settings.policy?.text, policySignature: initial.signature,
             settings: scaling, stateFolder: settings.stateDirectory?.text,
             identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
             hasRooms: settings.mode.hasRooms, ports: ports)
-        options.wasMember = self.policy.wasMember
+        options.wasMember = wasMember
         options.inherited = settings.inheritedText
         options.inheritedOnThisMachine = settings.inheritedTextWithMachine
         if policy.provisioner.type == .systemd { writeInheritedOptions() }
@@ -127,6 +117,24 @@ final class ScalerRuntime: Service {
             ])
         try? await gracefulShutdown()
         await service.stop()
+    }
+
+    /// The games of this node go on without scaling until the operator has corrected the file.
+    @Sendable private func validPolicy() async throws -> InitialPolicy {
+        while true {
+            do {
+                let policy = try await disk.runIfActive { [settings] in try InitialPolicy(settings)
+                }
+                mistake.withLock { $0 = nil }
+                return policy
+            } catch let failure as Failure {
+                if mistake.withLock({ exchange(&$0, with: failure.reason) }) != failure.reason {
+                    log.error("policy refused", metadata: ["reason": "\(failure.reason)"])
+                }
+            }
+            try await group.next().scheduleTask(in: Self.policyInterval) {}.futureResult.get()
+            try Task.checkCancellation()
+        }
     }
 
     /// `systemctl start` passes no variables, so the servers' unit names this file instead.

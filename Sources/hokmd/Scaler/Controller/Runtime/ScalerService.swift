@@ -19,6 +19,8 @@ package final class ScalerService: Sendable {
     /// The files in a state directory that have the scaler's state, and the cluster's policy.
     package static let stateFile = "scaler.json"
     package static let policyFile = "cluster-policy.json"
+    /// The last valid content of the scaler's own policy file, for a start at which that has a mistake.
+    package static let lastGoodPolicyFile = "last-good-policy.yaml"
 
     private final class StatusBox: Sendable {
         let status = Mutex<ScalerStatus?>(nil)

@@ -49,8 +49,11 @@ struct ScalerStore: Sendable {
         return try? JSONValue.parse(File.read(path, bytesMax: ScalerLimits.stateBytesMax))
     }
 
-    /// - Parameter copy: the cluster's policy as a policy file; nil if this scaler's own file has it.
-    func save(policyRecord: JSONValue, copy: String?) throws(SystemError) {
+    /// - Parameters:
+    ///   - own: the content of this scaler's policy file.
+    ///   - copy: the cluster's policy as a policy file; nil if this scaler's own file has it.
+    func save(policyRecord: JSONValue, own: String, copy: String?) throws(SystemError) {
+        try replace(ScalerService.lastGoodPolicyFile, with: Array(own.utf8))
         try replace(ScalerService.policyFile, with: policyRecord.bytes)
         if let copy {
             try AtomicFile.write(Array(copy.utf8), to: policyCopyPath)

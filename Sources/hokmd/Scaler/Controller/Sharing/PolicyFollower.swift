@@ -47,7 +47,7 @@ final class PolicyFollower {
     private(set) var ignoredEdit: String?
     private(set) var ignoredCount = 0
     private var own, inForce: ScalingPolicy
-    private var saved: (record: JSONValue, copy: String?)?
+    private var saved: (record: JSONValue, own: String, copy: String?)?
     /// Whether the scaler whose file decides is no longer in the cluster.
     private var isAuthorGone = false
     private var isFetching = false
@@ -198,10 +198,13 @@ final class PolicyFollower {
         reportIgnoredEdit()
         let record = sharing.record
         let copy = sharing.foreign.map { Self.copyHeading + $0.text + own.provisioner.text }
-        guard let store, saved?.record != record || saved?.copy != copy else { return }
-        saved = (record, copy)
-        disk.runIfActive(eventLoop: loop) { try store.save(policyRecord: record, copy: copy) }
-            .whenFailure { [log] in log.error("policy not saved", metadata: ["reason": "\($0)"]) }
+        let text = own.sharedText + own.provisioner.text
+        guard let store, saved.map({ $0 != (record, text, copy) }) ?? true else { return }
+        saved = (record, text, copy)
+        disk.runIfActive(eventLoop: loop) {
+            try store.save(policyRecord: record, own: text, copy: copy)
+        }
+        .whenFailure { [log] in log.error("policy not saved", metadata: ["reason": "\($0)"]) }
     }
 
     private func reportIgnoredEdit() {

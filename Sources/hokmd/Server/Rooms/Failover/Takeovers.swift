@@ -181,20 +181,10 @@ struct Takeovers {
         _ cluster: ClusterStatus, in turn: inout RoomsTurn
     ) -> [Takeover.WaitingFrame] {
         guard let takeover = pending[code] else { return [] }
-        let own = cluster.own
-        let map = cluster.map
         func start(_ room: Room, formerHolders: [ServerInstance]) -> [Takeover.WaitingFrame] {
             invariant(room.state.code == code, "a record is that of its room")
-            let replication = RoomReplication(
-                of: code, in: cluster,
-                formerHolders: Set(takeover.offers.keys).union(formerHolders),
-                committed: room.state.audience.revision)
-            let running = ReplicatedRoom(room, replication)
-            if formerHolders.isEmpty { running.gate.restored(&running.room.state) }
-            if let owner = formerHolders.first, owner != own, !map.contains(owner) {
-                running.ownerLostAt = cluster.lostAt[owner] ?? turn.now
-            }
-            rooms.takeOver(running, in: &turn)
+            rooms.takeOver(
+                takeover.running(room, after: formerHolders, in: cluster, now: turn.now), in: &turn)
             return end(code, &copies)
         }
         var stale: RoomOffer?
@@ -217,17 +207,27 @@ struct Takeovers {
         case .noCopy: break
         case .possiblyStale(let best): stale = best
         case .takeOver(let best):
-            guard let room = room(from: best, now: turn.now) else {
-                // Only a later release writes an acknowledged record that is unreadable here.
-                turn.counters.recordsUnusable += 1
-                return giveUp(code, &rooms, &copies, in: &turn)
+            if let room = room(from: best, now: turn.now) {
+                turn.counters.roomsTakenOver += 1
+                return start(room, formerHolders: best.pair)
             }
-            turn.counters.roomsTakenOver += 1
-            return start(room, formerHolders: best.pair)
+            // A later release or a bug has written this copy. The store may have a readable record.
+            if !takeover.hasUnreadableCopy {
+                turn.effects.append(.unreadable(code, isStored: false))
+            }
+            pending[code]?.hasUnreadableCopy = true
         }
+        let isUnreadable = pending[code]?.hasUnreadableCopy == true && stale == nil
         let awaitsViews = cluster.history.awaitedUntil != nil
-        switch store.restore(code, mayFindCopy: stale != nil && awaitsViews, by: map, in: &turn) {
+        switch store.restore(
+            code, mayFindCopy: stale != nil && awaitsViews, by: cluster.map, in: &turn)
+        {
         case .restored(let room): return start(room, formerHolders: [])
+        case .ended where isUnreadable: return giveUp(code, &rooms, &copies, in: &turn)
+        case .notStored where isUnreadable:
+            guard !store.mayHave(code) else { return [] }
+            turn.counters.recordsUnusable += 1
+            return giveUp(code, &rooms, &copies, in: &turn)
         case .ended(let epoch): rooms.recordEnd(of: code, epoch: epoch, in: &turn)
         case .wait: if stale == nil { return [] }
         // No server is left that could have a newer copy.
@@ -326,10 +326,26 @@ struct Takeover {
     var tombstones: [ServerInstance: Tombstone] = [:]
     /// Whether the present holders are asked although no server has a copy.
     var needsConfirmation = false
+    var hasUnreadableCopy = false
     /// The frames of players who attach meanwhile, for each session from its attach on.
     var waiting: [WaitingFrame] = []
     /// Since when the best copy has possibly been stale; nil if it is the newest, or none is known.
     var possiblyStaleSince: Instant?
+
+    /// - Parameter formerHolders: those of the copy, its owner first; empty for a room from the store.
+    fileprivate func running(
+        _ room: Room, after formerHolders: [ServerInstance], in cluster: ClusterStatus, now: Instant
+    ) -> ReplicatedRoom {
+        let replication = RoomReplication(
+            of: room.state.code, in: cluster, formerHolders: Set(offers.keys).union(formerHolders),
+            committed: room.state.audience.revision)
+        let running = ReplicatedRoom(room, replication)
+        if formerHolders.isEmpty { running.gate.restored(&running.room.state) }
+        if let owner = formerHolders.first, owner != cluster.own, !cluster.map.contains(owner) {
+            running.ownerLostAt = cluster.lostAt[owner] ?? now
+        }
+        return running
+    }
 }
 
 extension GatewayFrame {

@@ -17,6 +17,8 @@ public enum RoomEffect: Equatable, Sendable {
     /// The time from the loss of a room's owner to the first commit on this server.
     case failedOver(after: Duration)
     case brokeInvariant(RoomCode, rule: String)
+    /// A copy or the stored record of this room can't be decoded.
+    case unreadable(RoomCode, isStored: Bool)
     /// Find a strong bot's move outside of the event loop, and return it with `botMoved`.
     indirect case findBotMove(BotMoveRequest)
     /// The turn is over for which this room's bot needed a move.

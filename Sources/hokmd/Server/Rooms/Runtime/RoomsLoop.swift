@@ -353,6 +353,14 @@ final class RoomsLoop {
             brokenRule = rule
             logger.error(
                 "room broke an invariant", metadata: ["room": "\(room)", "rule": "\(rule)"])
+        case .unreadable(let room, let isStored):
+            let outcome = isStored ? "the room ends" : "the room continues if it is stored"
+            logger.error(
+                "room unreadable",
+                metadata: [
+                    "room": "\(room)", "record": isStored ? "stored" : "copy",
+                    "consequence": "\(outcome)",
+                ])
         case .committed(let time, let endsPause):
             observer.commit(time)
             if endsPause { observer.pause(time) }

@@ -380,6 +380,8 @@ public struct RoomServer {
         case .findBotMove(let request): effects.append(.findBotMove(request))
         case .cancelBotMove(let room): effects.append(.cancelBotMove(room))
         case .reported(let room, let name): effects.append(.nameReported(name, in: room))
+        case .unreadable(let room, let isStored):
+            effects.append(.unreadable(room, isStored: isStored))
         case .brokeInvariant(let room, let rule): effects.append(.brokeInvariant(room, rule: rule))
         }
     }

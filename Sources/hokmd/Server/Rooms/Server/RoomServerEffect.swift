@@ -61,6 +61,8 @@ public enum RoomServerEffect: Equatable, Sendable {
     case peerOverflowed(NodeID)
     indirect case nameReported(String, in: RoomCode)
     indirect case brokeInvariant(RoomCode, rule: String)
+    /// A copy or the stored record of this room can't be decoded.
+    case unreadable(RoomCode, isStored: Bool)
     case committed(after: Duration, endsPause: Bool)
     /// The time from the loss of a room's owner to the first commit on this server.
     case failedOver(after: Duration)

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import StoreMessages
 
@@ -12,6 +13,8 @@ struct RoomSaver {
         var playsOn = false
         /// After the lease, only a commit proves that no other server has restored the room.
         var isLeaseOver = false
+        /// The servers on other machines. Only their copies outlast a power cut of this one.
+        var serversApart: Set<NodeID> = []
     }
 
     struct Save {
@@ -55,11 +58,13 @@ struct RoomSaver {
         durability == .off || policy.playsOn && running.room.isOpen()
     }
 
-    /// A room that waits for its players stays exact, so that another crash costs no further deal.
+    /// A new deal would change who wins a stake. A room that waits for its players stays exact, so that
+    /// another crash costs no further deal.
     private func wantsExact(_ running: ReplicatedRoom) -> Bool {
-        (durability == .move || policy.isStopping || !running.replication.hasSuccessor
-            || running.room.isHeld())
-            && !playsOn(running) && !running.room.hasEnded
+        guard !playsOn(running), !running.room.hasEnded else { return false }
+        return durability == .move || policy.isStopping || !running.room.isOpen()
+            || running.room.isHeld()
+            || !running.replication.holders.contains { policy.serversApart.contains($0.id) }
     }
 
     /// Has all unstored rooms sent again, in a new session.

@@ -6,6 +6,7 @@ public struct ServerRoster: Equatable, Sendable {
     private struct Node: Equatable {
         let isAlive: Bool
         let deliversResults: Bool
+        let machine: String
     }
 
     private var nodes: [NodeID: Node] = [:]
@@ -17,11 +18,19 @@ public struct ServerRoster: Equatable, Sendable {
     }
 
     public mutating func update(_ id: NodeID, _ status: MemberStatus, _ metadata: Metadata) {
-        nodes[id] = Node(isAlive: status == .alive, deliversResults: metadata.deliversResults)
+        nodes[id] = Node(
+            isAlive: status == .alive, deliversResults: metadata.deliversResults,
+            machine: metadata.machine)
     }
 
     /// The members that are suspected, or have failed or left.
     var silent: Set<NodeID> { Set(nodes.filter { !$1.isAlive }.keys) }
+
+    /// The servers that are known to run on another machine than `own`.
+    func servers(among servers: [ServerInstance], apartFrom own: NodeID) -> Set<NodeID> {
+        guard let machine = nodes[own]?.machine else { return [] }
+        return Set(servers.map(\.id).filter { (nodes[$0]?.machine ?? machine) != machine })
+    }
 
     /// Whether a node posts results to a site. One that is away may only be restarting.
     ///

@@ -32,6 +32,7 @@ final class StoreClient {
     private var stored = StoredRooms()
     private var lease = RoomLease()
     private var absent = AbsentServers()
+    private var roster = ServerRoster()
     /// The IDs of the site's queries that have no answer yet.
     private var lookUps: [UInt64: String] = [:]
     private var answers: Deque<StoreAnswer> = []
@@ -72,6 +73,7 @@ final class StoreClient {
 
     func update(_ roster: ServerRoster, in view: View?) {
         needsReview = true
+        self.roster = roster
         hasWebhook = roster.deliversResults(in: view, ifUnknown: hasWebhook)
     }
 
@@ -192,6 +194,8 @@ final class StoreClient {
         }
         guard !manager.isParked else { return }
         var policy = RoomSaver.Policy(isActive: true, isLeaseOver: lease.isOver(at: now))
+        policy.serversApart = roster.servers(
+            among: manager.map.servers, apartFrom: manager.instance.id)
         stopping = stopping.union(manager.cluster.draining).filter(manager.map.contains)
         let allDrain = stopping.count == manager.map.servers.count
         policy.isStopping = allDrain || stop != .running || connection.primary.isStopping
@@ -320,7 +324,8 @@ final class StoreClient {
         case .loading: break
         case .loaded(let saved):
             forget(code)
-            if let room = StoredRooms.room(from: saved, view: map.number, settings, in: &turn) {
+            if let room = StoredRooms.room(code, from: saved, view: map.number, settings, in: &turn)
+            {
                 return .restored(room)
             }
             connection.send(

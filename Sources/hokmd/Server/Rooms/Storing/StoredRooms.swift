@@ -32,7 +32,8 @@ struct StoredRooms {
 
     /// Nil if the record is unreadable or has expired.
     static func room(
-        from saved: SavedRoom, view: UInt64, _ settings: RoomSettings, in turn: inout RoomsTurn
+        _ code: RoomCode, from saved: SavedRoom, view: UInt64, _ settings: RoomSettings,
+        in turn: inout RoomsTurn
     ) -> Room? {
         guard
             var room = try? Room(
@@ -40,6 +41,7 @@ struct StoredRooms {
             room.state.restore(isExact: saved.isExact, inView: view)
         else {
             turn.counters.recordsUnusable += 1
+            turn.effects.append(.unreadable(code, isStored: true))
             return nil
         }
         return admits(room, savedAt: saved.savedAt, in: &turn) ? room : nil

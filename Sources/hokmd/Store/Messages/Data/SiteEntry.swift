@@ -17,6 +17,7 @@ public struct SiteEntry: Equatable, Sendable {
     public var key: String
     /// Nil for an order.
     public var event: WebhookEvent?
+    /// That of an order names its room's instance, and so does that of a result on its way to the store.
     public var webhookID: String
     public var room: RoomID?
     /// The digest of the match's order; 0 if the site has not ordered it.
@@ -66,6 +67,21 @@ public struct SiteEntry: Equatable, Sendable {
 
     public static func webhookID(_ event: WebhookEvent, origin: String) -> String {
         "msg_" + ShortHash.bytes(of: Array("\(event.rawValue) \(origin)".utf8)).hexText
+    }
+
+    /// The entry as the store keeps it. The ID of an order's result depends on nothing that a restore can
+    /// change, so the site recognises a match that was played twice.
+    package func withLastingID(in cluster: String) -> SiteEntry {
+        guard isResult, digest != 0 else { return self }
+        var entry = self
+        entry.webhookID = Self.webhookID(.matchEnded, origin: "\(cluster) \(key) \(digest)")
+        return entry
+    }
+
+    /// Whether this entry from a store is that one, or a later stage of it.
+    package func continues(_ earlier: SiteEntry) -> Bool {
+        let awaitsResult = earlier.isOrder || earlier.hasUnknownResult
+        return isResult && awaitsResult ? digest == earlier.digest : webhookID == earlier.webhookID
     }
 
     public var isOrder: Bool { event == nil }

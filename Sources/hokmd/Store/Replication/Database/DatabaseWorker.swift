@@ -28,9 +28,9 @@ public struct DatabaseWorker {
     public private(set) var mark: StorePosition?
 
     /// - Parameter events: those that this node's webhook takes; none without a webhook.
-    public init(_ storage: any SharedStorage, events: Set<WebhookEvent>) {
+    public init(_ storage: any SharedStorage, events: Set<WebhookEvent>, cluster: String) {
         self.storage = storage
-        machine = StoreMachine(storage, events: events)
+        machine = StoreMachine(storage, events: events, cluster: cluster)
     }
 
     /// Why this node can't use the database at present.

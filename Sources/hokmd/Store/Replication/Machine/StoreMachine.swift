@@ -51,6 +51,7 @@ public struct SiteStatus: Equatable, Sendable {
 struct StoreMachine {
     private let contents: any StoreContents
     private let events: Set<WebhookEvent>
+    private let cluster: String
     private var deliveries = Deliveries()
     private var site = SiteStatus()
     /// One moment on the store's clock and on this node's.
@@ -65,9 +66,10 @@ struct StoreMachine {
     /// A round over 25,000 matches takes two minutes.
     private static let ordersPerStep = 200
 
-    init(_ contents: any StoreContents, events: Set<WebhookEvent>) {
+    init(_ contents: any StoreContents, events: Set<WebhookEvent>, cluster: String) {
         self.contents = contents
         self.events = events
+        self.cluster = cluster
     }
 
     /// Ends a pause that the site has asked for.
@@ -80,7 +82,7 @@ struct StoreMachine {
         let header = advance(stored, for: proposal, now: now)
         precondition(header.time >= stored.time, "the store's clock never goes back")
         var transaction = Transaction(
-            on: contents, header: header, in: proposal.view, events: events,
+            on: contents, header: header, in: proposal.view, events: events, cluster: cluster,
             hasWebhook: proposal.hasWebhook)
         var prepared = PreparedBatch(site: site)
         for each in proposal.outcomes { try transaction.record(each.outcome, of: each.key) }

@@ -9,6 +9,8 @@ struct Transaction {
     private let view: View
     /// The events that the site wants. Orders and results are stored in any case.
     private let events: Set<WebhookEvent>
+    /// The cluster's name.
+    private let cluster: String
     /// Whether any node of the cluster has a webhook.
     private let hasWebhook: Bool
     private(set) var header: StoreHeader
@@ -26,13 +28,14 @@ struct Transaction {
 
     init(
         on contents: any StoreContents, header: StoreHeader, in view: View,
-        events: Set<WebhookEvent>, hasWebhook: Bool = true
+        events: Set<WebhookEvent>, cluster: String, hasWebhook: Bool = true
     ) {
         self.hasWebhook = hasWebhook
         self.contents = contents
         self.header = header
         self.view = view
         self.events = events
+        self.cluster = cluster
     }
 
     var hasChanges: Bool { !changes.isEmpty }
@@ -140,14 +143,15 @@ struct Transaction {
     /// - Returns: false if the ID has another order or result.
     private mutating func add(_ new: SiteEntry) throws(StoreFailure) -> Bool {
         if let type = new.event, !new.isResult, !events.contains(type) { return true }
+        let kept = new.withLastingID(in: cluster)
         if let stored = try entry(new.key)?.entry {
-            guard stored.webhookID == new.webhookID else { return false }
+            guard [new.webhookID, kept.webhookID].contains(stored.webhookID) else { return false }
             guard stored.isOrder, new.isResult else {
                 return new.isOrder || stored.fingerprint == new.fingerprint
             }
         }
         let due = new.isOrder ? nil : header.scheduleTime
-        put(.entry(new.key, StoredEntry(new, storedAt: header.time, due: due)))
+        put(.entry(new.key, StoredEntry(kept, storedAt: header.time, due: due)))
         if due != nil { posted.append(new.key) }
         return true
     }
@@ -227,9 +231,9 @@ extension SiteEntry {
     fileprivate func isImported(over stored: SiteEntry?, in view: View) -> Bool {
         guard let stored else { return true }
         if hasUnknownResult { return false }
-        if stored.hasUnknownResult { return isResult && webhookID == stored.webhookID }
+        if stored.hasUnknownResult { return isResult && continues(stored) }
         return replaces(stored)
-            && (view.awaitsImport || webhookID == stored.webhookID && !contradicts(stored))
+            && (view.awaitsImport || continues(stored) && !contradicts(stored))
     }
 }
 

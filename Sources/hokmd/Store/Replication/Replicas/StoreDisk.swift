@@ -61,9 +61,9 @@ public struct StoreDisk {
     private var draft: ReplicaProgress.Draft?
 
     /// - Parameter events: those that this node's webhook takes; none without a webhook.
-    public init(_ storage: any ReplicaStorage, events: Set<WebhookEvent>) {
+    public init(_ storage: any ReplicaStorage, events: Set<WebhookEvent>, cluster: String) {
         self.storage = storage
-        machine = StoreMachine(storage, events: events)
+        machine = StoreMachine(storage, events: events, cluster: cluster)
     }
 
     /// Ends a pause that the site has asked for.

@@ -60,7 +60,7 @@ package final class FileExport: Sendable {
     }
 
     /// Whether a file has data that the store may lack.
-    var hasUnsent: Bool { state.withLock { $0.hasUnsent } }
+    package var hasUnsent: Bool { state.withLock { $0.hasUnsent } }
     var obstacle: String? { state.withLock { $0.obstacle } }
 
     func start() {

@@ -83,13 +83,15 @@ package struct RoomsFile {
     /// 0.2.0 has ignored.
     private func requireOriginal(_ summary: [UInt64], in folder: String) throws(StoreProblem) {
         let marker = "\(folder)/\(FormerFiles.markerPrefix)\(String(summary[0], radix: 16))"
-        let identity: UInt64?
+        let identity: FileIdentity?
         let series: UInt64?
         do {
-            identity = try File.identity(marker)
+            identity = try FileIdentity(of: marker)
             series = try InstanceFile.series(in: folder)
         } catch { throw StoreProblem(error) }
-        guard identity == summary[1] || MoveMarker(in: folder).exists else { throw .copy }
+        guard identity?.numbers.contains(summary[1]) == true || MoveMarker(in: folder).exists else {
+            throw .copy
+        }
         guard (series ?? 0) == summary[2] else { throw .outdated }
     }
 }

@@ -30,7 +30,7 @@ struct RefillCheck {
             let old = stored.entry
             if let new = try refill.entry(old.key)?.entry {
                 let isKept = old.isOrder || new.isResult && new.fingerprint == old.fingerprint
-                if !isKept || new.webhookID != old.webhookID { return true }
+                if !isKept || !new.continues(old) { return true }
             } else if old.digest != 0 || stored.storedAt > prunedUntil {
                 return true
             }

@@ -11,7 +11,7 @@ internal import SystemPackage
 /// |---|---|
 /// | of another cluster | a `ForeignFile`, unless it is empty |
 /// | with orders or results that its refill has lost | a `ForeignFile` |
-/// | damaged, from before a recovery, or ahead of its refill | `store.db.old`, `.old.2`, …, for good |
+/// | damaged, from before a recovery, or ahead of its refill | `store.db.old`, `.old.2`, …, until an erasure |
 /// | behind its refill | `store.db.replaced`, until the next refill or erasure; nothing if it lacks an erasure |
 /// | without any batch | nothing |
 final class ReplicaFolder {
@@ -180,12 +180,10 @@ final class ReplicaFolder {
 
     /// The lock file has its own identity as its text, and a copy of it has another identity.
     var isCopy: Bool {
-        let bytes = (try? File.read(lockPath, bytesMax: 20)) ?? []
-        guard let stored = UInt64(String(decoding: bytes, as: UTF8.self)),
-            let identity = try? File.identity(lockPath)
-        else { return false }
-        return stored != identity
+        (try? FileIdentity(of: lockPath))?.matches(lockText) == false
     }
+
+    private var lockText: String { File.content(lockPath, bytesMax: FileIdentity.textBytesMax) }
 
     func acceptCopy() { if isCopy { unlink(lockPath) } }
 
@@ -247,9 +245,9 @@ final class ReplicaFolder {
             throw .locked
         }
         unlink(files.path + StoreDraft.ending)
-        if (try? lock?.size()) == 0, let identity = try? File.identity(lockPath) {
-            // On a full disk the lock stays empty, and the next opening tries again.
-            try? lock?.write(Array("\(identity)".utf8))
+        if !isCopy, let text = try? FileIdentity(of: lockPath)?.text, text != lockText {
+            // On a full disk the lock stays as it is, and the next opening tries again.
+            try? lock?.write(Array(text.utf8), at: 0)
         }
     }
 

@@ -68,7 +68,16 @@ public struct BrandFiles: Equatable, Sendable {
         return brand
     }
 
-    /// Release 0.3.0 ignored such a file, so a fault in it must not prevent a start.
+    /// Makes another folder a copy of the files in use, which blocks.
+    public func write(to copy: String) throws {
+        try Folder.make(copy)
+        for name in try Folder.names(in: copy) where contents[name] == nil {
+            unlink("\(copy)/\(name)")
+        }
+        for (name, bytes) in contents { try AtomicFile.write(bytes, to: "\(copy)/\(name)") }
+    }
+
+    /// Such a file may be an original that lies beside the brand, so a fault in it costs only that file.
     private mutating func addIfValid(_ name: String) {
         do throws(BrandError) {
             contents[name] = try read(name)

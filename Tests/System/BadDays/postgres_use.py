@@ -227,7 +227,8 @@ def test_an_invitation_brings_the_url_and_a_launched_server_gets_nothing(world: 
     wait_for_replicas([first, second])
     paid = second.finish("paid", 2)
     assert "2 orders and events" in second.backup() and stored_results(database) == set(paid)
-    wait("both are connected", lambda: first.get("/v1/status")["storage"]["database"]["connected"] == ["a1", "a2"])
+    wait("both are connected", lambda: (storage := first.get("/v1/status")["storage"])
+         and storage["database"]["connected"] == ["a1", "a2"])
     expect_no_password(world, database)
 
 

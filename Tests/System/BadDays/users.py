@@ -186,7 +186,7 @@ def test_keys_from_a_url_follow_a_new_kid_and_outlast_an_outage_and_a_restart(wo
                             "auth-user-claim": "user_id"}).run()
     assert outcome(node, auth=first.token("", user_id=7)) == "joined"
     assert outcome(node, auth=first.token("u")) == "auth_no_subject"
-    assert "without auth-audience" in node.text()
+    assert outcome(node, auth=first.token("", user_id=7, aud="another-service")) == "auth_audience"
     provider.signers = [first, second]
     token = second.token("", user_id=7)
     assert [outcome(node, auth=token) for _ in range(3)] == ["auth_unknown_key"] * 3

@@ -133,6 +133,7 @@ def takes_each_action(site: Site, models: ModuleType) -> None:
     act("useKey", id=first)
     act("removeKey", id=added)
     act("invite", expires="1h")
+    act("token", 409)
     # A single node has nothing to do these with, so the client reads refusals.
     act("forget", 404, node="unknown")
     act("recover", 404, lost="unknown")

@@ -1,9 +1,10 @@
 """A child process with a log file."""
 
+import contextlib
 import signal
 import subprocess
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -48,6 +49,14 @@ class Process(subprocess.Popen[bytes]):
         """Asks the process to end, which it must do with success."""
         self.send_signal(signal.SIGTERM)
         self.wait_for_success(seconds)
+
+    @contextlib.contextmanager
+    def frozen(self) -> Iterator[None]:
+        self.send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self.send_signal(signal.SIGCONT)
 
     def end(self) -> None:
         """Kills the process, unless it has ended."""

@@ -1,7 +1,13 @@
 """A single node with a site, through a restart and with PostgreSQL. Each check starts a node of its own."""
 
 import asyncio
+import contextlib
+import select
+import socket
+import socketserver
 import sys
+import threading
+from typing import Any
 
 from cluster import Cluster, wait
 from selenium.webdriver import Chrome
@@ -10,6 +16,7 @@ from tab import Tab
 
 sys.path.append(str(ROOT / "Tests" / "System" / "BadDays"))
 
+from access import as_nobody, command
 from databases import run_one
 from rooms import connect, open_rooms
 from world import SiteNode, new_world
@@ -79,6 +86,51 @@ def postgresql_shows_its_connection_its_commits_and_its_failure(_: Cluster, driv
             tab.check_access()
 
 
-CHECKS = [a_single_node_is_green_and_shows_its_downtime_deliveries_and_reports,
+class Tunnel(socketserver.ThreadingTCPServer):
+    """Forwards connections to a node's admin port as another user, as `ssh -L` does."""
+
+    daemon_threads = True
+    opening = threading.Lock()
+
+    def __init__(self, node: SiteNode) -> None:
+        super().__init__(("127.0.0.1", 0), socketserver.BaseRequestHandler)
+        self.node = node
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def finish_request(self, request: Any, _: object) -> None:
+        with self.opening, as_nobody():
+            port = socket.socket()
+        with port, contextlib.suppress(ConnectionError):
+            port.connect(("127.0.0.1", self.node.ports["admin"]))
+            while data := (source := select.select([request, port], [], [])[0][0]).recv(65536):
+                (port if source is request else request).sendall(data)
+
+
+def a_user_behind_a_tunnel_looks_at_once_and_acts_with_a_token(_: Cluster, driver: Chrome) -> None:
+    with new_world() as world:
+        node = world.node().run()
+        tunnel = world.cleanup.enter_context(Tunnel(node))
+        world.cleanup.callback(tunnel.shutdown)
+        with Tab(driver, f"http://127.0.0.1:{tunnel.server_address[1]}") as tab:
+            tab.shows("h1", "Everything works")
+            tab.has("#announce:disabled")
+            tab.click("#sign-in")
+            tab.shows("dialog", "Run sudo hokmd token on the node's machine")
+            tab.fill("secret", "w" * 32)
+            tab.click("#confirm")
+            tab.shows("dialog [role=alert]", "does not accept this token")
+            tab.shot("sign-in")
+            tab.fill("secret", command(node, "token").stdout.strip())
+            tab.confirm()
+            tab.lacks("#sign-in")
+            tab.click("#announce")
+            tab.fill("message", "Tea at five")
+            tab.fill("by", "on-call")
+            tab.confirm()
+            tab.has("#done")
+
+
+CHECKS = [a_user_behind_a_tunnel_looks_at_once_and_acts_with_a_token,
+          a_single_node_is_green_and_shows_its_downtime_deliveries_and_reports,
           a_fresh_node_lacks_nothing_and_offers_only_the_seats_that_it_can_connect,
           postgresql_shows_its_connection_its_commits_and_its_failure]

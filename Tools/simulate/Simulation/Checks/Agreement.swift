@@ -80,8 +80,9 @@ extension World {
         if voters.count % 2 == 1, latest.voters.casting != nil {
             return "a voter of view \(latest.number) still has the casting vote"
         }
-        // Five voters can't be spread over every layout of machines.
-        if voters.count == 3, votes.count == 3 { return nil }
+        // Five voters can't be spread over every layout of machines, or of zones in a run without machines.
+        let groups = votes[""] == nil ? votes.count : Set(voters.map(\.zone)).count
+        if voters.count == 3, groups == 3 { return nil }
         let launched = live.count(where: \.isLaunched)
         let wanted = Voters.count(among: live.count - launched, launched: launched)
         return latest.voters.members.count == wanted

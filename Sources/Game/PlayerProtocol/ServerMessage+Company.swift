@@ -12,6 +12,11 @@ extension ServerMessage {
         }
     }
 
+    /// Whether `seat` has made this message.
+    public static func isSeat(_ message: [UInt8]) -> Bool {
+        message.starts(with: #"{"type":"seat","#.utf8)
+    }
+
     /// One hand of a finished match, with the cards of all seats.
     ///
     /// - Returns: `nil` before the end of the match, or if it has no such hand.

@@ -45,4 +45,17 @@ import Testing
         #expect(
             bench.server(berta, .refused(bench.id, .badToken)).contains(.player(.close(.restart))))
     }
+
+    @Test mutating func `a spectator who has sat down and lost the seat is not told to return`() {
+        _ = bench.player(#"{"type":"watch","room":"\#(bench.room)"}"#)
+        var attached = bench.attached(5)
+        attached.seat = nil
+        let seat = ServerMessage.seat(Seat.all[2], token: "token")
+        _ = bench.server(
+            anna, .attached(bench.id, attached, message: [1]),
+            .output([bench.id], version: nil, message: seat))
+        _ = bench.install(view(2, [berta]))
+        let effects = bench.server(berta, .refused(bench.id, .badToken))
+        #expect(effects.contains(.player(.close(.takenOver))))
+    }
 }

@@ -440,7 +440,7 @@ public struct SessionMachine {
             }
             if case .refused(_, .badToken) = frame {
                 // The room may have no record of a spectator, who can simply watch again.
-                let isSpectator = rejoining.membership.viewer == .spectator
+                let isSpectator = rejoining.membership.hasOnlyWatched
                 return close(isSpectator ? .restart : .takenOver, effects: &effects)
             }
             rejoining.attempt.lost(by: node, now: now)

@@ -17,11 +17,14 @@ struct RoomMembership {
     /// Whether the room has acknowledged the player's leave. Only the socket remains to be
     /// closed.
     var hasLeft = false
+    /// Whether the session has never had a seat.
+    private(set) var hasOnlyWatched: Bool
 
     init(_ attached: Attached, session: SessionID, pending: PendingInputs) {
         self.session = session
         room = attached.room
         viewer = attached.seat.map { .seat($0) } ?? .spectator
+        hasOnlyWatched = attached.seat == nil
         roomInstance = attached.roomInstance
         version = attached.version
         self.pending = pending
@@ -80,6 +83,7 @@ struct RoomMembership {
                 guard version > self.version else { return true }
                 self.version = version
             }
+            if hasOnlyWatched, ServerMessage.isSeat(message) { hasOnlyWatched = false }
             effects.append(.send(message))
         case .acknowledged(_, let index, let message):
             guard let input = pending.acknowledge(index) else { return true }

@@ -107,7 +107,8 @@ browser/basics: FORCE
 	$(STEP) Tests/System/Browser/run files linked unloaded words units languages back_again restarted
 
 BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines store returns lasting advice users \
-	backups backup_files joins figures pools stakes erasing addresses names proxies access money copies mistakes limits)
+	backups backup_files joins figures pools stakes erasing addresses names proxies access money copies mistakes limits \
+	cuts)
 bad-days/%: FORCE
 	$(STEP) --own-network Tests/System/BadDays/run $*
 

@@ -52,6 +52,34 @@ import Testing
             BrokenPaths.awaitedBalancers(among: members(links), in: all) == [NodeID(name: "b2")])
     }
 
+    @Test(arguments: ["a3", "b3"])
+    func `a node that has never served removes no other`(new: String) {
+        var all = members(["a1": [], "a2": [], new: ["a2"]])
+        for index in all.indices where all[index].name == new {
+            all[index].metadata.state = .joining
+        }
+        let paths = BrokenPaths(among: all, in: view(["a1", "a2"]))
+        #expect(paths.excludedServers.isEmpty && paths.cutOffBalancers == [NodeID(name: new)])
+    }
+
+    @Test func `the only balancer removes a server that it can't reach, although it is new`() {
+        var all = members(["b1": ["s2"]]) + members(["s1": [], "s2": []])
+        all[0].metadata.state = .joining
+        let paths = BrokenPaths(among: all, in: view(["s1", "s2"]))
+        #expect(paths.excludedServers == [NodeID(name: "s2")])
+    }
+
+    @Test func `a server with a broken link takes over from the last one that drains, and stays`() {
+        var all = members(["a1": ["a2"], "a2": ["a1"], "a3": []])
+        for index in all.indices where all[index].name == "a3" {
+            all[index].metadata.state = .draining
+        }
+        let excluded = BrokenPaths(among: all, in: view(["a3"])).excludedServers
+        let heirs = ["a1", "a2"].filter { !excluded.contains(NodeID(name: $0)) }
+        #expect(heirs.count == 1)
+        #expect(BrokenPaths(among: all, in: view(heirs + ["a3"])).excludedServers == excluded)
+    }
+
     @Test func `a suspect stays until gossip has decided`() {
         var all = members(["s1": ["s2"], "s2": []])
         for index in all.indices where all[index].name == "s2" { all[index].status = .suspect }

@@ -10,9 +10,8 @@ struct ClusterService: Service {
     let gossip: GossipService
     let succession: Succession
     let log: Logger
-    /// Whether this node runs rooms. If it does, the rooms service reports when the node is ready;
-    /// otherwise this service does.
-    let hasRooms: Bool
+    /// Whether this node has rooms or players. These announce it as ready when they have their links.
+    let needsLinks: Bool
     /// The number of the view in the node's state directory at its start; nil for a new node.
     let storedView: UInt64?
 
@@ -25,9 +24,9 @@ struct ClusterService: Service {
 
     func run() async throws {
         let gossip = gossip
-        let hasRooms = hasRooms
+        let needsLinks = needsLinks
         let readiness = gossip.subscribe { update in
-            guard !hasRooms, update.snapshot.view != nil, update.snapshot.own.state == .joining
+            guard !needsLinks, update.snapshot.view != nil, update.snapshot.own.state == .joining
             else { return }
             gossip.update { if $0.state == .joining { $0.state = .ready } }
         }

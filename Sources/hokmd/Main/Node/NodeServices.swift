@@ -99,7 +99,7 @@ struct NodeServices: Sendable {
         settings.gatewayLimits.connectionsMax = connectionsMax
         let cluster = ClusterService(
             gossip: start.gossip, succession: succession, log: start.log,
-            hasRooms: settings.mode.hasRooms,
+            needsLinks: settings.mode != .scaler,
             storedView: start.store.viewNumber)
         let game = GameService(
             settings: settings, game: game, queries: queries, keyring: start.keyring,

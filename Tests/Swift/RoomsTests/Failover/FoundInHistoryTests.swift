@@ -144,6 +144,19 @@ import Testing
                 == [.refused(SessionID(91), .badToken)])
     }
 
+    @Test(arguments: [80, 400])
+    func `a room continues when its holders return, however many views they have missed`(count: Int)
+    {
+        let stage = ClusterStage.hosting(code, servers: 5)
+        let pair = stage.gatewayMap.holders(of: code)
+        let rest = stage.instances.filter { !pair.contains($0) }
+        for one in pair { for other in rest { stage.disconnect(one, other) } }
+        for _ in 0..<count { agree(stage, on: serving(rest), at: rest) }
+        for one in pair { for other in rest { stage.connect(one, other) } }
+        agree(stage, on: serving(stage.instances), at: stage.instances)
+        #expect(stage.servers[pair[0]]?.manager.rooms[code] != nil)
+    }
+
     @Test func `a joining server learns all views that are kept`() {
         let stage = ClusterStage(servers: 3)
         for _ in 0..<100 { agree(stage, on: serving(stage.instances), at: stage.instances) }

@@ -51,7 +51,7 @@ import Testing
         if let ending = new.result?.ending {
             if ending.reason == .abandoned {
                 return new.facts.emptyTicks == StakeWorld.reserveTicks
-                    ? nil : "only the absence of all users voids a match"
+                    ? nil : "only an outage voids a match"
             }
             guard innocent.count < 2 else { return "no absence decides between two other teams" }
             return ending.winner == innocent.first ? nil : "the team without a forfeit wins"
@@ -62,7 +62,6 @@ import Testing
         }
         // So a move takes at most a turn, the user's reserve and that of the table.
         guard step == .tick, old.facts.isOverdue, let turn = old.facts.turn else { return nil }
-        if case .unheard = old.facts.links[turn.index] { return nil }
         func timeLeft(_ world: StakeWorld) -> Duration {
             world.facts.reserves[turn.index] + world.facts.reserves[world.seats.count]
         }

@@ -155,7 +155,11 @@ struct StakeWorld {
     private mutating func passTick() {
         let playing = seats.filter { !guilty.contains($0) }
         let hasWitness = playing.contains { facts.links[$0.index].isPresent }
-        if !hasWitness { facts.emptyTicks += 1 }
+        var waitsForGateway = false
+        if facts.isOverdue, let turn = facts.turn, case .unheard = facts.links[turn.index] {
+            waitsForGateway = true
+        }
+        if !hasWitness || waitsForGateway { facts.emptyTicks += 1 }
         for seat in playing {
             let link = facts.links[seat.index]
             let isOverdue = link.isPresent && seat == facts.turn && facts.isOverdue

@@ -291,7 +291,7 @@ final class RoomOracle {
 
     /// Whether a room may be lost. That is so if all holders of its newest state are gone, or all
     /// holders that a later view named, because they may have taken it over. It is also so if no
-    /// remaining server knows or remembers such a view.
+    /// remaining server knows such a view.
     ///
     /// - Parameter view: the servers outside of it count as gone.
     func mayBeLost(_ instance: UInt64, in view: View? = nil) -> Bool {
@@ -302,7 +302,6 @@ final class RoomOracle {
             view == nil || view?.server($0.id)?.instance == $0.instance
         }
         if safe.holders.allSatisfy({ !present.contains($0) }) { return true }
-        if (layouts.keys.max() ?? 0) >= safe.epoch + UInt64(ServerMap.requiredCount) { return true }
         for (number, layout) in layouts where number >= safe.epoch {
             let place = layout.placement.place(PlacementKey(code: code.number))
             let holders = [place?.owner, place?.successor, place?.third].compactMap { id in

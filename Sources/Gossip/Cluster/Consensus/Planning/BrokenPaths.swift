@@ -7,7 +7,7 @@ package import Core
 /// A listed server is never removed in favour of one that is not listed, which has no copies. So
 /// the result for the next view is the same again, and views do not flap.
 package struct BrokenPaths {
-    /// Balancers that reach too few servers. Their broken links remove no server.
+    /// Balancers that reach too few servers, and new ones that lack any. Their broken links remove no server.
     package private(set) var cutOffBalancers: Set<NodeID> = []
     package private(set) var excludedServers: Set<NodeID> = []
 
@@ -16,6 +16,7 @@ package struct BrokenPaths {
         /// Nil unless the view lists this instance.
         let listed: View.Server.State?
         let isSuspect: Bool
+        let isDraining: Bool
         /// The servers with a broken link to or from this one.
         var conflicts: Set<NodeID> = []
         /// How many nodes can't link to this server.
@@ -39,7 +40,8 @@ package struct BrokenPaths {
             // A joining server waits until it is linked, and gives no reason to change the view.
             guard listed != nil || member.metadata.state != .joining else { continue }
             servers[member.id] = Server(
-                id: member.id, listed: listed, isSuspect: member.status == .suspect)
+                id: member.id, listed: listed, isSuspect: member.status == .suspect,
+                isDraining: member.metadata.state == .draining)
         }
         cutOffBalancers = Self.cutOff(members, from: Set(servers.keys))
         for member in members {
@@ -84,21 +86,33 @@ package struct BrokenPaths {
             let unreached = member.metadata.brokenLinks.count { servers.contains($0.server) }
             // A full list stands for a longer one.
             let reached = unreached == BrokenLink.announcedMax ? 0 : servers.count - unreached
-            return (id: member.id, reached: reached)
+            return (id: member.id, reached: reached, isNew: member.metadata.state == .joining)
         }
-        let needed = balancers.contains { 2 * $0.reached >= servers.count } ? servers.count : 1
-        return Set(balancers.filter { 2 * $0.reached < needed }.map(\.id))
+        let serving = balancers.filter { !$0.isNew }
+        // New balancers count only while players have no other.
+        let counted = serving.isEmpty ? balancers : serving
+        let needed = counted.contains { 2 * $0.reached >= servers.count } ? servers.count : 1
+        let cutOff = balancers.filter {
+            $0.isNew && !serving.isEmpty ? $0.reached < servers.count : 2 * $0.reached < needed
+        }
+        return Set(cutOff.map(\.id))
     }
 
     private static func staying(of ranked: [Server]) -> Set<NodeID> {
         let listed = ranked.filter { $0.listed != nil }
         // If less than a third would remain, the whole network or all machines are in trouble. The
         // few remaining servers could not carry the load.
-        let choices = [linked(listed.filter { !$0.isUnreachedByPlayers }), linked(listed)]
+        var choices = [linked(listed.filter { !$0.isUnreachedByPlayers }), linked(listed)]
+        // A server that some players can't reach is better than none at all.
+        let lasting = Set(ranked.filter { !$0.isDraining }.map(\.id))
+        if choices[0].isDisjoint(with: lasting), !choices[1].isDisjoint(with: lasting) {
+            choices.removeFirst()
+        }
         let kept = choices.first { 3 * $0.count >= listed.count } ?? Set(listed.map(\.id))
         let others = ranked.filter { $0.listed == nil }
         let all = linked(others.filter { !$0.isUnreachedByPlayers }, beside: kept)
-        return all.isEmpty ? linked(others) : all
+        guard all.isDisjoint(with: lasting) else { return all }
+        return linked(others.filter { !$0.isDraining }, beside: kept)
     }
 
     /// Adds each server, in order, that has links to all that were added before.

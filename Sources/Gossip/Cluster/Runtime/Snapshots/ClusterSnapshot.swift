@@ -60,9 +60,16 @@ public struct ClusterSnapshot: Sendable, Equatable {
     /// The reason why this node must not get new work, as text for operators; nil if it may.
     public var notReadyReason: String? {
         if let detachedReason { return detachedReason }
+        guard seesMajority else { return "no quorum: this node reaches no majority of the voters" }
         guard own.metadata.facesPlayers else { return nil }
         guard hasServers else { return "no server takes players" }
         return isCutOffFromServers ? "this node can't link to the servers" : nil
+    }
+
+    /// Whether this node has a player port, and its record would remove a server from the view.
+    package var reportsListedServer: Bool {
+        own.metadata.facesPlayers
+            && own.metadata.brokenLinks.contains { view?.server($0.server) != nil }
     }
 
     /// Whether players are better off at another balancer.

@@ -101,13 +101,25 @@ public final class GatewayLinks: ServerPort {
         guard let sessions, let view = update.snapshot.view else { return }
         sessions.install(view, region: update.snapshot.own.region)
         hub.view = sessions.viewNumber
+        announceIfLinked(in: update.snapshot)
+    }
+
+    /// A balancer is joining until it has reached all servers that have rooms. In mode `all`, the server decides.
+    private func announceIfLinked(in snapshot: ClusterSnapshot) {
+        guard snapshot.own.state == .joining, !snapshot.own.modes.contains(.server),
+            !snapshot.reportsListedServer, let servers = snapshot.view?.servers,
+            servers.allSatisfy({ $0.state != .serving || reachableServers.contains($0.id) })
+        else { return }
+        gossip.update { if $0.state == .joining { $0.state = .ready } }
     }
 
     private func handle(_ event: LinkEvent) {
         hub.informGossip(event, to: gossip)
         guard let sessions else { return }
         switch event {
-        case .up(let link): sessions.linkUp(link.node)
+        case .up(let link):
+            sessions.linkUp(link.node)
+            announceIfLinked(in: gossip.snapshot)
         case .incompatible, .broken: break
         case .down(let link, _): sessions.linkDown(link.node)
         }

@@ -47,6 +47,9 @@ package struct LinkRegistry: Sendable {
     private let timing: LinkTiming
     private let acceptedMax: Int
     private var peers: [NodeID: Peer] = [:]
+    /// The peers that gossip has lately found failed. One that freezes again and again stays reported, so that no
+    /// view has it between two freezes.
+    private var failed: [NodeID: (peer: Peer, until: Instant)] = [:]
     /// All links that have not ended, whether established or not.
     private var links: [LinkID: Entry] = [:]
     /// The established links that this node dialled. Every send looks its link up here.
@@ -87,6 +90,10 @@ package struct LinkRegistry: Sendable {
         address: Address?, now: Instant
     ) -> [Effect] {
         guard status.isPresent, modes.contains(.server), let address else {
+            if status == .failed, var peer = peers[node] {
+                peer.health.serverFailed()
+                failed[node] = (peer, now + timing.forgivenAfter)
+            }
             return removePeer(node)
         }
         return setPeer(node, address, instance: instance, now: now)
@@ -109,6 +116,10 @@ package struct LinkRegistry: Sendable {
         peer.address = address
         peer.instance = instance
         peer.health = health
+        if let former = failed.removeValue(forKey: node)?.peer, former.instance == instance {
+            peer.health = former.health
+            peer.health.serverReturned(now: now)
+        }
         if outgoing[node] != nil { peer.health.linkUp(now: now) }
         peer.redial.resetBackoff(now: now)
         peers[node] = peer
@@ -123,12 +134,14 @@ package struct LinkRegistry: Sendable {
 
     /// When `tick` must be called next.
     package var deadline: Instant {
-        peers.values.reduce(.never) { min($0, $1.redial.deadline, $1.health.deadline) }
+        let forgiveness = failed.values.lazy.map(\.until).min() ?? .never
+        return peers.values.reduce(forgiveness) { min($0, $1.redial.deadline, $1.health.deadline) }
     }
 
     /// Dials the peers whose back-off is over, and reports paths that have broken or healed.
     package mutating func tick(now: Instant) -> [Effect] {
         if peers.values.contains(where: { $0.health.deadline <= now }) { updateHealth(now: now) }
+        if !failed.isEmpty { failed = failed.filter { $1.until > now } }
         return dialDuePeers(now: now) + report()
     }
 
@@ -142,7 +155,7 @@ package struct LinkRegistry: Sendable {
     }
 
     private mutating func report() -> [Effect] {
-        let broken = peers.compactMap { node, peer in
+        let broken = peers.merging(failed.mapValues(\.peer)) { $1 }.compactMap { node, peer in
             peer.health.fault.map { BrokenLink(to: node, $0) }
         }.sorted { $0.server < $1.server }
         guard broken != reported else { return [] }
@@ -237,6 +250,7 @@ package struct LinkRegistry: Sendable {
     mutating func stop() -> [Effect] {
         isStopped = true
         peers.removeAll()
+        failed.removeAll()
         return close(links.keys, .closed) + report()
     }
 

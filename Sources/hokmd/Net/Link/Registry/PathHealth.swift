@@ -54,6 +54,20 @@ struct PathHealth: Sendable {
         downtime += timing.silenceMax
     }
 
+    /// Handles gossip's verdict that the server has failed. That says nothing about the path, unless it happens
+    /// again and again.
+    mutating func serverFailed() {
+        if exchange(&isUp, with: false) { losses += 1 }
+        fault = losses > 1 ? .unstable : nil
+    }
+
+    /// Handles the return of the same process.
+    mutating func serverReturned(now: Instant) {
+        downtime = .zero
+        failures = 0
+        since = now
+    }
+
     /// When `fault` changes, unless a link comes up or ends before.
     var deadline: Instant {
         guard fault != nil else { return timeOfBreaking(after: timing.brokenAfter) }

@@ -1,4 +1,5 @@
 internal import Core
+internal import DequeModule
 internal import Game
 internal import Gossip
 internal import Link
@@ -19,6 +20,8 @@ struct ClusterStatus {
     private var connected: Set<ServerInstance> = []
     /// When the connection to each server was lost.
     private(set) var lostAt: [ServerInstance: Instant] = [:]
+    /// The views that were replaced within the time for which a room waits for a copy, the oldest first.
+    private var replaced: Deque<(number: UInt64, at: Instant)> = []
 
     init(own: ServerInstance, replicas: Int, wasSingleNode: Bool) {
         self.own = own
@@ -64,6 +67,14 @@ struct ClusterStatus {
     mutating func install(_ view: View, now: Instant) {
         invariant(view.number > map.number, "view numbers rise")
         let before = map.servers
+        if map.number > 0 { replaced.append((map.number, now)) }
+        while let first = replaced.first,
+            now - first.at > RoomSettings.newestCopyWaitMax || replaced.count > ServerMap.keptMax
+        {
+            replaced.removeFirst()
+        }
+        // Fetched views outlast the next view, in which the copy is offered again.
+        map.keptFrom = min(replaced.first?.number ?? .max, exchange(&map.neededFrom, with: .max))
         map.learn(view)
         // No room is taken over so long after a loss.
         lostAt = lostAt.filter { now - $0.value <= RoomSettings.newestCopyWaitMax }
@@ -77,6 +88,16 @@ struct ClusterStatus {
     /// Records that a server has taken over its rooms, and that their successors hold them.
     mutating func viewIsReplicated(by server: ServerInstance) {
         replicated.announced(map.number, by: server, among: map.servers)
+    }
+
+    /// Fetches the views since a copy's validation. Without them, the copy would be possibly stale.
+    mutating func require(viewsAfter validated: UInt64, in turn: inout RoomsTurn) {
+        guard validated < map.neededFrom - 1 else { return }
+        let before = map.missing
+        map.neededFrom = validated + 1
+        guard map.missing != before else { return }
+        history.updateMissing(in: map, now: turn.now)
+        requestMissingViews(in: &turn)
     }
 
     /// Also asks the servers outside of the view. One that has just restarted may be the only one with them.
@@ -122,6 +143,9 @@ struct ClusterStatus {
             history.restartWait(now: now)
             return false
         }
+        // No server has the older views, and they say nothing about other rooms.
+        map.keptFrom = min(map.keptFrom, exchange(&map.neededFrom, with: .max))
+        if map.missing == nil { history.updateMissing(in: map, now: now) }
         return true
     }
 }

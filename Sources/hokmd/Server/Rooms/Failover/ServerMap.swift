@@ -29,11 +29,15 @@ public struct ServerMap {
     private var entries: [Entry] = []
     private let replicas: Int
 
+    /// The oldest view that a copy needs for its takeover here. It is requested like the latest ones.
+    var neededFrom = UInt64.max
+    /// The oldest view that a copy may need which is out of reach now.
+    var keptFrom = UInt64.max
+
     /// The number of views that each server must have, and requests if it lacks them.
-    public static let requiredCount = 64
-    /// The number of views to keep: more than a cluster installs while a room waits for its lost
-    /// holders, even with several planned changes of 32 steps. Release 0.4.0 keeps only `requiredCount`.
-    static let keptMax = 256
+    static let requiredCount = 64
+    /// Limits the memory. That is more than three views a second, for as long as a room waits for a copy.
+    static let keptMax = 2_048
 
     public init(replicas: Int = 2) {
         self.replicas = replicas
@@ -47,7 +51,7 @@ public struct ServerMap {
     mutating func learn(_ view: View) {
         add(view)
         guard missing != nil, let store = self.view?.store else { return }
-        for number in required where !entries.contains(where: { $0.view.number == number }) {
+        for number in latest(Self.requiredCount) where entry(number) == nil {
             guard
                 let twin = entries.first(where: {
                     store.hasSameServers(in: number, as: $0.view.number)
@@ -61,17 +65,26 @@ public struct ServerMap {
     }
 
     private mutating func add(_ view: View) {
-        guard let index = entries.firstIndex(where: { $0.view.number >= view.number }) else {
-            return insert(view, at: entries.endIndex)
-        }
-        if entries[index].view.number > view.number { insert(view, at: index) }
+        guard entry(view.number) == nil else { return }
+        entries.insert(Entry(view, replicas: replicas), at: index(from: view.number))
+        entries.removeFirst(index(from: kept.lowerBound))
     }
 
-    private mutating func insert(_ view: View, at index: Int) {
-        entries.insert(Entry(view, replicas: replicas), at: index)
-        while let first = entries.first, first.view.number < kept.lowerBound {
-            entries.removeFirst()
+    /// The place of the first entry that is not older than this view.
+    private func index(from number: UInt64) -> Int {
+        var range = entries.indices
+        while !range.isEmpty {
+            let middle = range.lowerBound + range.count / 2
+            let isOlder = entries[middle].view.number < number
+            range = isOlder ? middle + 1..<range.upperBound : range.lowerBound..<middle
         }
+        return range.lowerBound
+    }
+
+    private func entry(_ number: UInt64) -> Entry? {
+        let index = index(from: number)
+        return index < entries.endIndex && entries[index].view.number == number
+            ? entries[index] : nil
     }
 
     /// The servers that hold the room by the current view, its owner first; empty without a view.
@@ -81,7 +94,7 @@ public struct ServerMap {
 
     /// The same by an older view; nil if that view is not known.
     func holders(of room: RoomCode, in number: UInt64) -> [ServerInstance]? {
-        entries.last { $0.view.number == number }.map { holders(of: room, in: $0) }
+        entry(number).map { holders(of: room, in: $0) }
     }
 
     /// Whether, in a known view, the room had holders that match and whose owner has left since.
@@ -112,7 +125,7 @@ public struct ServerMap {
 
     /// The same for an older view; nil if that view is not known.
     func contains(_ server: ServerInstance, in number: UInt64) -> Bool? {
-        entries.last { $0.view.number == number }.map { $0.contains(server) }
+        entry(number).map { $0.contains(server) }
     }
 
     /// Whether the cluster was recovered, and no view since has listed this server. Its epochs may
@@ -125,8 +138,15 @@ public struct ServerMap {
     }
 
     /// The numbers of the views that are kept, up to the current one.
-    var kept: ClosedRange<UInt64> { latest(Self.keptMax) }
-    private var required: ClosedRange<UInt64> { latest(Self.requiredCount) }
+    var kept: ClosedRange<UInt64> { views(from: min(keptFrom, neededFrom)) }
+    private var required: ClosedRange<UInt64> { views(from: neededFrom) }
+
+    private func views(from first: UInt64) -> ClosedRange<UInt64> {
+        let required = latest(Self.requiredCount)
+        return max(
+            latest(Self.keptMax).lowerBound, min(first, required.lowerBound))...required
+            .upperBound
+    }
 
     private func latest(_ count: Int) -> ClosedRange<UInt64> {
         let before = UInt64(count - 1)

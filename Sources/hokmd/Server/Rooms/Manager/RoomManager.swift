@@ -220,6 +220,7 @@ public struct RoomManager {
             guard !map.isShutOut(peer),
                 takeovers.add(offer, from: peer, &rooms, copies, cluster, in: &turn)
             else { return }
+            cluster.require(viewsAfter: offer.validated, in: &turn)
             decideTakeover(of: offer.room)
         case .offered where view == map.number:
             takeovers.completeOffers(of: peer, &rooms)
@@ -272,6 +273,11 @@ public struct RoomManager {
         cluster.silent = silent
     }
 
+    /// Without a majority, no view will end a room's pause, and other servers may continue the room.
+    mutating func sendPausedSessionsAway() {
+        for running in rooms.sorted(where: \.isPauseAnnounced) { running.giveUpPause(in: &turn) }
+    }
+
     /// Servers that drain need not keep copies that are possibly stale.
     mutating func update(draining servers: Set<ServerInstance>, now: Instant) {
         turn.advance(to: now)
@@ -301,6 +307,9 @@ public struct RoomManager {
             to: cluster.others, ended: rooms.ended, toldIn: missedNone ? previous : nil, cluster,
             in: &turn)
         cluster.requestMissingViews(in: &turn)
+        if let oldest = owned.compactMap({ copies[$0]?.validated }).min() {
+            cluster.require(viewsAfter: oldest, in: &turn)
+        }
         for each in deferred.takePeerFrames(of: view.number) {
             receive(each.frame, from: each.peer, view: each.view, now: now)
         }

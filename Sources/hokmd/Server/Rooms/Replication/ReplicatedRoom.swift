@@ -16,6 +16,8 @@ final class ReplicatedRoom {
     var hasStopped = false
     /// Whether the players were told that the room is paused.
     private(set) var isPauseAnnounced = false
+    /// Whether `giveUpPause` was called in this pause.
+    private var isPauseGivenUp = false
     /// When the connection to the previous owner was lost; nil after the first commit on this
     /// server.
     var ownerLostAt: Instant?
@@ -71,6 +73,15 @@ final class ReplicatedRoom {
         replication.committedRecord
             ?? (room.state.audience.newestRevision == replication.committed
                 ? room.ownRecord(at: now) : nil)
+    }
+
+    /// Has the gateways ask for the room again. They get no answer during the pause, so after `hold` they
+    /// send their players to another balancer.
+    func giveUpPause(in turn: inout RoomsTurn) {
+        guard !exchange(&isPauseGivenUp, with: true) else { return }
+        for each in room.state.audience.connections {
+            turn.send(.moved(each.session), to: each.gateway)
+        }
     }
 
     /// Tells the sessions that the room no longer runs here.
@@ -178,6 +189,7 @@ final class ReplicatedRoom {
         excuse(commit: turn.now - pause, now: turn.now)
         guard isPauseAnnounced, pendingSince.map({ $0 == turn.now }) ?? true else { return }
         isPauseAnnounced = false
+        isPauseGivenUp = false
         announcePause(false, in: &turn)
     }
 

@@ -16,6 +16,8 @@ struct GatewayTable {
     private(set) var areAllLost = false
     /// The region of each member.
     var regions: [NodeID: String] = [:]
+    /// `ServerRoster.balancers`.
+    var balancers: [NodeID] = []
     /// The events that no turn has handled yet, in order.
     private var backlog: Deque<Event> = []
     /// Whether a `processBacklog` effect has yet to be carried out.
@@ -27,6 +29,9 @@ struct GatewayTable {
     func region(of gateway: GatewayID) -> String { nodes[gateway].flatMap { regions[$0] } ?? "" }
 
     func hasGateway(on node: NodeID) -> Bool { nodes.values.contains(node) }
+
+    /// Whether users may be connected to a balancer that this server can't hear.
+    var lacksBalancer: Bool { !Set(nodes.values).isSuperset(of: balancers) }
 
     mutating func add(_ gateway: GatewayID, on node: NodeID) {
         nodes[gateway] = node

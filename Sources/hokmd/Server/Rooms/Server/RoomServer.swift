@@ -139,6 +139,7 @@ public struct RoomServer {
         store.update(roster, in: manager.map.view)
         self.balancers = balancers
         gateways.regions = regions
+        gateways.balancers = roster.balancers
         if seesMajority != manager.cluster.seesMajority { store.majorityChanged() }
         manager.update(seesMajority: seesMajority, silent: roster.silent)
         if draining != manager.cluster.draining {
@@ -417,14 +418,23 @@ public struct RoomServer {
         effects.append(.ready)
     }
 
-    /// Sends this server's load to all gateways, servers and scalers that are linked to it.
-    public mutating func reportLoad(now: Instant) {
-        // No user can reach a server that has lost all its gateways.
-        if gateways.areAllLost {
-            for running in manager.rooms.all.values where running.room.state.terms != nil {
+    /// Keeps the time since the last report from counting against users whom this server can't hear.
+    private func protectStakes(now: Instant) {
+        guard gateways.areAllLost || gateways.lacksBalancer else { return }
+        for running in manager.rooms.all.values {
+            guard let terms = running.room.state.terms else { continue }
+            if gateways.areAllLost {
                 running.excuse(outage: now - Self.reportInterval, now: now)
+            } else if terms.forfeits {
+                running.room.state.audience.postponeAwaiting(by: Self.reportInterval, now: now)
             }
         }
+    }
+
+    /// Sends this server's load to all gateways, servers and scalers that are linked to it.
+    public mutating func reportLoad(now: Instant) {
+        protectStakes(now: now)
+        if !manager.cluster.seesMajority { change(now: now) { $0.sendPausedSessionsAway() } }
         let load = load
         effects.append(.storeLoad(load, of: instance.id))
         reporter.report(

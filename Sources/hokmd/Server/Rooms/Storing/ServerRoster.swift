@@ -5,6 +5,7 @@ public import Gossip
 public struct ServerRoster: Equatable, Sendable {
     private struct Node: Equatable {
         let isAlive: Bool
+        let mayHavePlayers: Bool
         let deliversResults: Bool
         let machine: String
     }
@@ -19,12 +20,15 @@ public struct ServerRoster: Equatable, Sendable {
 
     public mutating func update(_ id: NodeID, _ status: MemberStatus, _ metadata: Metadata) {
         nodes[id] = Node(
-            isAlive: status == .alive, deliversResults: metadata.deliversResults,
-            machine: metadata.machine)
+            isAlive: status == .alive, mayHavePlayers: metadata.facesPlayers && status != .left,
+            deliversResults: metadata.deliversResults, machine: metadata.machine)
     }
 
     /// The members that are suspected, or have failed or left.
     var silent: Set<NodeID> { Set(nodes.filter { !$1.isAlive }.keys) }
+
+    /// The nodes with a player port that have not left. One that has failed may run on behind a cut.
+    var balancers: [NodeID] { nodes.filter { $1.mayHavePlayers }.map(\.key) }
 
     /// The servers that are known to run on another machine than `own`.
     func servers(among servers: [ServerInstance], apartFrom own: NodeID) -> Set<NodeID> {

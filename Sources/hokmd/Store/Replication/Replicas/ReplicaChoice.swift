@@ -9,6 +9,8 @@ struct ReplicaChoice {
     private(set) var desired: [NodeID] = []
     /// The number of machines that a commit needs, unless the next list raises it.
     private let minimum: Int
+    /// The disks that the voters would replace as the primary.
+    private let excluded: Set<NodeID>
 
     /// - Parameter isUsable: false for a disk that is out of reach, or has failed lately.
     init(_ list: StoreView, in view: View, _ roster: StoreRoster, isUsable: (NodeID) -> Bool) {
@@ -16,6 +18,7 @@ struct ReplicaChoice {
         self.roster = roster
         let listed = list.replicas.map(\.node)
         let disks = listed + roster.disks(in: view).filter { !listed.contains($0) }
+        excluded = Set(disks.filter { roster.isExcluded($0, from: view) })
         let staying = disks.filter { !roster.isLeaving($0) }
         // Only a decision lowers the number, and a machine that has failed still counts. The voters may have
         // dropped founders, though.
@@ -103,7 +106,7 @@ struct ReplicaChoice {
     /// A disk that has failed lately takes over only from a primary that leaves.
     private func nextPrimary(among ready: [NodeID], isAvoided: (NodeID) -> Bool) -> NodeID {
         let candidates = ready.filter {
-            $0 == primary || !isAvoided($0) || roster.isLeaving(primary)
+            $0 == primary || !excluded.contains($0) && (!isAvoided($0) || roster.isLeaving(primary))
         }
         return candidates.first { roster.nodes[$0]?.hasWebhook == true } ?? candidates.first
             ?? primary

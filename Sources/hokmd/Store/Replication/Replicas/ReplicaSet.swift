@@ -172,7 +172,7 @@ struct ReplicaSet: CommitTarget {
             uniqueKeysWithValues: synced.map { ($0.peer.id, $0.peer.instance) })
         let next = choice.next(
             synced: instances, blocking: Set(blocking),
-            isAvoided: { [view] in isAvoided($0) || roster.isExcluded($0, from: view) })
+            isAvoided: isAvoided)
         if let next { request(next, in: &turn) }
     }
 

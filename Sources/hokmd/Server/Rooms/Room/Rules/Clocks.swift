@@ -7,8 +7,9 @@ internal import PlayerProtocol
 /// Where users may forfeit, no bot moves for them. Each has one reserve, which runs while that user is
 /// absent or overdue, whatever the others do. It stands still only while hokmd may be unable to hear the user:
 ///
-/// - The user's session has lost its link to this server, and is awaited.
-/// - No user is present, as in an outage of the site's network. The table's own reserve runs instead.
+/// - The user's session has lost its link to this server, and is awaited. Once that user's move is overdue,
+///   the table's own reserve runs.
+/// - No user is present, as in an outage of the site's network. The table's reserve runs then too.
 /// - The room is paused. `ReplicatedRoom.excuse` takes that time out.
 enum Clocks {
     /// Longer than a balancer or the site's network is down on an ordinary day.
@@ -33,7 +34,8 @@ enum Clocks {
             )
         }
         // A pool without forfeits keeps its deserted table for as long as any other.
-        let standsStill = isRunning && !goesOn && (site.placed != nil || terms.forfeits)
+        let isDeserted = !goesOn && (site.placed != nil || terms.forfeits)
+        let standsStill = isRunning && (isDeserted || overdue != nil && awaited.contains(overdue))
         site.clock.set(isRunning: standsStill, reserve: tableReserve, now: room.now)
         if room.table.turnEnd == nil, isRunning, !room.position.isPaused {
             let time = Duration.milliseconds(TurnTimes.time(in: room))

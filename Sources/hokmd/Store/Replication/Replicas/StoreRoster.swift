@@ -51,7 +51,8 @@ public struct StoreRoster: Equatable, Sendable {
             isServer: metadata.modes.contains(.server) && metadata.canLink,
             isDraining: metadata.state == .draining,
             hasDisk: metadata.hasStoreDisk, disk: metadata.disk,
-            isDiskHung: metadata.diskPace == .hung, hasWebhook: metadata.deliversResults,
+            isDiskHung: metadata.diskPace == .hung,
+            hasWebhook: metadata.deliversResults && metadata.canLink,
             region: metadata.region, zone: metadata.location.name,
             machine: FailureDomain.machine.name(of: metadata) ?? "\(id)")
     }

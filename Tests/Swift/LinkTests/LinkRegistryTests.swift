@@ -32,6 +32,8 @@ import Testing
         #expect(update(.suspect) == [])
         #expect(update(.failed) == [.close(LinkID(1), .closed)])
         end(LinkID(1), .closed)
+        // The failure is remembered for a while.
+        #expect(registry.tick(now: registry.deadline) == [])
         #expect(registry.deadline == .never)
     }
 

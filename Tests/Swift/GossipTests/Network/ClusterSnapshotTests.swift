@@ -40,7 +40,8 @@ import Testing
         #expect(snapshot([own] + dead, serving: dead).detachedReason == nil)
     }
 
-    @Test func `without a majority a node is ready only while two servers are present`() {
+    @Test
+    func `without a majority a node is not ready, and has servers only while two are present`() {
         let (own, first) = (member("b", .balancer), member("s1", .server))
         let (second, dead) = (member("s2", .server), member("s2", .server, .failed))
         let third = member("s3", .server, .failed)
@@ -51,10 +52,11 @@ import Testing
         pair.seesMajority = false
         half.seesMajority = false
         single.seesMajority = false
-        #expect(half.notReadyReason == "no server takes players")
-        #expect(pair.notReadyReason == nil)
+        #expect(
+            [half, pair, single].allSatisfy { $0.notReadyReason?.hasPrefix("no quorum") == true })
+        #expect(!half.hasServers && pair.hasServers)
         // In a cluster with a single server, rooms have no successor.
-        #expect(single.notReadyReason == nil)
+        #expect(single.hasServers)
     }
 
     @Test func `a server is ready once this instance of it is given rooms`() {

@@ -273,9 +273,10 @@ public struct RoomManager {
         cluster.silent = silent
     }
 
-    /// Without a majority, no view will end a room's pause, and other servers may continue the room.
+    /// Without a majority, no view will help a room that can't commit, and other servers may continue it.
     mutating func sendPausedSessionsAway() {
-        for running in rooms.sorted(where: \.isPauseAnnounced) { running.giveUpPause(in: &turn) }
+        let stuck = rooms.sorted { $0.isPauseAnnounced || $0.replication.lacksSuccessor }
+        for running in stuck { running.giveUpPause(in: &turn) }
     }
 
     /// Servers that drain need not keep copies that are possibly stale.

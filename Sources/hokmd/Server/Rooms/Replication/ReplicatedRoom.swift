@@ -16,7 +16,7 @@ final class ReplicatedRoom {
     var hasStopped = false
     /// Whether the players were told that the room is paused.
     private(set) var isPauseAnnounced = false
-    /// Whether `giveUpPause` was called in this pause.
+    /// Whether `giveUpPause` was called since the latest commit.
     private var isPauseGivenUp = false
     /// When the connection to the previous owner was lost; nil after the first commit on this
     /// server.
@@ -187,9 +187,9 @@ final class ReplicatedRoom {
 
     private func endPause(after pause: Duration, in turn: inout RoomsTurn) {
         excuse(commit: turn.now - pause, now: turn.now)
+        isPauseGivenUp = false
         guard isPauseAnnounced, pendingSince.map({ $0 == turn.now }) ?? true else { return }
         isPauseAnnounced = false
-        isPauseGivenUp = false
         announcePause(false, in: &turn)
     }
 

@@ -163,6 +163,8 @@ struct RoomReplication {
         }
     }
 
+    var lacksSuccessor: Bool { successors.contains { !$0.isConnected } }
+
     /// Handles the start or the loss of the connection to a server. Frames on a lost connection are
     /// lost.
     mutating func setConnected(_ server: ServerInstance, _ isConnected: Bool) {

@@ -74,7 +74,7 @@ def loading_names_the_node_and_gaps_stay_gaps(cluster: Cluster, driver: Chrome) 
         if path == "/v1/history" and answer.get("range") == "24h":
             replace(answer, players=[None] * 100 + [500] * 100 + [None] * 100 + [500] * 420)
         if path == "/v1/status":
-            replace(answer, alarms=[{"name": "note", "severity": "info", "text": "only a note"}])
+            replace(answer, alarms=[{"name": "note", "severity": "info", "summary": "only a note"}])
         return answer
 
     with Proxy(cluster.entry.address("admin"), change) as proxy, Tab(driver, proxy.url) as tab:

@@ -31,7 +31,7 @@ def cluster_of(binary: str, servers: int = 3) -> Iterator[Cluster]:
     with tempfile.TemporaryDirectory(prefix="hokmd-browser-") as top:
         folder = f"{top}/cluster"
         nodes = [Node(folder, "b1", "balancer", None, BOT_THINK, patience=CLUSTER_PATIENCE)]
-        nodes += [Node(folder, name, "server", nodes[0], BOT_THINK, patience=CLUSTER_PATIENCE)
+        nodes += [Node(folder, name, "server", nodes[0], [*BOT_THINK, "--machine", name], patience=CLUSTER_PATIENCE)
                   for name in ("s1", "s2", "s3")[:servers]]
         with cluster(binary, folder, nodes):
             for node in nodes:

@@ -167,7 +167,9 @@ def stray_keys(server: Server, driver: Chrome, draw: Random) -> None:
     hear(page, {"type": "claimable", "hand": 5, "ply": 12})
     page.steady()
     page.run("for (const css of ['.cloth', '[data-action=claim]']) document.querySelector(css).click()")
-    expect(page.see("sent.map(({ type }) => type)") == ["play"], f"the page has sent {page.see('sent')}")
+    # The page answers each staged `joined` with `back`.
+    sent = [kind for kind in page.see("sent.map(({ type }) => type)") if kind != "back"]
+    expect(sent == ["play"], f"the page has sent {page.see('sent')}")
     page.press("[data-action=claim]")
     page.until("sent.at(-1).type === 'claim'")
     page.close()

@@ -22,7 +22,7 @@ const
   DAMAGES: 1;   -- How many of the crashes may empty the disk or roll it back.
   ROLLBACKS: 1; -- With 0, a damaged disk is always empty. With 1, one may be rolled back, and with 2 each.
   LISTED: 3;    -- The replicas of the first view.
-  MINIMUM: 2;   -- 1 with fewer than three machines, and after clean stops.
+  MINIMUM: 2;   -- 1 with fewer than three machines.
   OVERLAP: 1;   -- With 0, all nodes learn a view at once. That leaves room for more views.
   SPLIT: 1;     -- With 0, a replica receives and syncs a batch in one step.
   READS: 1;

@@ -27,8 +27,13 @@ final class FileBackend: StoreBackend {
     private var disk: StoreDisk
     /// A full disk still reads, so only a write ends the failure of a write.
     private var hasWriteFailed = false
+    /// When a failed disk is tried again without a job. The store sends none to a disk that it has replaced.
+    private var probeAt = ContinuousClock.now + FileBackend.probeInterval
     /// The latest loss that the file itself has reported.
     private var loss: String?
+
+    /// Longer than a primary avoids a disk that has failed.
+    private static let probeInterval = Duration.seconds(15)
 
     init(_ file: ReplicaFile, events: Set<WebhookEvent>, cluster: String, meter: StoreMeter) {
         self.file = file
@@ -50,6 +55,7 @@ final class FileBackend: StoreBackend {
 
     func run(_ job: DiskJob, now: Instant) -> DiskResult {
         let result = disk.run(job, now: now)
+        probeAt = .now + Self.probeInterval
         if job.isWrite { hasWriteFailed = result.failure != nil }
         if result.failure != nil || !hasWriteFailed {
             meter.update { $0.failure = result.failure }
@@ -63,7 +69,15 @@ final class FileBackend: StoreBackend {
 
     func maintain() {
         file.maintain()
+        if probeAt <= .now, meter.totals.failure != nil { probe() }
         if exchange(&loss, with: file.loss) != loss { meter.record(loss: loss) }
         meter.measure(file, bytes: file.bytes)
+    }
+
+    private func probe() {
+        probeAt = .now + Self.probeInterval
+        guard (try? file.probe()) != nil else { return }
+        hasWriteFailed = false
+        meter.update { $0.failure = nil }
     }
 }

@@ -45,6 +45,16 @@ import YAML
         #expect(node.status.storeFault == failure)
     }
 
+    @Test mutating func `a failed write is no alarm once another scaler acts`() {
+        _ = becomeActive() + handle(.tick)
+        handle(.saved(failure: "disk full"))
+        let cluster = ClusterState(
+            own: own, seesMajority: true, scalers: [scaler(0), own], servers: [])
+        _ = node.handle(.tick, now: monday) { cluster }
+        #expect(!node.status.report.isActing)
+        #expect(node.status.storeFault == nil)
+    }
+
     @Test mutating func `the state goes to the two linked servers with the lowest ids`() {
         for id: UInt64 in [9, 6, 8, 7] { handle(.linkUp(NodeID(rawValue: id))) }
         handle(.linkDown(NodeID(rawValue: 6)))

@@ -58,9 +58,11 @@ package struct ScalerNode {
     var status: ScalerStatus {
         var policy = policy
         if machine.selection.isOverridden { policy.policy = machine.policy }
+        let report = machine.report
         return ScalerStatus(
-            report: machine.report, policy: policy, provisioner: provisionerName,
-            isDryRun: machine.context.settings.isDryRun, storeFault: saver.failure,
+            report: report, policy: policy, provisioner: provisionerName,
+            isDryRun: machine.context.settings.isDryRun,
+            storeFault: report.isActing ? saver.failure : nil,
             override: machine.selection.override)
     }
 
@@ -288,7 +290,7 @@ package struct ScalerStatus: Sendable {
     package var provisioner: String
     package var isDryRun: Bool
     /// Why the scaler's state can't be written to its directory; nil if it can, or if there is no
-    /// directory.
+    /// directory. Only the active scaler writes it.
     package var storeFault: String?
     package var override: PolicyOverride?
     /// Nil unless this scaler is the active one.

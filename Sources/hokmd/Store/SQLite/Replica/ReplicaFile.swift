@@ -208,6 +208,15 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
         folder.draft = draft
     }
 
+    /// Fails if the disk could not take a refill now. It changes no data.
+    package func probe() throws(StoreFailure) {
+        try translating(open)
+        guard folder.draft == nil else { return }
+        try translating { () throws(StoreProblem) in
+            _ = try StoreDraft(of: folder.files, key: folder.keyring.primary)
+        }
+    }
+
     package func installDraft(at position: StorePosition) throws(StoreFailure) {
         let former = try state().position
         guard folder.draft != nil else { throw .noDraft }

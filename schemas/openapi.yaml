@@ -576,6 +576,22 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Refusal"}
+  /v1/leave:
+    post:
+      operationId: leave
+      tags: [actions]
+      summary: Takes this node out of its cluster for good, and then stops it.
+      description: The answer is 503 while a large store is still being copied. Repeat the request then.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                by: {$ref: "#/components/schemas/By"}
+      responses:
+        "200": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Refusal"}
   /v1/recover:
     post:
       operationId: recover

@@ -43,13 +43,8 @@ extension EndToEnd {
                             ["--state-dir", "\(folder.path)/\(name)"]))
                     add(nodes[nodes.count - 1])
                 }
-                // The first view with three voters has a casting vote, and another one follows.
                 for node in nodes {
-                    while try await node.wait("view installed", "serving=3", "voters=3")
-                        .contains("casting=")
-                    {
-                        node.forget()
-                    }
+                    try await node.wait("view installed", "serving=3", "voters=3")
                     node.forget()
                 }
                 try write("", to: "\(folder.path)/slow")

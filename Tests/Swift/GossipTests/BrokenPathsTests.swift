@@ -147,7 +147,9 @@ import Testing
             }
             let selection = VoterSelection(
                 evidence: evidence, now: .origin.advanced(by: .seconds(9)))
-            return selection.desired(after: view([]), of: evidence.present).count
+            let first = Voters([VoterID(node: evidence.own, disk: 1)])
+            let view = View(number: 1, lineage: 1, servers: [], voters: first)
+            return (selection.next(after: view, of: evidence.present) ?? first).members.count
         }
         #expect(voters(hosts: [0x0A00_0001, 0x0A00_0002, 0x7F00_0001]) == 1)
         #expect(voters(hosts: [0x0A00_0001, 0x7F00_0001, 0x7F00_0001]) == 3)

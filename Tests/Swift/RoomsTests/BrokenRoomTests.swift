@@ -82,7 +82,8 @@ import Testing
                 #expect(
                     brokenRules {
                         let now = stage.now
-                        stage.owner.server?.change(now: now) { $0.announce("hello", now: now) }
+                        stage.owner.server?.handle(
+                            .change { $0.announce("hello", now: now) }, now: now)
                     }.count == 1
                 )
             }

@@ -40,7 +40,7 @@ import Testing
     }
 
     @Test func `voters out of nowhere are noticed`() {
-        #expect(caught(.forgeVoters, seeds: 1..<10) == .quorumsIntersect)
+        #expect(caught(.forgeVoters, seeds: 1..<10) == .neverShrinks)
     }
 
     @Test func `an incarnation that its subject never had is noticed`() {

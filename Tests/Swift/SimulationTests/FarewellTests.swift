@@ -47,8 +47,10 @@ import Testing
         let voter = try #require(before.voters.members.last)
         let index = try #require(world.index(of: voter.node))
         world.nodes[index].disk.isBroken = true
-        world.drain(try #require((0..<4).first { !before.voters.contains(world.nodes[$0].id) }))
-        world.start(world.addNode(founders: 0))
+        // The view that lists the restarted server makes the voter write.
+        let spare = try #require((0..<4).first { !before.voters.contains(world.nodes[$0].id) })
+        world.crash(spare)
+        world.start(spare)
         world.run(for: .seconds(10))
         let after = try #require(world.viewCheck.latest)
         #expect(after.number > before.number)

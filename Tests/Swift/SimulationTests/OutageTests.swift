@@ -50,13 +50,13 @@ import Testing
     }
 
     @Test(arguments: [InjectedBug.none, .ignoredMachines])
-    func `two machines continue without a third that has launched servers`(bug: InjectedBug) {
+    func `two machines continue without a third that has three nodes`(bug: InjectedBug) {
         var world = World(seed: 1)
         world.bug = bug
         world.zoneOfNode = { _ in "" }
         world.machineOfNode = { "m\($0 < 3 ? $0 : 0)" }
         for index in 0..<3 { world.start(world.addNode(founders: index == 0 ? 1 : 0)) }
-        for _ in 0..<2 { world.start(world.addLaunched()) }
+        for _ in 0..<2 { world.start(world.addNode(founders: 0)) }
         world.run(for: .seconds(10))
         for index in [0, 3, 4] { world.crash(index, isMachineUp: false) }
         #expect(recovers(&world) == (bug == .none))

@@ -10,13 +10,19 @@ import Testing
     /// `hokmd-simulate --restarts` runs more seeds.
     @Test func `a cluster comes back after any order of stopping and starting`() {
         let first = TestSeed.given ?? 1
-        // In seed 363, a server without a disk gets a vote while it leaves, and in 7631 one with a disk.
-        // In 21176, a stopping voter has a proposal that the others oppose. In 25747, each of two nodes
-        // with a disk expects the other to take the vote.
         for seed in [363, 7_631, 21_176, 25_747, 617_714_768_557] + Array(first..<first + 4) {
             var restart = Restart(seed: seed)
             let violation = restart.run()
             #expect(violation == nil, "SEED=\(seed)\n\(history(seed))")
+        }
+    }
+
+    @Test func `a founder that returns without its files joins its cluster`() {
+        let first = TestSeed.given ?? 1
+        // In seed 17, another node has taken the stopped founder's vote.
+        for seed in [17] + Array(first..<first + 6) {
+            var founder = FounderReturn(seed: seed)
+            #expect(founder.run() == nil, "SEED=\(seed)")
         }
     }
 
@@ -43,7 +49,7 @@ import Testing
             world.start(index)
         }
         world.run(for: .seconds(8))
-        #expect(world.viewCheck.latest?.voters.members.count == 5)
+        #expect(world.viewCheck.latest?.voters.members.count == 3)
         return world
     }
 
@@ -61,7 +67,7 @@ import Testing
         }
     }
 
-    @Test func `a node with a disk takes the vote back from balancers that stop just after it`() {
+    @Test func `the only node with a disk keeps its vote when all stop`() {
         var world = World(seed: 1)
         world.start(world.addNode(founders: 1, modes: .scaler))
         for index in 1...2 {

@@ -6,11 +6,11 @@ import Testing
 
 /// Tests of a second failure during the views that remove a failed voter.
 @Suite struct VoterFailureTests {
-    /// Nodes 0 to 2 have state directories. All nodes vote.
-    private func cluster(launched: Int, modes: Metadata.Modes = .all) -> World {
+    /// The first nodes have state directories, and vote.
+    private func cluster(disks: Int = 3, launched: Int, modes: Metadata.Modes = .all) -> World {
         var world = World(seed: 1)
         world.zoneOfNode = { _ in "" }
-        for index in 0..<3 {
+        for index in 0..<disks {
             world.start(world.addNode(founders: index == 0 ? 1 : 0, modes: modes))
         }
         for _ in 0..<launched {
@@ -19,7 +19,7 @@ import Testing
             world.start(index)
         }
         world.run(for: .seconds(8))
-        #expect(world.viewCheck.latest?.voters.members.count == 3 + launched)
+        #expect(world.viewCheck.latest?.voters.members.count == disks)
         return world
     }
 
@@ -64,7 +64,7 @@ import Testing
     /// A machine that is down refuses no connection, so its failure is noticed later.
     @Test(arguments: 0..<3, 1...4)
     func `five voters survive two failures of which one is noticed later`(first: Int, offset: Int) {
-        var world = cluster(launched: 2)
+        var world = cluster(disks: 5, launched: 2)
         world.crash(first)
         world.crash((first + offset) % 5, isMachineUp: false)
         expectRecovery(&world)

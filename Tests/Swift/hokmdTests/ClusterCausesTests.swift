@@ -73,9 +73,14 @@ import Testing
         #expect(alarm?.summary == "All 2 servers are in zone a, so its failure stops every room.")
     }
 
-    @Test func `a node that failed is an alarm, one that left is none`() {
-        let (own, left) = (member("b1", .balancer), member("s2", .server, .left))
+    @Test func `a node that failed is an alarm, and one that left only if it votes`() {
+        let (own, left) = (member("b1", .balancer), member("b2", .balancer, .left))
         #expect(causes(snapshot([own, member("s1", .server), left])) == [:])
+        #expect(
+            causes(snapshot([own, member("s1", .server), member("s2", .server, .left)])) == [
+                "node_failed":
+                    "1 voter stopped: s2. Restart it, or remove it with `hokmd forget s2`."
+            ])
         let failed = [member("s1", .server, .failed), member("s3", .server)]
         #expect(
             causes(snapshot([own, left] + failed)) == [

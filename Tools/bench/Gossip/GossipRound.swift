@@ -26,7 +26,7 @@ struct GossipRound {
             guard let view = first.lines(with: ["view installed", "voters="]).last else {
                 return false
             }
-            return view["voters"] == (count < 5 ? "3" : "5") && view["casting"] == nil
+            return view["voters"] == (count < 5 ? "3" : "5")
         }
     }
 

@@ -82,7 +82,6 @@ enum ViewFuzz {
             var second = WireReader(encoded.span.bytes)
             let again = try? View(from: &second)
             precondition(again == view, "a view comes back as it was written")
-            _ = view.voters.step(adding: nil, removing: view.voters.members.first)
         }
         if let promises = try? Promises(decoding: bytes) {
             let again = try? Promises(decoding: promises.encode())

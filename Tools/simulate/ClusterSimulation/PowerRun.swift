@@ -25,6 +25,8 @@ package struct PowerRun: FaultRun {
         case lateReturn
         /// The holders of a room are cut off for about as long as their lease, or longer.
         case longCut
+        /// A minority of the nodes is cut off, with its users' sockets, while the others run the clocks.
+        case minorityCut
         /// Stores are full or slow during the next outage.
         case badStores
         /// New nodes replace all that have a disk, or a machine is lost for good.
@@ -77,7 +79,8 @@ package struct PowerRun: FaultRun {
         world.trace.reader = reader
         world.isBatching = isBatching
         // Without other faults, the oracle can demand more of the outages.
-        let faults = random.chance(0.4) ? DiskFaults.Kind.ofOneDisk : []
+        let hasOnlyCuts = hasSite && bug == .none && random.chance(0.2)
+        let faults = !hasOnlyCuts && random.chance(0.4) ? DiskFaults.Kind.ofOneDisk : []
         clients.store = StoreRun(clients, seed: seed, faults: faults, hasDatabase: hasDatabase)
         clients.store.apply(to: &world)
         world.makeActors = { host in
@@ -86,14 +89,15 @@ package struct PowerRun: FaultRun {
         }
         site = hasSite ? SimulatedSite(beside: clients, seed: ~seed) : nil
         world.attach(clients, site: site)
-        layout = Layout.allCases[random.pick(0...Layout.allCases.count - 1)]
+        site?.hasOnlyCuts = hasOnlyCuts
+        layout = hasOnlyCuts ? .peers : Layout.allCases[random.pick(0...Layout.allCases.count - 1)]
         outageCount = max(1, Int(minutes * Double(random.pick(1...4)))) + 1
-        outages.add(.powerCutOfAll, weight: 1)
-        for outage in Outage.allCases {
+        outages.add(hasOnlyCuts ? .minorityCut : .powerCutOfAll, weight: 1)
+        for outage in Outage.allCases where !hasOnlyCuts {
             outages.add(
                 outage, weight: outage == .longCut ? 2 : 4, timesOneOf: [0, 1, 4], using: &random)
         }
-        if random.chance(0.3) {
+        if !hasOnlyCuts, random.chance(0.3) {
             // The lease assumes that steady clocks do not jump.
             let plan = FaultPlan(
                 nodesMax: 5, minutes: minutes, interval: .seconds(5), without: [.clockJump],
@@ -262,6 +266,7 @@ package struct PowerRun: FaultRun {
             start([late])
             if random.chance(0.5) { injectShortOutage() }
         case .longCut: disturb { $0.cutOffHolders() }
+        case .minorityCut: disturb { $0.cutOffMinority() }
         case .badStores: disturb { $0.spoilStores() }
         case .replacement, .machineLoss:
             let faults = clients.store.faults
@@ -374,6 +379,13 @@ package struct PowerRun: FaultRun {
         pass(110_000...200_000)
         clients.think = think
         if random.chance(0.3) { cutPower(ofAll: false) }
+        world.network.heal(cut)
+    }
+
+    private mutating func cutOffMinority() {
+        let side = running.shuffled(using: &random).prefix(max(1, (running.count - 1) / 2))
+        let cut = world.cut(.split(world.nodes.map { side.contains($0.index) }))
+        pass(20_000...130_000)
         world.network.heal(cut)
     }
 

@@ -6,7 +6,7 @@ package enum InjectedBug: String, CaseIterable, Sendable {
     case voteTwice
     /// A voter answers before its promise is on disk, and never writes the promise.
     case promiseUnwritten
-    /// A node receives a next view whose voters have nothing in common with the previous ones.
+    /// A node receives a next view that has lost all voters but one.
     case forgeVoters
     /// A member raises another's incarnation.
     case forgeIncarnation

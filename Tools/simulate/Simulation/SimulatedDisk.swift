@@ -4,7 +4,7 @@ package import Gossip
 /// survive or not.
 package struct SimulatedDisk: Sendable {
     /// Identifies the directory (`VoterID.disk`).
-    package private(set) var id: UInt64
+    package internal(set) var id: UInt64
     private var durable: [UInt8]
     private var pending: [(token: UInt64, bytes: [UInt8])] = []
     /// An older state, for faults that restore a backup.

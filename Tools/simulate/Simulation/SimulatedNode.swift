@@ -38,6 +38,14 @@ package final class SimulatedNode {
     package internal(set) var isAbandoned = false
     /// Whether the node leaves without a plan to start it again.
     package var isRetiring = false
+    /// Whether an operator or a provisioner has ever removed the node, so that the cluster may shrink.
+    var wasDismissed = false
+    /// Whether the node has a key file but no seeds, like the first machine of a cluster.
+    var isFirstMachine = false
+    /// Whether the node can't help running a cluster of its own, whose views the checks ignore.
+    var isApart = false
+    /// Ranks how long the node's vote lasts, the longest first.
+    var lifetime: Int { isLaunched ? 2 : VoterID(node: id, disk: disk.id).isVolatile ? 1 : 0 }
     /// What the node stores before it ends, because a recovery has shut it out.
     var shutOutWith: Promises?
     package internal(set) var swim: SWIM

@@ -19,7 +19,7 @@ extension World {
     }
 
     mutating func forgeView(after view: View) {
-        let voters = Voters([VoterID(node: NodeID(name: "nobody"), disk: 9)])
+        let voters = Voters(Array(view.voters.members.prefix(1)))
         let forged = View(
             number: view.number + 1, lineage: view.lineage, servers: view.servers, voters: voters,
             store: view.store)

@@ -51,6 +51,9 @@ extension World {
                 announceDrain(of: id, instance: instance, at: index)
             case .reportEnded(let ids):
                 hasActorChanges = true
+                for subject in ids.compactMap({ indexOf[$0] }) {
+                    nodes[subject].wasDismissed = true
+                }
                 sendToViews(index, .ended(ids))
                 sendToActors(index, .ended(ids))
             case .requestReplicas(let request):

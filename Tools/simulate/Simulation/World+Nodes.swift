@@ -121,6 +121,7 @@ extension World {
         let local = local(index)
         var viewing = ViewMachine.Configuration(id: node.id, founders: node.founders)
         viewing.isLaunched = node.isLaunched && bug != .launchedVoters
+        viewing.mayHavePeers = node.isFirstMachine
         if bug == .hastyVoters { viewing.timing.stability = .zero }
         nodes[index].views = ViewMachine(viewing, stored: stored, now: local)
         configuration.metadata.disk = nodes[index].views.offeredDisk
@@ -231,14 +232,18 @@ extension World {
 
     // MARK: Planned departures
 
-    /// Makes a node leave in an orderly way: it drains, hands over its vote, informs the other
-    /// members and stops.
+    /// `hokmd leave`: the node drains, hands over its vote and its data, informs the other members and stops.
     package mutating func drain(_ index: Int) {
         guard nodes[index].isUp, nodes[index].lifecycle == .staying else { return }
         trace.log(now, "n\(index) drains")
         nodes[index].isRetiring = true
+        nodes[index].wasDismissed = true
         nodes[index].lifecycle = .draining
-        setState(.draining, at: index)
+        var metadata = nodes[index].swim.own.metadata
+        metadata.state = .draining
+        metadata.isRetiring = true
+        nodes[index].swim.update(metadata, now: local(index))
+        runUntilIdle(index)
         departSoon(index)
     }
 
@@ -266,7 +271,7 @@ extension World {
             node.departure = Departure(drainTime: .seconds(1), views: node.views, now: local(index))
         }
         if node.isUp,
-            node.departure?.isDue(swim: node.swim, views: node.views, now: local(index)) == true
+            node.departure?.isDue(views: node.views, now: local(index)) == true
         {
             return beginLeave(index)
         }
@@ -334,6 +339,7 @@ extension World {
     }
 
     mutating func meetSeeds(_ index: Int) {
+        guard !nodes[index].isFirstMachine else { return }
         // A scaler passes its own address to the servers that it launches.
         let scaler =
             hasScaler && nodes[index].isLaunched
@@ -357,6 +363,7 @@ extension World {
     /// Declares on one node that another node's current instance is gone, as if an operator had
     /// done so.
     package mutating func dismiss(_ subject: Int, at index: Int) {
+        nodes[subject].wasDismissed = true
         sendToViews(index, .dismiss(nodes[subject].id))
         runUntilIdle(index)
     }
@@ -364,6 +371,7 @@ extension World {
     /// Tells one node that these nodes have ended, as its provisioner does.
     package mutating func confirmEnd(of subjects: [Int], at index: Int) {
         let ids = Set(subjects.map { nodes[$0].id })
+        for subject in subjects { nodes[subject].wasDismissed = true }
         sendToViews(index, .ended(ids))
         sendToActors(index, .ended(ids))
         runUntilIdle(index)

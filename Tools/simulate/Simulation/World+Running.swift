@@ -23,8 +23,12 @@ extension World {
         }
         runUntilIdle(index)
         node.spins = node.nextDeadline() <= now ? node.spins + 1 : 0
-        // A server works off its takeovers in several turns in a row.
-        if node.spins > 20 { fail((.rest, "node \(index) has a deadline in the past")) }
+        // A draining server works off its takeovers in a row, in a turn for each room.
+        guard node.spins > 100 else { return }
+        let part =
+            node.isGossipDue(now)
+            ? "gossip" : node.areViewsDue(now) ? "views" : "actors \(node.actorDeadlines)"
+        fail((.rest, "node \(index) has a deadline in the past, of its \(part)"))
     }
 
     /// Carries out the effects of a node's state machines until there are none left, and then runs
@@ -169,8 +173,7 @@ extension World {
         }
         let voters = view.voters.members.map { voter in
             let name = indexOf[voter.node].map { "n\($0)" } ?? "\(voter.node)"
-            let mark = voter.node == view.voters.casting ? "*" : ""
-            return "\(name)\(mark)/\(voter.disk % 10_000)"
+            return "\(name)/\(voter.disk % 10_000)"
         }
         return "view \(view.number) servers=\(servers) voters=\(voters)"
             + (view.store.map(describe) ?? "")
@@ -214,6 +217,7 @@ extension World {
             offerVote(disk: 0, at: index)
         case .offer(let disk):
             trace.log(now, "n\(index): \(effect)")
+            nodes[index].disk.id = disk
             offerVote(disk: disk, at: index)
         case .diskPace(let pace):
             trace.log(now, "n\(index): \(effect)")
@@ -226,6 +230,7 @@ extension World {
         case .shutOut(let promises):
             trace.log(now, "n\(index) is shut out")
             nodes[index].shutOutWith = promises
+        case .voteSettled: break
         case .majority, .foreign, .opposed, .refounded, .recovery:
             trace.log(now, "n\(index): \(effect)")
             if case .majority = effect { sendReachability(index) }
@@ -268,7 +273,15 @@ extension World {
     private mutating func install(_ view: View, at index: Int) {
         trace.log(now, "n\(index) installs \(describe(view))")
         installations.append(Installation(at: now, node: index, view: view))
-        fail(viewCheck.installed(view, at: index))
+        if !nodes[index].isApart {
+            if viewCheck.documents[view.number] == nil,
+                let before = viewCheck.documents[view.number - 1]
+            {
+                fail(shrinkage(from: before, to: view).map { (.neverShrinks, $0) })
+                fail(viewCheck.chosen(at: now))
+            }
+            fail(viewCheck.installed(view, at: index))
+        }
         nodes[index].swim.viewInstalled(view, now: local(index))
         sendToActors(index, .view(view))
         let own = view.server(nodes[index].id)

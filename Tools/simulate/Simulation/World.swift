@@ -217,7 +217,7 @@ package struct World {
         case .depart(let index, let startNumber):
             guard !isPast(index, startNumber), nodes[index].lifecycle == .draining else { return }
             guard !nodes[index].isStopping else { return departIfDue(index) }
-            if nodes[index].isUp, !nodes[index].views.isNeeded,
+            if nodes[index].isUp, !nodes[index].views.isNeeded, !nodes[index].views.isVoter,
                 nodes[index].actors.allSatisfy(\.isEmpty),
                 canLose([index], isForGood: true, isOrderly: true)
             {

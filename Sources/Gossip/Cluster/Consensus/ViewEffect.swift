@@ -21,17 +21,18 @@ public enum ViewEffect: Equatable, Sendable {
     case recovery(Result<View, RecoveryRefusal>)
     /// This node continues in the cluster that was recovered from the view with this number.
     case recovered(after: UInt64)
-    /// The cluster was recovered without this node. The process MUST end without a drain. With this
-    /// record on disk, its next start joins the recovered cluster.
+    /// The cluster has gone on without this node. The process MUST end without a drain. With this
+    /// record on disk, its next start joins that cluster.
     case shutOut(Promises)
     /// A voter disagreed with this node's proposal for this number.
     case opposed(number: UInt64, by: NodeID)
     /// The view lists a later instance of this node than the current one, for example because the
     /// clock was set back. The node MUST continue as a later instance than this (`SWIM.adoptNewerInstance`).
     case adoptNewerInstance(UInt64)
-    /// The node's metadata MUST contain this disk id from now on. 0 means that the node does not
-    /// offer its vote.
+    /// The node's metadata MUST contain this disk id from now on.
     case offer(disk: UInt64)
+    /// `ViewMachine.isAwaitingVote` has become false.
+    case voteSettled
     /// The new value of `Metadata.diskPace`.
     case diskPace(DiskPace)
     /// The disk failed, so this node does not vote any more.

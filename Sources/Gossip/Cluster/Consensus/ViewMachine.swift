@@ -3,8 +3,8 @@ public import Core
 /// One node's part in the agreement on views: it learns views, votes on them and proposes them.
 ///
 /// The voters of view n decide view n + 1 by single-decree Paxos. The nodes that found the cluster
-/// decide the first view. `ViewRules` has what must be true of a view. Two things lie outside Paxos and
-/// have their own types: `Recovery` after the loss of a majority, and requested `StoreChanges`.
+/// decide the first view. `ViewRules` has what must be true of a view. Three things lie outside Paxos and
+/// have their own types: `Founding`, `Recovery` after the loss of a majority, and requested `StoreChanges`.
 ///
 /// The machine does no I/O. `handle` takes an event and returns the effects for the shell to carry
 /// out. The shell must send a `tick` at `nextDeadline`.
@@ -15,9 +15,9 @@ public struct ViewMachine: Sendable {
         /// How many nodes found the cluster together: 1 if this node starts a cluster alone, 0 if
         /// it joins one. It must be more than half of all nodes that are started together.
         public var founders: Int
-        /// Whether this node is configured to join other nodes. If so, it searches for their
-        /// cluster before it continues one of its own.
-        public var hasSeeds = false
+        /// Whether this node has addresses to join, or a key that other nodes may have too. If so, it
+        /// searches for their cluster before it runs one of its own (`ClusterSearch`).
+        public var mayHavePeers = false
         /// Whether a scaler launched this node (`LaunchedServer`).
         public var isLaunched = false
         /// The other members that the node's files name, if it has lost its view. It then founds a cluster
@@ -43,7 +43,7 @@ public struct ViewMachine: Sendable {
     }
 
     private let configuration: Configuration
-    private let disk: UInt64
+    private var disk: UInt64
     private(set) var evidence: Evidence
     private var effects: [ViewEffect] = []
     /// When the next `tick` is due.
@@ -61,8 +61,8 @@ public struct ViewMachine: Sendable {
     // Voting
     private var voter: Voter
     private var confirmations = ViewConfirmations(areAwaited: false)
-    /// Whether this node may become or remain a voter.
-    private var isOffering = true
+    /// Until when this node, which is new in its cluster, may wait for its vote; nil once it does not.
+    private var voteDeadline: Instant? = .never
     public private(set) var seesMajority = false
 
     // Proposing
@@ -71,6 +71,8 @@ public struct ViewMachine: Sendable {
     private(set) var proposer: Proposer?
 
     private(set) var recovery: Recovery
+    /// Whether the cluster has gone on without this node, which then takes no further part.
+    private var isShutOut = false
     private var storeChanges = StoreChanges()
 
     /// - Parameter stored: the record from the state directory. If there was no readable record, a
@@ -79,17 +81,14 @@ public struct ViewMachine: Sendable {
         self.configuration = configuration
         disk = stored.disk
         recovery = Recovery(now: now)
-        let singleNode =
-            configuration.hasSeeds ? SingleNodeState(stored, of: configuration.id) : nil
-        search = ClusterSearch(singleNode: singleNode, duration: configuration.timing.clusterSearch)
-        view = singleNode == nil ? stored.view : nil
-        voter = singleNode == nil ? stored.voter : Voter(number: 1)
+        search = ClusterSearch(configuration, stored: stored)
+        view = search.singleNode == nil ? stored.view : nil
+        voter = search.singleNode == nil ? stored.voter : Voter(number: 1)
         evidence = Evidence(
             own: configuration.id, timing: configuration.timing,
             founders: stored.view == nil ? configuration.founders : 0, now: now)
         // The stored view may be the one that removed this node from the voters.
         confirmations.areAwaited = view != nil && !isVoter
-        isOffering = !configuration.isLaunched || isVoter
     }
 
     /// Whether the view in force is not on disk. After a crash, the node could then start with an
@@ -99,34 +98,22 @@ public struct ViewMachine: Sendable {
     /// Whether this node is a voter of the newest view that it knows.
     public var isVoter: Bool { view?.voters.contains(voterID) ?? false }
 
-    /// Whether the next view may need this node. It does if the node is a voter, or if a view that
-    /// removed its vote may not be known to enough of the other voters. The node should not leave
-    /// before this is false.
-    public var isNeeded: Bool { isVoter || confirmations.areAwaited }
-
-    /// While the last nodes with a state directory are stopping: whether votes may still move to
-    /// them, and need this node for that. Otherwise nil.
-    func isNeededForStop(now: Instant) -> Bool? {
-        guard let view else { return nil }
-        let selection = VoterSelection(evidence: evidence, now: now)
-        let present = evidence.present
-        let desired = selection.desired(after: view, of: present)
-        let stop = PlannedStop(evidence: evidence)
-        guard desired.contains(where: stop.isStopping) else {
-            // The nodes without a state directory may be told to stop a moment after this one.
-            let isLast =
-                !desired.isEmpty && !isVotingDisabled && stop.isLastDurable(voterID, of: present)
-            return isLast && seesMajority ? true : nil
-        }
-        guard seesMajority else { return false }
-        // Each durable node stays for this, since the one that should get the vote may be leaving.
-        if !view.voters.isQuorum(stop.isDurable), isVoter || stop.isDurable(voterID) { return true }
-        guard isVoter || desired.contains(voterID) else { return confirmations.areAwaited }
-        return selection.step(after: view, of: present) != nil
+    /// Whether this node should not stop yet: its vote is moving to another node, or a view that removed
+    /// its vote may not be known to enough of the new voters.
+    public var isNeeded: Bool {
+        confirmations.areAwaited || isVoter && plan.view?.voters.contains(voterID) == false
     }
 
-    /// The disk id that the node's metadata must contain; 0 while the node does not offer its vote.
-    public var offeredDisk: UInt64 { isOffering && !isVotingDisabled ? disk : 0 }
+    /// Whether this node has just joined, and the cluster will survive more failures once it votes.
+    public var isAwaitingVote: Bool { voteDeadline != nil }
+
+    /// The members that will become voters, and then let the cluster survive more failures.
+    func awaitedVoters(now: Instant) -> [NodeID] {
+        installed.map(VoterSelection(evidence: evidence, now: now).awaited) ?? []
+    }
+
+    /// The disk id that the node's metadata must contain; 0 if the node can't vote.
+    public var offeredDisk: UInt64 { isVotingDisabled ? 0 : disk }
 
     /// After its disk has failed, the node sends nothing that would bind it, and follows the other
     /// nodes' views like a node without a state directory.
@@ -137,12 +124,16 @@ public struct ViewMachine: Sendable {
     var lineage: UInt64 { view?.lineage ?? UInt64(configuration.founders) }
     private var timing: ViewTiming { configuration.timing }
 
+    private func founding(now: Instant) -> Founding {
+        Founding(configuration: configuration, evidence: evidence, now: now)
+    }
+
     // MARK: Events
 
     public mutating func handle(
         _ event: ViewEvent, now: Instant, using generator: inout some RandomNumberGenerator
     ) -> [ViewEffect] {
-        guard !recovery.isShutOut else { return [] }
+        guard !isShutOut else { return [] }
         defer { effects = [] }
         let formerPace = writes.pace
         if nextDeadline < now, nextDeadline.duration(to: now) > timing.lateness {
@@ -151,11 +142,11 @@ public struct ViewMachine: Sendable {
             nextDeadline = now
         }
         guard apply(event, now: now, using: &generator) else { return [] }
-        guard !recovery.isShutOut else {
+        guard !isShutOut else {
             nextDeadline = .never
             return effects
         }
-        if now >= search.deadline { resumeSingleNodeCluster(now: now) }
+        if now >= search.deadline { endSearch(now: now) }
         if now >= writes.installDeadline, let view { install(view) }
         runDueActions(now: now, using: &generator)
         let diskDeadline = writes.measure(limit: timing.diskWaitMax, now: now)
@@ -163,7 +154,8 @@ public struct ViewMachine: Sendable {
         nextDeadline = min(
             plan.deadline, schedule.deadline, proposer?.resendDeadline ?? .never,
             viewGossip.deadline, confirmations.deadline, diskDeadline,
-            writes.installDeadline, search.deadline, recovery.deadline, storeChanges.deadline)
+            writes.installDeadline, search.deadline, recovery.deadline, storeChanges.deadline,
+            voteDeadline ?? .never)
         return effects
     }
 
@@ -206,7 +198,12 @@ public struct ViewMachine: Sendable {
                 evidence.dismiss(id, instance: view?.instance(of: id) ?? 0)
             }
             plan.isStale = true
-            refound(without: ids, now: now, using: &generator)
+            guard let view, !isVotingDisabled,
+                let refounded = founding(now: now).refounded(
+                    view, by: voterID, without: ids, using: &generator)
+            else { break }
+            effects.append(.refounded(after: view.number))
+            adopt(refounded, now: now)
         case .recover(let lost):
             startRecovery(without: lost, now: now, using: &generator)
         case .replicas(let request):
@@ -242,6 +239,7 @@ public struct ViewMachine: Sendable {
         updateMajority(now: now)
         if now >= plan.deadline { plan.isStale = true }
         if plan.isStale { makePlan(now: now, using: &generator) }
+        updateVoteDeadline(now: now)
         propose(now: now, using: &generator)
         passOnLastView(now: now)
         if let proposer, now >= proposer.resendDeadline {
@@ -258,14 +256,21 @@ public struct ViewMachine: Sendable {
     ) {
         guard source != configuration.id else { return }
         let isFounded = message.lineage >= GossipLimits.lineageMin
-        if message.lineage == search.singleNode?.view.lineage { resumeSingleNodeCluster(now: now) }
+        if let single = search.singleNode?.view, message.lineage == single.lineage {
+            // View numbers that were decided already must not be decided again.
+            switch message.body {
+            case .chosen(let other) where other.number > single.number: becomeNewVoter(&generator)
+            case .chosen, .have(...single.number): endSearch(now: now)
+            default: break
+            }
+        }
         if let view {
             if !isFounded {
                 send(.chosen(view), to: source)
                 return
             }
             guard message.lineage == view.lineage else {
-                return receiveForeign(message, from: source, now: now)
+                return receiveForeign(message, from: source, now: now, using: &generator)
             }
         } else if isFounded, !search.mayJoin(message.lineage, evidence: evidence) {
             return
@@ -282,6 +287,10 @@ public struct ViewMachine: Sendable {
             }
         case .chosen(let newer):
             guard isFounded, newer.lineage == message.lineage else { return }
+            guard !hasMissedOwnDecision(before: newer) else {
+                becomeNewVoter(&generator)
+                return shutOut(by: newer)
+            }
             learn(newer, now: now)
             // The sender may be waiting for a confirmation that this node has the view on disk.
             if writes.storedNumber >= newer.number, !isVotingDisabled {
@@ -405,42 +414,31 @@ public struct ViewMachine: Sendable {
         plan.isStale = true
     }
 
-    /// Continues the stored single-node cluster.
-    ///
-    /// This happens when no other cluster's view arrived in time. It also happens when another node
-    /// has a view of the same cluster: view numbers that were decided already must not be decided
-    /// again.
-    private mutating func resumeSingleNodeCluster(now: Instant) {
-        guard let singleNode = search.singleNode else { return }
+    /// Continues the stored single-node cluster, or else allows this node to found one.
+    private mutating func endSearch(now: Instant) {
+        if let singleNode = search.singleNode {
+            view = singleNode.view
+            voter = singleNode.voter
+            writes.storedNumber = singleNode.view.number
+            install(singleNode.view)
+        }
         search.end()
-        view = singleNode.view
-        voter = singleNode.voter
-        writes.storedNumber = singleNode.view.number
-        install(singleNode.view)
         expectServers(now: now)
     }
 
-    /// Founds the cluster again if it can't ever choose a view without the ended servers, and no
-    /// other member is present. This applies to a cluster of this node and launched servers only:
-    /// in a view that release 0.1.0 stored, launched servers can be the majority of the voters.
-    ///
-    /// The new view gets a lineage of its own. If another node still has a later view of the old
-    /// cluster, the two clusters stay separate, and no room runs in both.
-    private mutating func refound(
-        without ended: Set<NodeID>, now: Instant, using generator: inout some RandomNumberGenerator
-    ) {
-        guard let view, !isVotingDisabled, configuration.founders == 1,
-            evidence.presentIDs == [configuration.id], !view.voters.isQuorum({ $0 == voterID }),
-            view.voters.members.allSatisfy({ $0 == voterID || ended.contains($0.node) })
-        else { return }
-        let planned = ViewPlan(evidence: evidence, now: now).next(after: view) ?? view
-        effects.append(.refounded(after: view.number))
-        adopt(
-            View(
-                number: view.number + 1,
-                lineage: .random(in: GossipLimits.lineageMin...(.max), using: &generator),
-                servers: planned.servers, voters: Voters([voterID]), store: planned.store),
-            now: now)
+    /// Whether this node's files were rolled back. No view is chosen without its only voter, so no other node can
+    /// have a later one than that voter has accepted.
+    private func hasMissedOwnDecision(before newer: View) -> Bool {
+        guard let view else { return false }
+        let latest = voter.accepted?.view ?? view
+        return [view, latest].allSatisfy { $0.voters.members == [voterID] }
+            && newer.number >= latest.number && newer != latest
+    }
+
+    /// Gives up this node's vote, because its files lack promises that it may have made.
+    private mutating func becomeNewVoter(_ generator: inout some RandomNumberGenerator) {
+        disk = VoterID.newDisk(isVolatile: voterID.isVolatile, using: &generator)
+        effects.append(.offer(disk: offeredDisk))
     }
 
     /// Sends the number of this node's view to a random member. The receiver takes it as
@@ -490,14 +488,8 @@ public struct ViewMachine: Sendable {
     ) {
         plan.isStale = false
         let planning = ViewPlan(evidence: evidence, now: now)
-        updateOffer(now: now)
         guard let view else {
-            let isEnough = evidence.present.count >= configuration.founders
-            plan.view =
-                configuration.founders > 0 && isEnough && search.singleNode == nil
-                ? planning.founding(
-                    lineage: .random(in: GossipLimits.lineageMin...(.max), using: &generator))
-                : nil
+            plan.view = search.isRunning ? nil : founding(now: now).firstView(using: &generator)
             plan.deadline = .never
             return
         }
@@ -510,15 +502,15 @@ public struct ViewMachine: Sendable {
         plan.change = storeChanges.toPropose.flatMap {
             ReplicaPlan(view: view, evidence: evidence, now: now).permits($0) ? $0 : nil
         }
-        plan.view =
-            isVoter && !isVotingDisabled ? planning.next(after: view, with: plan.change) : nil
-        if let planned = plan.view, !mayPropose(planned.voters, after: view.voters) {
-            // A proposal would outbid that of the voter which brings the quorum back onto disks.
-            let stop = PlannedStop(evidence: evidence)
-            let yields =
-                stop.isStopping(voterID) && !view.voters.isQuorum(stop.isDurable)
-                && planned.voters.isQuorum(stop.isDurable)
-            plan.view = yields ? nil : keepingVoters(of: planned, after: view)
+        plan.view = nil
+        if isVoter, !isVotingDisabled {
+            plan.view = planning.next(after: view, with: plan.change) ?? unchanged(view)
+        }
+        // The disk of a voter may hang unnoticed. A proposer writes its promise, so it proves its own one.
+        if let planned = plan.view, planned.voters.members.count < view.voters.members.count,
+            !planned.voters.contains(voterID)
+        {
+            plan.view = keepingVoters(of: planned, after: view) ?? unchanged(view)
         }
         // A server that this node proposed to remove is present again, so the proposal is
         // withdrawn. In the second phase it has to continue, because other voters may have accepted
@@ -532,17 +524,15 @@ public struct ViewMachine: Sendable {
         }
     }
 
-    /// Whether this node may propose a change of the voters.
+    /// A proposal that finishes a round in which this voter has accepted a view; nil if it has accepted none.
     ///
-    /// A plan that was made without a quorum is out of date when it is chosen, because some of the
-    /// missing voters have returned by then.
-    ///
-    /// A voter may have died unnoticed, or its disk may hang. If that one got the casting vote, the
-    /// others would be no quorum. So only the voter that gets it proposes this step, for which it
-    /// must write its own promise. The same holds for the casting voter's partner in a pair.
-    private func mayPropose(_ next: Voters, after voters: Voters) -> Bool {
-        guard voters.isQuorum(PlannedStop(evidence: evidence).canVote) else { return false }
-        return next.newKeyVoter(after: voters).map { $0 == configuration.id } ?? true
+    /// That view may have been chosen, and may have other voters. Without this proposal, the former voters
+    /// could take themselves for the majority while the new ones go on.
+    private func unchanged(_ view: View) -> View? {
+        guard voter.accepted != nil else { return nil }
+        return View(
+            number: view.number + 1, lineage: view.lineage, servers: view.servers,
+            voters: view.voters, store: view.store)
     }
 
     /// The plan with the voters of `view`. Nil if nothing else changes or was requested.
@@ -582,33 +572,22 @@ public struct ViewMachine: Sendable {
         sendRequestToAll(now: now, using: &generator)
     }
 
-    /// The part of the plan that can be proposed now. A new voter that has not confirmed the
-    /// current view yet is left out. Returns nil if nothing else would change.
+    /// The part of the plan that can be proposed now. The voters change only when each new one has confirmed
+    /// recently that it runs and has the current view. Returns nil if nothing else would change.
     private mutating func confirmedPart(_ plan: View, now: Instant) -> View? {
-        guard let view, let newcomer = unconfirmedVoter(of: plan, now: now) else { return plan }
-        requestConfirmation([newcomer], now: now)
+        guard let view else { return plan }
+        let newcomers = plan.voters.members.filter { !view.voters.contains($0) }.map(\.node)
+        let unconfirmed = newcomers.filter {
+            !confirmations.hasConfirmedRecently($0, within: timing.silence, now: now)
+        }
+        guard !unconfirmed.isEmpty else { return plan }
+        requestConfirmation(unconfirmed, now: now)
         return keepingVoters(of: plan, after: view)
-    }
-
-    /// The node that would become a voter by this plan, if it has not confirmed recently that it is
-    /// running and has the current view.
-    private mutating func unconfirmedVoter(of plan: View, now: Instant) -> NodeID? {
-        guard let view else { return nil }
-        let newcomer = plan.voters.members.first { !view.voters.contains($0) }
-        guard let newcomer, newcomer.node != configuration.id else { return nil }
-        return confirmations.hasConfirmedRecently(newcomer.node, within: timing.silence, now: now)
-            ? nil : newcomer.node
     }
 
     /// How long this node waits before it proposes: the present voter with the lowest id goes
     /// first.
     private func delay(of plan: View) -> Duration {
-        if let view, plan.voters.newKeyVoter(after: view.voters) == configuration.id,
-            plan.servers == view.servers, plan.store == view.store
-        {
-            // No other voter proposes anything.
-            return .zero
-        }
         let rank = electors.count { evidence.isPresent($0) && $0 < configuration.id }
         // Both lists are in ascending order of id.
         var planned = plan.servers[...]
@@ -617,8 +596,7 @@ public struct ViewMachine: Sendable {
                 planned = planned.drop { $0.id < server.id }
                 return planned.first?.id != server.id
             } ?? (configuration.founders == 1)
-        // While the set of voters is being changed step by step, the loss of a single voter may
-        // prevent every further change. So these views are proposed without delay.
+        // A voter that stops waits for its replacement, and so does a new node before it is ready.
         let isUrgent = removes || view.map { $0.voters != plan.voters } ?? false
         // Commits wait for a change of the replicas.
         let isAwaited =
@@ -758,8 +736,7 @@ public struct ViewMachine: Sendable {
             send(.have(writes.storedNumber), to: source)
             return false
         }
-        guard !isVotingDisabled, search.singleNode == nil, !writes.isFull
-        else { return false }
+        guard !isVotingDisabled, !search.isRunning, !writes.isFull else { return false }
         guard let view else { return configuration.founders > 0 }
         return view.voters.contains(voterID) && view.voters.contains(source)
     }
@@ -802,6 +779,7 @@ public struct ViewMachine: Sendable {
     ) {
         switch voter.accept(ballot, proposed) {
         case .accepted:
+            plan.isStale = true
             yield(to: source, now: now)
             write(
                 then: .send(.accepted(number: voter.number, ballot), to: source),
@@ -833,15 +811,19 @@ public struct ViewMachine: Sendable {
         }
     }
 
-    /// A server that a scaler launched decides itself whether it offers its vote, instead of leaving
-    /// that to the voters. So all nodes see the same candidates, even if they run different versions.
-    private mutating func updateOffer(now: Instant) {
-        guard configuration.isLaunched, let view else { return }
-        let isNeeded = VoterSelection(evidence: evidence, now: now).needsLaunchedVoter(
-            configuration.id, in: view)
-        guard isNeeded != isOffering else { return }
-        isOffering = isNeeded
-        effects.append(.offer(disk: offeredDisk))
+    /// Ends the wait for this node's vote once the voters don't need it, or have not taken it in time.
+    private mutating func updateVoteDeadline(now: Instant) {
+        guard let deadline = voteDeadline, installed != nil,
+            let own = evidence.member(configuration.id)
+        else { return }
+        // The voters take no server before it is linked.
+        if now < deadline, own.metadata.isUnlinkedServer || awaitedVoters(now: now).contains(own.id)
+        {
+            voteDeadline = min(deadline, now.advanced(by: timing.voteWaitMax))
+        } else {
+            voteDeadline = nil
+            effects.append(.voteSettled)
+        }
     }
 
     private mutating func updateMajority(now: Instant) {
@@ -872,7 +854,13 @@ public struct ViewMachine: Sendable {
         without lost: Set<NodeID>, now: Instant, using generator: inout some RandomNumberGenerator
     ) {
         guard let node = standpoint(now: now) else {
-            return foundAnew(without: lost, now: now, using: &generator)
+            let first = founding(now: now).firstView(
+                without: lost, notBefore: recovery.earliest(by: timing), using: &generator)
+            if case .success(let view) = first {
+                adopt(view, now: now)
+                sendToOthers(.chosen(view), among: evidence.presentIDs)
+            }
+            return effects.append(.recovery(first))
         }
         let lineage = Lineage.next(after: node.view.lineage, using: &generator)
         if seesMajority, node.view.store != nil {
@@ -880,24 +868,6 @@ public struct ViewMachine: Sendable {
         } else {
             report(recovery.start(lineage, without: lost, at: node))
         }
-    }
-
-    /// Founds a cluster because an operator has declared the votes of all former members lost.
-    private mutating func foundAnew(
-        without lost: Set<NodeID>, now: Instant, using generator: inout some RandomNumberGenerator
-    ) {
-        if let refusal = recovery.refusal(
-            toFoundWithout: lost, as: configuration, evidence: evidence, now: now)
-        {
-            return report(refusal)
-        }
-        let lineage = UInt64.random(in: GossipLimits.lineageMin...(.max), using: &generator)
-        guard let first = ViewPlan(evidence: evidence, now: now).founding(lineage: lineage) else {
-            return report(.cannotVote)
-        }
-        adopt(first, now: now)
-        sendToOthers(.chosen(first), among: evidence.presentIDs)
-        effects.append(.recovery(.success(first)))
     }
 
     private mutating func advanceRecovery(now: Instant) {
@@ -917,8 +887,10 @@ public struct ViewMachine: Sendable {
     }
 
     /// Handles a message of another lineage than that of this node's view.
-    private mutating func receiveForeign(_ message: ViewMessage, from source: NodeID, now: Instant)
-    {
+    private mutating func receiveForeign(
+        _ message: ViewMessage, from source: NodeID, now: Instant,
+        using generator: inout some RandomNumberGenerator
+    ) {
         if Lineage.supersedes(message.lineage, lineage) {
             guard case .chosen(let recovered) = message.body, recovered.lineage == message.lineage
             else { return send(.have(writes.storedNumber), to: source) }
@@ -927,6 +899,15 @@ public struct ViewMachine: Sendable {
             sendView(to: source, ifSuperseding: message.lineage)
         } else {
             effects.append(.foreign(lineage: message.lineage, at: source))
+            let founding = founding(now: now)
+            guard let view, founding.isAlone(view) else { return }
+            guard case .chosen(let other) = message.body else {
+                // A node sends its view only to its own cluster, and to nodes that have none.
+                return effects.append(.send(ViewMessage(lineage: 0, .have(0)), to: source))
+            }
+            guard !founding.isAlone(other) else { return }
+            becomeNewVoter(&generator)
+            shutOut(by: other)
         }
     }
 
@@ -939,11 +920,14 @@ public struct ViewMachine: Sendable {
 
     /// Continues in a recovered cluster, or ends the process if this node has not agreed to it.
     private mutating func follow(_ recovered: View, now: Instant) {
-        guard recovery.admit(recovered, after: number) else {
-            return effects.append(.shutOut(Promises(disk: disk, view: recovered)))
-        }
+        guard recovery.admits(recovered, after: number) else { return shutOut(by: recovered) }
         effects.append(.recovered(after: number))
         adopt(recovered, now: now)
+    }
+
+    private mutating func shutOut(by other: View) {
+        isShutOut = true
+        effects.append(.shutOut(Promises(disk: disk, view: other)))
     }
 
     // MARK: Changes of the store

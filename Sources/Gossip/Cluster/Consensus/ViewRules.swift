@@ -14,14 +14,7 @@ enum ViewRules {
     static func mayFollow(_ next: View, after view: View) -> Bool {
         next.number == view.number + 1 && next.lineage == view.lineage
             && (view.store == nil ? next.awaitsImport : next.store != nil)
-            && mayFollow(next.voters, after: view.voters)
             && !view.servers.contains { returnsToWarming($0, in: next) }
-    }
-
-    /// Each quorum of a view has a voter in common with each quorum of the next one, so two groups
-    /// of nodes can't choose different views.
-    static func mayFollow(_ next: Voters, after voters: Voters) -> Bool {
-        voters.quorumsIntersect(next)
     }
 
     /// A server that has served owns rooms, so it must not return to warming.
@@ -32,8 +25,9 @@ enum ViewRules {
 
     /// Whether a voter agrees that `proposal` follows `view`. This stops a wrong suspicion: by the
     /// voter's own evidence, each removed server must be gone or excluded for its broken links, no
-    /// added one may be excluded, and each removed voter must be gone or no longer needed.
-    /// No incompatible node may enter. `ReplicaPlan` checks the replicas, and `ImportPlan` a first store.
+    /// added one may be excluded. The proposer's evidence is enough for the voters, since their number falls
+    /// only by an operator's order. No incompatible node may enter.
+    /// `ReplicaPlan` checks the replicas, and `ImportPlan` a first store.
     static func voterAgrees(
         to proposal: View, after view: View, with change: StoreChange? = nil, evidence: Evidence,
         now: Instant
@@ -59,20 +53,11 @@ enum ViewRules {
         }
         let addedServers = proposal.servers.map(\.id).filter { view.server($0) == nil }
         let addedVoters = proposal.voters.members.map(\.node).filter { !view.voters.contains($0) }
-        if (addedServers + addedVoters).contains(where: { evidence.isIncompatible($0, in: view) }) {
-            return false
-        }
-        let selection = VoterSelection(evidence: evidence, now: now)
-        let removed = view.voters.members.filter {
-            !proposal.voters.contains($0) && !selection.isGone($0)
-        }
-        guard !removed.isEmpty else { return true }
-        let desired = selection.desired(after: view, of: evidence.present)
-        return !removed.contains(where: desired.contains)
+        return !(addedServers + addedVoters).contains { evidence.isIncompatible($0, in: view) }
     }
 
     /// A node replaces its view only by a later one of the same cluster. It may skip numbers. The
-    /// exceptions are a node that founds its cluster again (`ViewMachine.refound`), and a recovery.
+    /// exceptions are a node that founds its cluster again (`Founding.refounded`), and a recovery.
     static func mayReplace(_ current: View?, by chosen: View) -> Bool {
         guard let current else { return chosen.number > 0 }
         return chosen.number > current.number && chosen.lineage == current.lineage

@@ -42,8 +42,10 @@ public struct ViewTiming: Sendable {
     /// applies while the node has no view.
     public var gossip: Duration = .seconds(1)
     public var gossipJoining: Duration = .milliseconds(200)
-    /// How long a node that was a cluster of its own searches for the cluster that it is now
-    /// configured to join.
+    /// How long a new node is not ready because the voters need it. It MUST cover `stability` and a view.
+    public var voteWaitMax: Duration = .seconds(10)
+    /// How long a node searches for a larger cluster before it runs alone. It MUST cover two contacts of
+    /// the `Reconnector`.
     public var clusterSearch: Duration = .seconds(2)
     /// How long each survivor must have been without a majority before a recovery. Meanwhile gossip
     /// contacts the failed members again, and a service manager restarts dead processes.

@@ -91,8 +91,8 @@ public struct SWIM: Sendable {
         }
         detector.isolation.updateIsolation(node: &node)
         detector.failExpiredSuspects(node: &node)
-        if node.table.failedCount > 0, now >= detector.reconnector.nextContact {
-            detector.reconnector.contactFailed(node: &node)
+        if node.table.hasAbsentMember, now >= detector.reconnector.nextContact {
+            detector.reconnector.contactAbsent(node: &node)
         }
         if now >= tableSync.nextExchange { tableSync.exchangeTables(node: &node) }
         tableSync.stepSync(node: &node)
@@ -165,6 +165,7 @@ public struct SWIM: Sendable {
     /// Handles a view that this node has installed, and announces its lineage.
     public mutating func viewInstalled(_ view: View, now: Instant) {
         detector.isolation.isOnlyNodeInView = view.serversAndVoters == [node.id]
+        detector.reconnector.scheduleContact(node: &node)
         var metadata = own.metadata
         guard metadata.lineage != view.lineage else { return }
         metadata.lineage = view.lineage

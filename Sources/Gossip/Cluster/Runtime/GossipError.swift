@@ -28,7 +28,7 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
             "gossip cannot listen on \(address): the port is taken; choose another with --gossip"
         case .notPermitted(let address): "gossip cannot listen on \(address): not permitted"
         case .shutOut:
-            "the cluster was recovered without this node, so its rooms are void; start it again to join"
+            "the cluster has gone on without this node, so its rooms are void; start it again to join"
         case .unknownHost(let host): "gossip cannot use \(host): no such host"
         case .listening(let address, let errno):
             "gossip cannot listen on \(address): \(BoundSocket.reason(errno))"

@@ -48,6 +48,9 @@ public struct GossipOptions: Sendable {
 
     var foundersCount: Int { founders ?? (seeds.isEmpty ? 1 : 0) }
 
+    /// See `ViewMachine.Configuration.mayHavePeers`.
+    var mayHavePeers: Bool { !seeds.isEmpty || keyFile != nil }
+
     /// Whether a scaler launched this node. A node that founds a cluster was started by an
     /// operator, even if its name looks like a scaler's.
     var isLaunched: Bool {

@@ -27,8 +27,8 @@ public final class GossipService: Sendable {
     private let cell: SnapshotCell
     private let failing: AsyncStream<GossipError>.Continuation
 
-    /// How long a founder waits for its first view.
-    private static let foundingMax = TimeAmount.seconds(2)
+    /// How long a founder waits for its first view: its search for a larger cluster, and a few writes.
+    private static let foundingMax = TimeAmount.seconds(4)
 
     /// Opens the sockets and starts gossip. If the node founds its cluster alone, the cluster
     /// exists when this method returns.
@@ -115,15 +115,19 @@ public final class GossipService: Sendable {
         return subscription
     }
 
-    /// Waits until this node has a view, and so knows its final instance number, but not longer
-    /// than `time`.
-    public func waitForView(within time: Duration) async {
-        let promise = eventLoop.makePromise(of: Void.self)
-        let subscription = subscribe { if $0.snapshot.view != nil { promise.succeed() } }
-        let limit = eventLoop.scheduleTask(in: TimeAmount(time)) { promise.succeed() }
-        try? await promise.futureResult.get()
-        limit.cancel()
-        subscription.cancel()
+    /// Waits until the state meets a condition, but not longer than `time`. Returns whether it does.
+    @discardableResult
+    public func wait(
+        within time: Duration, until condition: @escaping @Sendable (ClusterSnapshot) -> Bool
+    ) async -> Bool {
+        let promise = eventLoop.makePromise(of: Bool.self)
+        let subscription = subscribe { if condition($0.snapshot) { promise.succeed(true) } }
+        let limit = eventLoop.scheduleTask(in: TimeAmount(time)) { promise.succeed(false) }
+        defer {
+            limit.cancel()
+            subscription.cancel()
+        }
+        return (try? await promise.futureResult.get()) ?? false
     }
 
     // MARK: Messages to other nodes
@@ -260,6 +264,11 @@ public final class GossipService: Sendable {
                     Envelope.drain(id, instance: instance).bytes, now: now)
             }
         }
+    }
+
+    /// Lets this node hand over its rooms, its vote and its data for good. An operator requested this.
+    public func retire() {
+        run { driver in driver.input { driver.retire(now: $0) } }
     }
 
     // MARK: Keys

@@ -12,6 +12,8 @@ public struct Capabilities: OptionSet, Sendable {
     ///
     /// Bits 0 to 3 must stay clear: a node of release 0.4.0 lists a member that has bit 0 in its views.
     public static let required = Self(rawValue: 0b1111_0000)
+    /// As a voter, the node lets the voters change in one step, and never lowers their number by itself.
+    public static let fixedVoters = Self(rawValue: 1 << 8)
     /// Those of this program.
-    public static let ours = Self.required
+    public static let ours: Self = [.required, .fixedVoters]
 }

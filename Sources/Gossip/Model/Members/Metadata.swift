@@ -58,6 +58,8 @@ public struct Metadata: Equatable, Sendable {
     /// weight changes at once, whatever other servers want.
     public var rampSteps: UInt8 = 0
     public var diskPace = DiskPace.quick
+    /// Whether the node drains in order to leave the cluster for good (`hokmd leave`).
+    public var isRetiring = false
     /// The fields that a newer release has appended. This node forwards them with the record.
     private var unknownFields: [UInt8] = []
 
@@ -136,6 +138,7 @@ public struct Metadata: Equatable, Sendable {
             body.text(machine)
             var lastBytes = [
                 Self.unusedByte, scalerRank?.rawValue ?? 0, rampSteps, diskPace.rawValue,
+                isRetiring ? 1 : 0,
             ]
             // A reader takes 0 for each of these that is missing.
             while unknownFields.isEmpty, lastBytes.last == 0 { lastBytes.removeLast() }
@@ -175,6 +178,7 @@ public struct Metadata: Equatable, Sendable {
         if body.remaining > 0 { scalerRank = ScalerRank(rawValue: try body.byte()) }
         if body.remaining > 0 { rampSteps = try body.byte() }
         if body.remaining > 0 { diskPace = DiskPace(rawValue: try body.byte()) ?? .quick }
+        if body.remaining > 0 { isRetiring = try body.byte() != 0 }
         unknownFields = try body.take(body.remaining)
     }
 }

@@ -33,6 +33,7 @@ package enum AdminPath: String, CaseIterable, Sendable {
     case drain = "/v1/drain"
     case announce = "/v1/announce"
     case forget = "/v1/forget"
+    case leave = "/v1/leave"
     case recover = "/v1/recover"
     case invite = "/v1/invite"
     case token = "/v1/token"
@@ -91,6 +92,8 @@ package enum AdminAction: Hashable, Sendable {
     case announce(String)
     /// Removes a failed member that will not return.
     case forget(node: String)
+    /// Hands this node's vote and data over for good, and then stops the node.
+    case leave
     /// Continues a cluster without these voters, which were its majority.
     case recover(lost: [String])
     /// Goes on with a database that the store has refused.
@@ -140,6 +143,7 @@ package enum AdminAction: Hashable, Sendable {
         case .drain(let node): ("drain", ["subject": node])
         case .announce(let text): ("announce", ["subject": text])
         case .forget(let node): ("forget", ["subject": node])
+        case .leave: ("leave", [:])
         case .recover(let lost):
             ("recover", ["subject": lost.isEmpty ? nil : lost.joined(separator: ",")])
         case .recoverDatabase: ("recover --database", [:])
@@ -242,6 +246,7 @@ enum AdminRoute: Hashable, Sendable {
         case .drain: return .perform(.drain(node: try body().optional("node")))
         case .announce: return .perform(.announce(try body().announcement()))
         case .forget: return .perform(.forget(node: try body().required("node")))
+        case .leave: return .perform(.leave)
         case .recover: return .perform(try body().recovery())
         case .invite:
             return .perform(.invite(expires: try body().line("expires", "a time")))

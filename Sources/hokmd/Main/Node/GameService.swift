@@ -45,7 +45,7 @@ struct GameService: Service {
         guard let tokens = keyring.seatTokens else {
             throw Failure(.failed, "there is no locked memory for keys")
         }
-        await gossip.waitForView(within: Self.settlingMax)
+        await gossip.wait(within: Self.settlingMax) { $0.view != nil }
         // The loop is not shut down, because the admin port may still ask it for its totals.
         let loop = SocketLoop()
         instruments.loops.add(loop)

@@ -71,7 +71,8 @@ final class StoreLoop: LocalStore {
     /// The last replicas stay listed, and the store continues when they return.
     private func logDrain() {
         let snapshot = gossip.snapshot
-        guard snapshot.replicas.contains(snapshot.own.id), !snapshot.heirs.isEmpty else { return }
+        let hasSpare = snapshot.heirs.contains { !snapshot.replicas.contains($0.id) }
+        guard snapshot.replicas.contains(snapshot.own.id), hasSpare else { return }
         log.error(
             "replica leaves without a successor",
             metadata: [

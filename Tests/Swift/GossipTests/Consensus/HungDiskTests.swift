@@ -6,7 +6,7 @@ import Testing
 /// A voter whose disk hangs still gossips, so nothing shows that it can't vote.
 @Suite struct HungDiskTests {
     @Test(arguments: 0..<3, [1, 2])
-    func `a hung voter never gets the vote of one that stops`(hung: Int, offset: Int) throws {
+    func `a hung voter never gets the vote of one that leaves`(hung: Int, offset: Int) throws {
         let stopping = (hung + offset) % 3
         let staying = 3 - hung - stopping
         var cluster = ViewCluster(count: 3, seed: 1)
@@ -18,7 +18,7 @@ import Testing
             if index == hung, case .diskPace(let new) = effect { pace = new }
         }
         cluster.hungDisks = [hung]
-        cluster.announce(at: stopping) { $0.state = .draining }
+        cluster.announce(at: stopping) { ($0.state, $0.isRetiring) = (.draining, true) }
         cluster.run(for: .seconds(3))
         #expect(pace == .hung)
         cluster.announce(at: hung) { $0.diskPace = .hung }

@@ -26,7 +26,7 @@ import Testing
             var metadata = Metadata(
                 modes: node.hasPrefix("b") ? .balancer : .server, state: .ready, capacity: 1,
                 zone: String(words[2]),
-                disk: node.hasPrefix("auto") ? 0 : node.hasPrefix("v") ? .max : 1)
+                disk: node.hasPrefix("auto") || node.hasPrefix("v") ? .max : 1)
             metadata.machine = String(words[1])
             let member = Member(
                 name: String(words[0]), address: Network.address(1),
@@ -34,7 +34,6 @@ import Testing
             evidence.update(member, receivedAt: now, now: now)
             now = now.advanced(by: .seconds(60))
             for _ in 0..<40 {
-                updateOffers()
                 guard let next = ViewPlan(evidence: evidence, now: now).next(after: view) else {
                     return
                 }
@@ -42,14 +41,6 @@ import Testing
                 view = next
             }
             Issue.record("the views do not settle: \(evidence.present)")
-        }
-
-        private mutating func updateOffers() {
-            let selection = VoterSelection(evidence: evidence, now: now)
-            for var member in evidence.present where member.isLaunched {
-                member.metadata.disk = selection.needsLaunchedVoter(member.id, in: view) ? .max : 0
-                evidence.update(member, receivedAt: now, now: now)
-            }
         }
 
         var voters: [Member] { view.voters.members.compactMap { evidence.member($0.node) } }
@@ -137,19 +128,11 @@ import Testing
         }
     }
 
-    /// Regression: two voters that disagreed about a newcomer's stability chose 20 views a second.
-    @Test func `a fourth voter stays while a fifth is about to become stable`() throws {
-        var cluster = Cluster("s1@A s2@A s3@B s4@C")
-        let four = cluster.evidence.present.map { VoterID(node: $0.id, disk: 1) }
-        var metadata = try #require(cluster.voters.first).metadata
-        metadata.machine = "D"
-        let fifth = Member(
-            name: "s5", address: Network.address(1), incarnation: Incarnation(instance: 1),
-            status: .alive, metadata: metadata)
-        cluster.evidence.update(fifth, receivedAt: cluster.now, now: cluster.now)
-        let view = View(
-            number: 99, lineage: cluster.view.lineage, servers: [], voters: Voters(four))
-        let selection = VoterSelection(evidence: cluster.evidence, now: cluster.now)
-        #expect(selection.step(after: view, of: cluster.evidence.present) == nil)
+    @Test func `no second node of a machine takes the vote of a missing one`() {
+        var cluster = Cluster("s1@A s2@B s3@C s4@A")
+        cluster.announce("s3@C", .failed)
+        #expect(cluster.voterNames == "s1 s2 s3")
+        cluster.announce("s5@D")
+        #expect(cluster.voterNames == "s1 s2 s5")
     }
 }

@@ -170,6 +170,8 @@ import Testing
         nodes.reachable = [2, 3, 4]
         nodes.show([0, 1], as: .failed, to: [2, 3, 4])
         for _ in 0..<4 { nodes.pass(.seconds(1)) }
+        for index in 2...4 { nodes.handle(.dismiss(nodes.ids[0]), at: index) }
+        for _ in 0..<4 { nodes.pass(.seconds(1)) }
         #expect(nodes.machines[2].number > 10)
         nodes.reachable = [0, 1, 2, 3, 4]
         nodes.show([2, 3, 4], as: .alive, to: [0, 1])

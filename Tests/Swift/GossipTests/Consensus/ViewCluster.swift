@@ -220,6 +220,7 @@ struct ViewCluster {
                 }
             case .install(let view): check(view, at: index)
             case .majority, .foreign, .opposed, .adoptNewerInstance, .votingDisabled, .offer,
+                .voteSettled,
                 .refounded, .recovery, .recovered, .shutOut, .diskPace:
                 break
             }

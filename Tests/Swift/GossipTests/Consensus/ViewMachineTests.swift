@@ -75,26 +75,36 @@ import Testing
         }
     }
 
-    @Test func `no voter keeps the casting vote for long`() throws {
+    @Test func `a crash and a restart change no voter`() {
         for seed: UInt64 in 0..<Rounds.share(of: 50) {
             var cluster = ViewCluster(count: 3, seed: seed)
             (cluster.lossPercent, cluster.delayMax) = (0, .milliseconds(2))
-            var since: [UInt64: Int] = [:]
-            let victim = Int(seed) % 3
-            for millisecond in 0..<9_000 {
-                if millisecond == 3_000 { cluster.kill(victim, noticedWithin: .milliseconds(260)) }
-                if millisecond == 6_000 { cluster.restart(victim, losesDisk: false) }
-                cluster.run(for: .milliseconds(1))
-                for number in cluster.documents.keys where since[number] == nil {
-                    since[number] = millisecond
-                }
-            }
-            for (number, document) in cluster.documents where document.voters.casting != nil {
-                let time = try #require(since[number + 1]) - since[number]!
-                #expect(time < 50, "seed \(seed), view \(number)")
-            }
-            #expect(cluster.documents.values.contains { $0.voters.casting != nil })
+            cluster.run(for: .seconds(3))
+            let before = cluster.documents.count
+            cluster.kill(Int(seed) % 3, noticedWithin: .milliseconds(260))
+            cluster.run(for: .seconds(3))
+            cluster.restart(Int(seed) % 3, losesDisk: false)
+            cluster.run(for: .seconds(3))
+            let later = cluster.documents.values.filter { $0.number >= before }
+            #expect(later.count > 2 && later.allSatisfy { $0.voters == later[0].voters })
         }
+    }
+
+    /// Only the proposer has learned the view, and it is cut off from the former majority at once.
+    @Test func `voters that have accepted a view learn it without its proposer`() throws {
+        var cluster = ViewCluster(count: 3, seed: 1)
+        (cluster.lossPercent, cluster.delayMax) = (0, .milliseconds(2))
+        cluster.run(for: .seconds(10))
+        let before = try #require(cluster.view(at: 0))
+        let next = View(
+            number: before.number + 1, lineage: before.lineage, servers: before.servers,
+            voters: Voters([VoterID(node: ViewCluster.id(0), disk: 1)]), store: before.store)
+        cluster.isLost = { from, to in from == 0 || to == 0 }
+        let accept = ViewMessage(
+            lineage: before.lineage, .accept(Ballot(round: 99, proposer: ViewCluster.id(0)), next))
+        cluster.submit([(.message(accept, from: ViewCluster.id(0)), 1)])
+        cluster.run(for: .seconds(5))
+        #expect(cluster.view(at: 1) == next && cluster.view(at: 2) == next)
     }
 
     @Test(.tier(.check))
@@ -105,37 +115,10 @@ import Testing
         #expect(found != nil)
     }
 
-    @Test func `any two quorums intersect, in one view and in consecutive views`() {
-        let pool = (0..<5).map { VoterID(node: ViewCluster.id($0), disk: 1) }
-        for size in 1...5 {
-            for casting in [nil] + pool[..<size].map({ Optional($0.node) }) {
-                let voters = Voters(Array(pool[..<size]), casting: casting)
-                #expect(voters.quorumsIntersect(voters))
-            }
-        }
-        // Of two disjoint halves of the voters, only one can be a quorum.
-        let pair = Voters(Array(pool[..<2]), casting: pool[0].node)
+    @Test func `the casting vote of an earlier release's view counts twice`() {
+        let pool = (0..<2).map { VoterID(node: ViewCluster.id($0), disk: 1) }
+        let pair = Voters(pool, casting: pool[0].node)
         #expect(pair.isQuorum { $0 == pool[0] } && !pair.isQuorum { $0 == pool[1] })
-        #expect(!Voters([pool[0]]).quorumsIntersect(Voters([pool[1]])))
-    }
-
-    @Test func `the intersection check agrees with trying every split of the voters`() {
-        let pool = (0..<4).map { VoterID(node: ViewCluster.id($0), disk: 1) }
-        let sets = (1..<1 << pool.count).flatMap { part in
-            let members = pool.indices.filter { part >> $0 & 1 == 1 }.map { pool[$0] }
-            return ([nil] + members.map { Optional($0.node) }).map { Voters(members, casting: $0) }
-        }
-        for one in sets {
-            for other in sets {
-                let isOfOtherCluster = (0..<1 << pool.count).contains { part in
-                    func isIn(_ voter: VoterID) -> Bool {
-                        part >> (pool.firstIndex(of: voter) ?? 0) & 1 == 1
-                    }
-                    return one.isQuorum(isIn) && other.isQuorum { !isIn($0) }
-                }
-                #expect(one.quorumsIntersect(other) != isOfOtherCluster, "\(one) and \(other)")
-            }
-        }
     }
 
     /// Regression: a server with a full disk kept the view that it had. It then shared no room with
@@ -180,7 +163,7 @@ import Testing
         let voters = Voters([VoterID(node: ViewCluster.id(0), disk: 7)])
         let own = View(number: 4, lineage: 1 << 40, servers: [], voters: voters)
         var configuration = ViewMachine.Configuration(id: ViewCluster.id(0), founders: 0)
-        configuration.hasSeeds = true
+        configuration.mayHavePeers = true
         var machine = ViewMachine(
             configuration, stored: Promises(disk: 7, view: own), now: .origin)
         var random = Randomness(seed: 1)
@@ -202,7 +185,7 @@ import Testing
         let voters = Voters([VoterID(node: ViewCluster.id(0), disk: 7)])
         let own = View(number: 4, lineage: 1 << 40, servers: [], voters: voters)
         var configuration = ViewMachine.Configuration(id: ViewCluster.id(0), founders: 0)
-        configuration.hasSeeds = true
+        configuration.mayHavePeers = true
         var machine = ViewMachine(
             configuration, stored: Promises(disk: 7, view: own), now: .origin)
         var random = Randomness(seed: 1)

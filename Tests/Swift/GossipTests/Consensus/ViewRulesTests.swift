@@ -41,10 +41,10 @@ import Testing
         for view in invalid { #expect(!decodes(view), "\(view)") }
     }
 
-    @Test func `a successor keeps the lineage, the quorums and the serving servers`() {
-        #expect(ViewRules.mayFollow(view(2, .draining, voters: [1, 2, 3, 4]), after: view(1)))
+    @Test func `a successor keeps the lineage and the serving servers`() {
+        #expect(ViewRules.mayFollow(view(2, .draining, voters: [3, 4, 5]), after: view(1)))
         for next in [
-            view(1), view(3), view(2, lineage: .max), view(2, voters: [3, 4, 5]), view(2, .warming),
+            view(1), view(3), view(2, lineage: .max), view(2, .warming),
         ] {
             #expect(!ViewRules.mayFollow(next, after: view(1)), "\(next)")
         }

@@ -14,27 +14,31 @@ import Testing
 
         /// - Parameter voters: the voters of the first view. All of them have been present for
         ///   long.
-        init(_ voters: [String]) {
+        init(_ voters: [String], volatile: Set<String> = []) {
+            func disk(_ name: String) -> UInt64 { volatile.contains(name) ? .max : 1 }
             let start = now
             evidence = Evidence(own: NodeID(name: voters[0]), timing: ViewTiming(), now: start)
             view = View(
                 number: 1, lineage: 1 << 40, servers: [],
-                voters: Voters(voters.map { VoterID(node: NodeID(name: $0), disk: 1) }))
-            for name in voters { record(name) }
+                voters: Voters(voters.map { VoterID(node: NodeID(name: $0), disk: disk($0)) }))
+            for name in voters { record(name, disk: disk(name)) }
             pass(.seconds(10))
         }
 
         mutating func record(
             _ name: String, _ status: MemberStatus = .alive, disk: UInt64 = 1,
-            state: Metadata.State = .ready, isNewLife: Bool = false
+            state: Metadata.State = .ready, isNewLife: Bool = false,
+            change: (inout Metadata) -> Void = { _ in }
         ) {
             if isNewLife { instances += 1 }
             let modes: Metadata.Modes = name.hasPrefix("b") ? .balancer : .server
+            var metadata = Metadata(modes: modes, state: state, capacity: 1, disk: disk)
+            change(&metadata)
             evidence.update(
                 Member(
                     name: name, address: Network.address(1),
                     incarnation: Incarnation(instance: 1 + instances), status: status,
-                    metadata: Metadata(modes: modes, state: state, capacity: 1, disk: disk)),
+                    metadata: metadata),
                 receivedAt: status == .alive ? now : nil, now: now)
         }
 
@@ -90,7 +94,31 @@ import Testing
         #expect(observer.names == ids("b1"))
     }
 
-    @Test func `a dead voter is removed before a new one is added`() {
+    @Test(arguments: [3, 5], [MemberStatus.failed, .left])
+    func `a stop or a failure lowers no number of voters`(count: Int, status: MemberStatus) {
+        var observer = Observer((1...count).map { "b\($0)" })
+        for number in 1...count {
+            if status == .left { observer.record("b\(number)", state: .draining) }
+            #expect(observer.applyPlans().isEmpty)
+            observer.record("b\(number)", status)
+            #expect(observer.pass(.seconds(60)).isEmpty)
+        }
+    }
+
+    @Test(arguments: [(3, 1), (5, 3)], ["leave", "forget"])
+    func `an operator lowers the number`(counts: (before: Int, after: Int), command: String) {
+        var observer = Observer((1...counts.before).map { "b\($0)" })
+        if command == "leave" {
+            observer.record("b1", state: .draining) { $0.isRetiring = true }
+        } else {
+            observer.record("b1", .failed)
+            observer.evidence.dismiss(NodeID(name: "b1"), instance: 1)
+        }
+        #expect(observer.applyPlans().map(\.members.count) == [counts.after])
+        #expect(!observer.names.contains(NodeID(name: "b1")))
+    }
+
+    @Test func `another node takes the place of a missing voter in one view`() {
         var observer = Observer(["b1", "b2", "b3"])
         observer.record("s1")
         observer.pass(.seconds(5))
@@ -98,35 +126,48 @@ import Testing
         observer.record("b3", .failed)
         // It is not certain yet that b3 is dead.
         #expect(observer.applyPlans().isEmpty)
-        let steps = observer.pass(.seconds(2))
+        #expect(observer.pass(.seconds(2)).count == 1)
         #expect(observer.names == ids("b1", "b2", "s1"))
-        for voters in steps {
-            // b1 and b2 are a quorum of every step, so the cluster can continue without b3 and s1.
-            #expect(voters.isQuorum { ids("b1", "b2").contains($0.node) }, "\(voters)")
-        }
     }
 
-    @Test func `an even set of voters stays until a new member is stable`() {
-        var observer = Observer(["b1", "b2", "b3", "b4", "b5"])
-        observer.record("b5", .failed)
-        observer.record("s1")
-        observer.pass(.seconds(2))
-        #expect(observer.names == ids("b1", "b2", "b3", "b4"))
-        observer.pass(.seconds(1))
-        #expect(observer.names == ids("b1", "b2", "b3", "b4", "s1"))
-    }
-
-    @Test func `a node that restarts with its disk has proved stable, one with another has not`() {
+    @Test func `a missing voter does not count for a larger number`() {
         var observer = Observer(["b1", "b2", "b3"])
-        for name in ["b2", "b3"] { observer.record(name, .failed) }
-        observer.pass(.seconds(2))
-        #expect(observer.names == ids("b1"))
-        observer.record("b2", isNewLife: true)
+        observer.record("b3", .failed)
+        for name in ["s1", "s2"] { observer.record(name) }
+        observer.pass(.seconds(5))
+        #expect(observer.names.count == 3 && !observer.names.contains(NodeID(name: "b3")))
+    }
+
+    @Test func `a voter that is back with another disk replaces itself at once`() {
+        var observer = Observer(["b1", "b2", "b3"])
         observer.record("b3", disk: 2, isNewLife: true)
-        observer.applyPlans()
-        #expect(!observer.names.contains(NodeID(name: "b3")))
+        #expect(observer.applyPlans().count == 1)
+        #expect(observer.view.voters.contains(VoterID(node: NodeID(name: "b3"), disk: 2)))
+    }
+
+    @Test func `the third node is awaited until it votes, and a fourth is not`() {
+        var observer = Observer(["b1"])
+        func awaited() -> Set<NodeID> {
+            Set(
+                VoterSelection(evidence: observer.evidence, now: observer.now).awaited(
+                    in: observer.view))
+        }
+        observer.record("s1")
+        #expect(awaited().isEmpty)
+        observer.record("s2")
+        #expect(awaited() == ids("s1", "s2"))
         observer.pass(.seconds(3))
-        #expect(observer.names == ids("b1", "b2", "b3"))
+        observer.record("b2")
+        #expect(awaited().isEmpty)
+    }
+
+    @Test func `a voter of the previous release makes the changes`() {
+        var observer = Observer(["b1", "b2", "b3"])
+        observer.record("b3") { $0.capabilities = .required }
+        for name in ["b4", "b5"] { observer.record(name) }
+        #expect(observer.pass(.seconds(5)).isEmpty)
+        observer.record("b3", isNewLife: true)
+        #expect(observer.applyPlans().map(\.members.count) == [5])
     }
 
     @Test func `the last voter that leaves gives its vote to a new node, if there is no other`() {
@@ -153,69 +194,17 @@ import Testing
         }
     }
 
-    /// The nodes that operators started must be a majority without the servers that a scaler
-    /// launched.
-    @Test(arguments: [(1, 9, 0), (2, 0, 0), (2, 9, 1), (3, 1, 0), (3, 9, 2), (4, 9, 1), (5, 9, 0)])
-    func `launched servers offer as many votes as can be lost at once`(
-        others: Int, launched: Int, wanted: Int
+    @Test(arguments: [(1, 1), (2, 3), (3, 3), (4, 3), (5, 5)], ["auto-", "b1"])
+    func `nodes that may end at once vote only as the third beside two others`(
+        counts: (lasting: Int, voters: Int), prefix: String
     ) {
-        var observer = Observer((0..<others).map { "b\($0)" })
-        let names = (0..<launched).map { "auto-\($0 + 1)" }
-        for name in names { observer.record(name, disk: 0) }
-        func offering() -> [String] {
-            let plan = VoterSelection(evidence: observer.evidence, now: observer.now)
-            return names.filter { plan.needsLaunchedVoter(NodeID(name: $0), in: observer.view) }
-        }
-        #expect(offering().count == wanted)
-        for name in offering() { observer.record(name) }
+        var observer = Observer(["s0"])
+        for number in 1..<counts.lasting { observer.record("s\(number)") }
+        for number in 1...9 { observer.record("\(prefix)\(number)", disk: .max) }
         observer.pass(.seconds(3))
-        #expect(observer.view.voters.members.count == [1, 1, 3, 3, 5][min(others + wanted, 5) - 1])
-        let people = Set((0..<others).map { NodeID(name: "b\($0)") })
-        #expect(observer.view.voters.isQuorum { people.contains($0.node) })
-        #expect(offering().count == wanted)
-    }
-
-    @Test func `launched servers get no vote on account of members that are not stable yet`() {
-        var observer = Observer(["b1"])
-        for name in ["auto-1", "auto-2"] { observer.record(name, disk: 0) }
-        observer.pass(.seconds(5))
-        for name in ["s1", "s2", "auto-1", "auto-2"] { observer.record(name) }
-        #expect(observer.pass(.seconds(1)).isEmpty)
-        for voters in observer.pass(.seconds(2)) {
-            #expect(voters.isQuorum { ids("b1", "s1", "s2").contains($0.node) }, "\(voters)")
-        }
-        #expect(observer.names == ids("b1", "s1", "s2", "auto-1", "auto-2"))
-    }
-
-    @Test(arguments: 1...8)
-    func `a launched server does not get the casting vote`(number: Int) {
-        var observer = Observer(["b1", "b2", "auto-\(number)"])
-        observer.record("b2", .failed)
-        for voters in observer.pass(.seconds(2)) {
-            #expect(voters.isQuorum { ids("b1", "b2").contains($0.node) }, "\(voters)")
-        }
-        #expect(observer.names == ids("b1"))
-    }
-
-    @Test func `a launched server keeps its vote while another voter is missing`() {
-        var observer = Observer(["b1", "b2", "auto-1"])
-        observer.record("b2", .failed)
-        func isWanted() -> Bool {
-            VoterSelection(evidence: observer.evidence, now: observer.now)
-                .needsLaunchedVoter(NodeID(name: "auto-1"), in: observer.view)
-        }
-        #expect(isWanted())
-        observer.pass(.seconds(2))
-        #expect(observer.names == ids("b1"))
-        #expect(!isWanted())
-    }
-
-    @Test func `a launched server keeps its vote while another voter has lost its disk`() {
-        var observer = Observer(["b1", "b2", "auto-1"])
-        observer.record("b2", disk: 2, isNewLife: true)
-        observer.record("b3")
-        let selection = VoterSelection(evidence: observer.evidence, now: observer.now)
-        #expect(selection.needsLaunchedVoter(NodeID(name: "auto-1"), in: observer.view))
+        let voters = observer.view.voters.members
+        #expect(voters.count == counts.voters)
+        #expect(voters.count(where: \.isVolatile) == (counts.lasting == 2 ? 1 : 0))
     }
 
     @Test func `only a server with a scaler's name was launched`() {
@@ -223,69 +212,22 @@ import Testing
         #expect(names.filter(LaunchedServer.isName) == ["auto-1", "auto-20"])
     }
 
-    @Test func `no running voter is removed while others are missing`() {
-        var observer = Observer(["s1", "s2", "s3", "s4", "s5"])
-        observer.record("s1", state: .draining)
-        for name in ["s4", "s5"] {
-            observer.record(name)
-            observer.record(name, .failed)
-        }
-        #expect(observer.applyPlans().isEmpty)
-        for voters in observer.pass(.seconds(2)) {
-            #expect(voters.isQuorum { ids("s1", "s2", "s3").contains($0.node) }, "\(voters)")
-        }
-        #expect(observer.names.isSubset(of: ids("s2", "s3")))
-    }
-
-    /// Each of the nodes with a disk stays, drains or has left.
-    @Test(arguments: [(2, 1), (3, 2), (4, 1)])
-    func `launched servers are never needed for a quorum while other nodes stop`(
-        others: Int, launched: Int
-    ) {
-        let names = (0..<others).map { "b\($0)" }
-        let durable = Set(names.map { NodeID(name: $0) })
-        for var states in 0..<names.reduce(1, { count, _ in count * 3 }) {
-            var observer = Observer(names + (1...launched).map { "auto-\($0)" })
-            var staying = durable
-            for name in names {
-                defer { states /= 3 }
-                guard states % 3 > 0 else { continue }
-                observer.record(name, states % 3 == 1 ? .alive : .left, state: .draining)
-                staying.remove(NodeID(name: name))
-            }
-            let evidence = observer.evidence
-            guard observer.view.voters.isQuorum({ evidence.isPresent($0.node) }) else { continue }
-            for voters in observer.applyPlans() + observer.pass(.seconds(2)) {
-                #expect(voters.isQuorum { durable.contains($0.node) }, "\(voters)")
-                #expect(voters.isQuorum { evidence.isPresent($0.node) }, "\(voters)")
-            }
-            #expect(
-                staying.isEmpty
-                    ? observer.names.isSuperset(of: durable)
-                    : observer.names.intersection(durable).isSubset(of: staying))
+    @Test(arguments: ["b9", "auto-1"])
+    func `a voter with a disk gives its place to no node without one`(name: String) {
+        for voters in [["b1"], ["b1", "b2", "b3"]] {
+            var observer = Observer(voters)
+            observer.record(name, disk: .max)
+            observer.record("b1", state: .draining)
+            #expect(observer.pass(.seconds(5)).isEmpty)
         }
     }
 
-    @Test(arguments: ["b2", "s1"])
-    func
-        `the last node with a disk gives its vote to a balancer without one, but to no such server`(
-            name: String
-        )
-    {
-        var observer = Observer(["b1"])
-        observer.record(name, disk: .max)
-        observer.pass(.seconds(5))
-        observer.record("b1", state: .draining)
+    @Test func `the only voter gives its vote to a launched server if it has no disk`() {
+        var observer = Observer(["b1"], volatile: ["b1"])
+        observer.record("auto-1", disk: .max)
+        observer.record("b1", disk: .max, state: .draining)
         observer.applyPlans()
-        #expect(observer.names == ids(name == "b2" ? "b2" : "b1"))
-    }
-
-    @Test func `a new node gets the last vote rather than a launched server`() {
-        var observer = Observer(["b1", "b2", "auto-1"])
-        observer.record("b3")
-        for name in ["b1", "b2"] { observer.record(name, state: .draining) }
-        observer.applyPlans()
-        #expect(observer.names == ids("b3"))
+        #expect(observer.names == ids("auto-1"))
     }
 
     @Test func `a launched voter keeps its vote until a new node is stable`() {
@@ -296,51 +238,14 @@ import Testing
         #expect(observer.names == ids("s1"))
     }
 
-    @Test(arguments: ["s1", "s2"])
-    func `of a pair that shrinks, the casting voter stays`(name: String) {
-        var observer = Observer(["s1", "s2"])
-        let pair = ids("s1", "s2").map { VoterID(node: $0, disk: 1) }
+    @Test(arguments: [2, 3, 4])
+    func `a change that an earlier release has begun ends in one view`(count: Int) {
+        var observer = Observer((1...max(count, 3)).map { "s\($0)" })
+        let begun = (1...count).map { VoterID(node: NodeID(name: "s\($0)"), disk: 1) }
         observer.view = View(
-            number: 9, lineage: 1 << 40, servers: [],
-            voters: Voters(pair, casting: NodeID(name: name)))
-        observer.applyPlans()
-        #expect(observer.names == ids(name))
-    }
-
-    @Test(arguments: ["b1", "b2"])
-    func `the durable voters keep their casting vote until another one has joined them`(
-        casting: String
-    ) {
-        var observer = Observer(["b1", "b2", "b3", "s1", "s2"])
-        for name in ["s1", "s2"] { observer.record(name, disk: .max) }
-        observer.pass(.seconds(10))
-        observer.view = View(
-            number: 99, lineage: 1 << 40, servers: [],
-            voters: Voters(
-                observer.view.voters.members.filter { $0.node != NodeID(name: "b3") },
-                casting: NodeID(name: casting)))
-        for voters in observer.applyPlans() {
-            #expect(voters.isQuorum { !$0.isVolatile }, "\(voters)")
-        }
-        #expect(observer.names == ids("b1", "b2", "b3", "s1", "s2"))
-    }
-
-    /// Found by cluster seed 791592604509.
-    @Test func `the durable voters become a quorum again when one of them has lost its disk`() {
-        let names = ["b1", "b2", "b3", "auto-1", "auto-2"]
-        var observer = Observer(names)
-        observer.view = View(
-            number: 99, lineage: 1 << 40, servers: [],
-            voters: Voters(
-                names.map { VoterID(node: NodeID(name: $0), disk: 1) }.sorted(),
-                casting: NodeID(name: "b1")))
-        observer.record("b3", disk: 2)
-        let steps = observer.applyPlans()
-        #expect(!steps.isEmpty)
-        for voters in steps {
-            #expect(
-                voters.isQuorum { ids("b1", "b2").contains($0.node) || $0.disk == 2 }, "\(voters)")
-        }
+            number: 9, lineage: 1 << 40, servers: [], voters: Voters(begun, casting: begun[0].node))
+        #expect(observer.applyPlans().count == 1)
+        #expect(observer.names.count == 3 && observer.view.voters.casting == nil)
     }
 
     @Test func `a jump of the clock makes no new node stable`() {

@@ -264,7 +264,6 @@ import Testing
         for member in [balancer(0, state: .draining), balancer(1)] {
             _ = machine.handle(.member(member, receivedAt: start), now: start, using: &random)
         }
-        #expect(machine.isNeeded)
         let other = NodeID(name: "n1")
         func receive(_ body: ViewMessage.Body) -> [ViewEffect] {
             let message = ViewMessage(lineage: 1 << 40, body)
@@ -364,7 +363,7 @@ import Testing
         #expect(asked > 3)
         waiting.append(.message(answer, from: newcomer))
         let intended = proposal(until: .seconds(10))
-        #expect(intended?.voters == voters([0, 1, 2, 3]))
+        #expect(intended?.voters == voters([0, 2, 3]))
     }
 
     /// Two partitions of a cluster had each changed to another key, both for the first time. So

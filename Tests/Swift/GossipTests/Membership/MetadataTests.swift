@@ -52,7 +52,7 @@ import Testing
     }
 
     @Test func `fields that a newer node adds are forwarded with its record`() throws {
-        let bytes = encoded(metadata, endingWith: [0, 0, 0xF0, 1, 0, 0, 0, 0, 0, 2, 3, 0])
+        let bytes = encoded(metadata, endingWith: [0, 0, 0xF0, 1, 0, 0, 0, 0, 0, 0, 2, 3, 0])
         var network = Network(seed: 1)
         for index in 0..<2 { network.start(index) }
         network.run(for: .seconds(10))

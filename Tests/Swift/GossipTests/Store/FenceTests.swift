@@ -58,7 +58,7 @@ import Testing
             nodes.fail([voter])
             nodes.pass(.seconds(30))
         }
-        #expect(nodes.view.voters.members.count == 3)
+        #expect(nodes.view.voters.members.count == 5)
         #expect(!nodes.ids([6, 8]).contains { nodes.view.voters.contains($0) })
     }
 }

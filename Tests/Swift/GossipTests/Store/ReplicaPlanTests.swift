@@ -14,7 +14,8 @@ import Testing
         let nodes = StoreNodes(replicas: [0]) { if $0 > 4 { $1.capabilities = [] } }
         nodes.fail([4])
         nodes.pass(.seconds(5))
-        #expect(nodes.view.nodes == Set(nodes.ids([0, 1, 2, 3])))
+        #expect(nodes.view.servers.map(\.id) == nodes.ids([0, 1, 2, 3]).sorted())
+        #expect(nodes.view.nodes == Set(nodes.ids([0, 1, 2, 3, 4])))
     }
 
     @Test

@@ -35,7 +35,8 @@ import Testing
         let view = View(
             number: 1, lineage: 1, servers: servers.map { .init(id: $0.id, instance: $0.instance) },
             voters: Voters([]))
-        server.updateCluster(views: [view], draining: [], seesMajority: true, now: 0)
+        server.handle(
+            .cluster(ClusterChange(views: [view], draining: [], seesMajority: true)), now: 0)
         return view
     }
 
@@ -47,10 +48,10 @@ import Testing
 
     @Test func `a joining server is ready once both links to each other server are up`() {
         install([own, peer])
-        server.linkUp(link(1, .dialled), now: 0)
+        server.handle(.linkUp(link(1, .dialled)), now: 0)
         #expect(!popEffects().contains(.ready))
         #expect(server.awaited?.servers == [peer.id])
-        server.linkUp(link(2, .accepted), now: 0)
+        server.handle(.linkUp(link(2, .accepted)), now: 0)
         #expect(popEffects().contains(.ready))
     }
 
@@ -60,17 +61,18 @@ import Testing
         install([hasLobby ? own : others[0]])
         for (index, other) in others.enumerated() {
             for (id, direction) in [(index, NodeLink.Direction.dialled), (index + 10, .accepted)] {
-                server.linkUp(
-                    ServerLink(
-                        id: LinkID(UInt64(id)), peer: other, purpose: .node, direction: direction),
-                    now: 0)
+                server.handle(
+                    .linkUp(
+                        ServerLink(
+                            id: LinkID(UInt64(id)), peer: other, purpose: .node,
+                            direction: direction)), now: 0)
             }
         }
         return others.map(\.id)
     }
 
     private func reports(_ type: FrameType, at time: Instant) -> [UInt64: [UInt8]] {
-        server.reportLoad(now: time)
+        server.handle(.report(cpuPermille: 0), now: time)
         return popEffects().reduce(into: [:]) {
             if case .send(type, let bytes, let link) = $1 { $0[link.rawValue] = bytes }
         }
@@ -82,7 +84,7 @@ import Testing
         var load = NodeReport.Load(players: 3, capacity: 9)
         load.isOverloaded = true
         for node in others.dropLast() {
-            server.receive(.load(load), on: LinkID(99), from: node, now: 0)
+            server.handle(.message(.load(load), on: LinkID(99), from: node), now: 0)
         }
         let sent = reports(.loads, at: 1_000)
         #expect(sent.keys.sorted() == Array(0..<9))
@@ -97,7 +99,7 @@ import Testing
         let load = NodeReport.Load(players: 3, capacity: 9)
         let digest = LoadDigest(
             Dictionary(uniqueKeysWithValues: (others[1..<9] + [own.id]).map { ($0, load) }))
-        server.receive(.loads(digest), on: LinkID(10), from: others[0], now: 0)
+        server.handle(.message(.loads(digest), on: LinkID(10), from: others[0]), now: 0)
         #expect(popEffects().contains(.storeLoad(load, of: others[4])))
         #expect(reports(.load, at: 1_000).keys.sorted() == [0, 9])
         #expect(reports(.load, at: 2_000).count == 10)
@@ -105,10 +107,12 @@ import Testing
 
     @Test func `a joining server also waits for a link from each balancer`() {
         let view = View(number: 1, lineage: 1, servers: [], voters: Voters([]))
-        server.updateCluster(
-            views: [view], draining: [], seesMajority: true, balancers: [peer.id], now: 0)
+        server.handle(
+            .cluster(
+                ClusterChange(views: [view], draining: [], seesMajority: true, balancers: [peer.id])
+            ), now: 0)
         #expect(!popEffects().contains(.ready))
-        server.linkUp(link(1, .accepted, .gateway), now: 0)
+        server.handle(.linkUp(link(1, .accepted, .gateway)), now: 0)
         #expect(popEffects().contains(.ready))
     }
 
@@ -116,25 +120,27 @@ import Testing
     func `only the sole server is ready before it has the list of members`(isSole: Bool) {
         func isReady(balancers: Set<NodeID>?) -> Bool {
             popEffects()
-            server.updateCluster(
-                views: [], draining: [], seesMajority: true, balancers: balancers, now: 0)
+            server.handle(
+                .cluster(
+                    ClusterChange(views: [], draining: [], seesMajority: true, balancers: balancers)
+                ), now: 0)
             return popEffects().contains(.ready)
         }
         _ = install([isSole ? own : peer])
-        server.linkUp(link(1, .accepted), now: 0)
-        server.linkUp(link(2, .dialled), now: 0)
+        server.handle(.linkUp(link(1, .accepted)), now: 0)
+        server.handle(.linkUp(link(2, .dialled)), now: 0)
         #expect(isReady(balancers: nil) == isSole)
         #expect(isReady(balancers: []))
     }
 
     @Test func `a request that arrives before the dialled link is answered on that link`() {
         let view = install([own, peer])
-        server.linkUp(link(1, .accepted), now: 0)
+        server.handle(.linkUp(link(1, .accepted)), now: 0)
         popEffects()
         let request = FrameBatch<PeerFrame>(view: 2, frames: [.viewsRequested(from: 1, through: 1)])
-        server.receive(.peers(request), on: LinkID(1), from: peer.id, now: 0)
+        server.handle(.message(.peers(request), on: LinkID(1), from: peer.id), now: 0)
         #expect(popEffects() == [.fetchView(2, from: peer.id)])
-        server.linkUp(link(2, .dialled), now: 0)
+        server.handle(.linkUp(link(2, .dialled)), now: 0)
         let answer = FrameBatch<PeerFrame>(view: 1, frames: [.views([view])])
         #expect(popEffects().last == .sendToPeer(answer, peer, on: LinkID(2)))
     }
@@ -147,35 +153,36 @@ import Testing
             let frames = bytes.map { RoomFrame.echoed(SessionID(1), isBinary: true, [$0]) }
             return .sendToGateway(FrameBatch(view: 0, frames: frames), .local(gateway))
         }
-        server.register(gateway)
+        server.handle(.gatewayUp(gateway), now: 0)
         popEffects()
-        server.receive([echo(1), echo(2)], from: gateway)
+        server.handle(.gatewayFrames([echo(1), echo(2)], from: gateway), now: 0)
         #expect(popEffects() == [.processBacklog(afterPause: false)])
-        server.processBacklog(now: 0) { false }
-        server.receive([echo(3)], from: gateway)
+        server.handle(.backlog, now: 0) { false }
+        server.handle(.gatewayFrames([echo(3)], from: gateway), now: 0)
         #expect(popEffects() == [answer(1), .processBacklog(afterPause: true)])
-        server.processBacklog(now: 1) { true }
+        server.handle(.backlog, now: 1) { true }
         #expect(popEffects() == [answer(2, 3)])
     }
 
     @Test func `a drain waits for a room only if another server can take it over`() {
         install([own])
         #expect(server.manager.isDrained(hasOtherServer: true))
-        server.receive(
-            [.attach(SessionID(1), id: 1, code, .create(name: "Ana", TableOptions()))],
-            from: gateway)
-        server.processBacklog(now: 0) { true }
+        server.handle(
+            .gatewayFrames(
+                [.attach(SessionID(1), id: 1, code, .create(name: "Ana", TableOptions()))],
+                from: gateway), now: 0)
+        server.handle(.backlog, now: 0) { true }
         #expect(!server.manager.isDrained(hasOtherServer: true))
         #expect(server.manager.isDrained(hasOtherServer: false))
     }
 
     @Test func `a scaler's message is forwarded to the other connected scalers`() throws {
-        for id: UInt64 in 1...3 { server.linkUp(link(id, .accepted, .scaler), now: 0) }
-        server.linkDown(link(3, .accepted, .scaler), now: 0)
+        for id: UInt64 in 1...3 { server.handle(.linkUp(link(id, .accepted, .scaler)), now: 0) }
+        server.handle(.linkDown(link(3, .accepted, .scaler)), now: 0)
         let message = ScalerMessage(scaler: peer.id, bytes: [1, 2])
         let bytes = message.encode()
         let decoded = try ServerLinkMessage(.scaler, decoding: bytes.span.bytes)
-        server.receive(decoded, on: LinkID(1), from: peer.id, now: 0)
+        server.handle(.message(decoded, on: LinkID(1), from: peer.id), now: 0)
         #expect(
             popEffects() == [.sendToLocalScaler(message), .send(.scaler, bytes, on: LinkID(2))])
     }
@@ -184,16 +191,16 @@ import Testing
         let bytes = ServerRole.standby.encode()
         let order = try ServerLinkMessage(.weight, decoding: bytes.span.bytes)
         install([own, peer])
-        server.receive(order, on: LinkID(3), from: peer.id, now: 0)
+        server.handle(.message(order, on: LinkID(3), from: peer.id), now: 0)
         #expect(!popEffects().contains(.ready))
-        server.updateOwnRecord(instance: 1, state: .ready, now: 0)
+        server.handle(.ownRecord(instance: 1, state: .ready), now: 0)
         #expect(popEffects() == [.ready])
         var metadata = Metadata(state: .ready)
         server.readiness.apply(to: &metadata)
         #expect(metadata.isOnStandby && server.load.role == .standby && server.load.weight == 0)
-        server.receive(order, on: LinkID(3), from: peer.id, now: 0)
+        server.handle(.message(order, on: LinkID(3), from: peer.id), now: 0)
         #expect(popEffects().isEmpty)
-        server.setRole(.active, now: 0)
+        server.handle(.role(.active), now: 0)
         #expect(popEffects().contains(.ready))
         server.readiness.apply(to: &metadata)
         var expected = Metadata(state: .ready, capacity: RoomSettings().viewWeight)
@@ -209,10 +216,10 @@ import Testing
         parks: Bool
     ) {
         install([own, peer])
-        server.updateOwnRecord(instance: 1, state: .draining, now: 0)
+        server.handle(.ownRecord(instance: 1, state: .draining), now: 0)
         #expect(server.load.weight == 0)
         popEffects()
-        if parks { server.park(now: 0) } else { server.hurry() }
+        if parks { server.handle(.park, now: 0) } else { server.handle(.hurry, now: 0) }
         #expect(popEffects().contains(.ready))
         var metadata = Metadata(state: .draining)
         metadata.rampSteps = 32
@@ -221,12 +228,12 @@ import Testing
     }
 
     @Test func `a load report goes to gateways, servers and scalers with the scaler's weight`() {
-        server.linkUp(link(1, .accepted, .gateway), now: 0)
-        server.linkUp(link(2, .dialled), now: 0)
-        server.linkUp(link(3, .accepted, .scaler), now: 0)
-        server.receive(.weight(factor: 0), on: LinkID(3), from: peer.id, now: 0)
+        server.handle(.linkUp(link(1, .accepted, .gateway)), now: 0)
+        server.handle(.linkUp(link(2, .dialled)), now: 0)
+        server.handle(.linkUp(link(3, .accepted, .scaler)), now: 0)
+        server.handle(.message(.weight(factor: 0), on: LinkID(3), from: peer.id), now: 0)
         popEffects()
-        server.reportLoad(now: 0)
+        server.handle(.report(cpuPermille: 0), now: 0)
         let load = NodeReport.Load(players: 0, capacity: RoomSettings().capacity, weight: 0)
         let sent = (1...3).map { RoomServerEffect.send(.load, load.encode(), on: LinkID($0)) }
         #expect(popEffects() == [.storeLoad(load, of: own.id)] + sent)

@@ -65,7 +65,7 @@ extension DiskStage {
         let ticket = UInt64(now.tableTime)
         let owner = nodes.first { $0.server?.manager.cluster.isOwner(of: request.room) == true }
         owner?.server?.setWallClock(wallClock)
-        owner?.server?.handle(request, ticket: ticket, now: now)
+        owner?.server?.handle(.request(request, ticket: ticket), now: now)
         wait(200)
         return answers[ticket]
     }
@@ -103,7 +103,7 @@ extension DiskStage {
     func revoke(_ user: String, until time: UInt64 = 100) {
         var revocations = Revocations()
         revocations.add(Revocations.digest(of: user), until: time)
-        for node in nodes { node.server?.change(now: now) { $0.use(revocations) } }
+        for node in nodes { node.server?.handle(.change { $0.use(revocations) }, now: now) }
         wait(100)
     }
 

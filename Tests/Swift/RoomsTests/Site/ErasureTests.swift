@@ -16,7 +16,7 @@ import Testing
 
     private func erase(_ user: String) -> Bool {
         var isDone = false
-        stage.nodes[0].server?.change(now: stage.now) { isDone = $0.erase(user) }
+        stage.nodes[0].server?.handle(.change { isDone = $0.erase(user) }, now: stage.now)
         stage.wait(200)
         return isDone
     }

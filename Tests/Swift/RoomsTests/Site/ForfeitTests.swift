@@ -291,14 +291,14 @@ import Testing
 
     @Test func `no time runs while the server has lost all its gateways`() {
         stage.ask(.order(Self.order()))
-        stage.owner.server?.unregister(GatewayID(1))
+        stage.owner.server?.handle(.gatewayDown(GatewayID(1)), now: stage.now)
         for _ in 0..<100 {
             stage.wait(1_000)
             let now = stage.now
-            stage.owner.server?.reportLoad(now: now)
+            stage.owner.server?.handle(.report(cpuPermille: 0), now: now)
         }
         #expect(stage.results.isEmpty)
-        stage.owner.server?.register(GatewayID(1))
+        stage.owner.server?.handle(.gatewayUp(GatewayID(1)), now: stage.now)
         stage.wait(60_000)
         #expect(stage.results.first?["reason"] == "no_show")
     }

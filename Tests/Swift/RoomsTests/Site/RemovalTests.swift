@@ -40,7 +40,7 @@ import Testing
         stage.start(node)
         var revocations = Revocations()
         for user in ["u0", "u1"] { revocations.add(Revocations.digest(of: user), until: 100) }
-        node.server?.change(now: stage.now) { $0.use(revocations) }
+        node.server?.handle(.change { $0.use(revocations) }, now: stage.now)
         stage.agree()
         stage.wait(1_000)
         #expect((0..<2).map { stage.table?.position.seats[$0]?.isBot } == [false, true])

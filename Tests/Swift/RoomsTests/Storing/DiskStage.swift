@@ -98,11 +98,11 @@ final class DiskStage {
             wasSingleNode: nodes.count == 1, using: &generator,
             newSecret: { [secrets] in secrets.next() })
         node.server?.setWallClock(wallClock)
-        node.server?.register(gateway)
+        node.server?.handle(.gatewayUp(gateway), now: now)
         for other in nodes where other !== node && other.server != nil {
             for (one, peer) in [(node, other), (other, node)] {
-                one.server?.linkUp(peerLink(to: peer, .dialled), now: now)
-                one.server?.linkUp(peerLink(to: peer, .accepted), now: now)
+                one.server?.handle(.linkUp(peerLink(to: peer, .dialled)), now: now)
+                one.server?.handle(.linkUp(peerLink(to: peer, .accepted)), now: now)
             }
         }
     }
@@ -114,7 +114,7 @@ final class DiskStage {
             node.status = .failed
             store.kill(node)
             for other in nodes {
-                other.server?.linkDown(peerLink(to: node, .dialled), now: now)
+                other.server?.handle(.linkDown(peerLink(to: node, .dialled)), now: now)
             }
         }
     }
@@ -152,9 +152,12 @@ final class DiskStage {
         for node in nodes { roster.update(node.id, node.status, metadata(of: node)) }
         store.announce()
         for node in nodes where !isolated.contains(node.id) {
-            node.server?.updateCluster(
-                views: view.map { [$0] } ?? [], draining: draining, seesMajority: seesMajority,
-                roster: roster, now: now)
+            node.server?.handle(
+                .cluster(
+                    ClusterChange(
+                        views: view.map { [$0] } ?? [], draining: draining,
+                        seesMajority: seesMajority,
+                        roster: roster)), now: now)
         }
         deliver()
     }
@@ -174,8 +177,10 @@ final class DiskStage {
         repeat {
             deliver()
             let next = nodes.map { $0.server?.nextDeadline } + [store.nextDeadline]
-            now = min(end, max(now + 1, next.compactMap { $0 }.min() ?? end))
-            for node in nodes { node.server?.advance(to: now) }
+            // A longer gap would count as a pause of the servers.
+            let limit = min(end, now + RoomServer.reportInterval)
+            now = min(limit, max(now + 1, next.compactMap { $0 }.min() ?? end))
+            for node in nodes { node.server?.handle(.tick, now: now) }
         } while now < end
         deliver()
     }
@@ -215,7 +220,7 @@ final class DiskStage {
 
     private func send(_ frame: GatewayFrame) {
         let owner = owner
-        owner.server?.receive([frame], from: gateway)
+        owner.server?.handle(.gatewayFrames([frame], from: gateway), now: now)
         wait(25)
     }
 
@@ -271,7 +276,7 @@ final class DiskStage {
         switch effect {
         case .processBacklog:
             node.server?.setWallClock(wallClock)
-            node.server?.processBacklog(now: now) { true }
+            node.server?.handle(.backlog, now: now) { true }
         case .sendToGateway(let batch, _): batch.frames.forEach(receive)
         case .sendToStore(let batch, let link): store.receive(sent(batch), from: node, on: link)
         case .sendToPeer(let batch, let peer, _) where !isolated.contains(peer.id):
@@ -281,7 +286,8 @@ final class DiskStage {
                 return .offer(offer)
             }
             let batch = FrameBatch(view: batch.view, frames: frames)
-            self.node(peer.id.rawValue).server?.receive(batch, from: node.instance, now: now)
+            self.node(peer.id.rawValue).server?.handle(
+                .peerFrames(batch, from: node.instance), now: now)
         case .unreadable(let room, _): unreadable.append(room)
         case .answer(let ticket, let answer): answers[ticket] = answer
         default: break

@@ -55,7 +55,7 @@ final class StageStore {
         (machines[node.id], jobs[node.id], dialled[node.id]) = (nil, nil, nil)
         for other in stage.nodes {
             dialled[other.id]?.remove(node.id)
-            other.server?.linkDown(stage.storeLink(from: node), now: stage.now)
+            other.server?.handle(.linkDown(stage.storeLink(from: node)), now: stage.now)
         }
         for id in Array(machines.keys) {
             machines[id]?.linkDown(LinkID(node.id.rawValue), now: stage.now)
@@ -66,7 +66,7 @@ final class StageStore {
     func stop(_ nodes: [Node]) {
         stage.draining.formUnion(nodes.map(\.instance))
         stage.agree()
-        for node in nodes { node.server?.park(now: stage.now) }
+        for node in nodes { node.server?.handle(.park, now: stage.now) }
         stage.wait(100)
         for node in nodes { machines[node.id]?.beginStop(now: stage.now) }
         stage.wait(100)
@@ -174,8 +174,10 @@ final class StageStore {
         case .request(let newer): request = newer
         case .send(let batch, let link):
             node(NodeID(rawValue: link.rawValue)).server?
-                .receive(
-                    .store(stage.sent(batch)), on: LinkID(own.id.rawValue), from: own.id, now: now)
+                .handle(
+                    .message(
+                        .store(stage.sent(batch)), on: LinkID(own.id.rawValue), from: own.id),
+                    now: now)
         case .deliver(let entry):
             if !isSiteDown { received.append((entry.webhookID, try! JSONValue.parse(entry.body))) }
             machines[own.id]?.delivered(
@@ -183,11 +185,11 @@ final class StageStore {
                 now: now)
         case .link(let servers):
             for other in servers.subtracting(dialled[own.id] ?? []).sorted().map(node) {
-                other.server?.linkUp(stage.storeLink(from: own), now: now)
+                other.server?.handle(.linkUp(stage.storeLink(from: own)), now: now)
                 machines[own.id]?.linkUp(LinkID(other.id.rawValue), to: other.instance, now: now)
             }
             for other in (dialled[own.id] ?? []).subtracting(servers).sorted().map(node) {
-                other.server?.linkDown(stage.storeLink(from: own), now: now)
+                other.server?.handle(.linkDown(stage.storeLink(from: own)), now: now)
                 machines[own.id]?.linkDown(LinkID(other.id.rawValue), now: now)
             }
             dialled[own.id] = servers
@@ -202,6 +204,7 @@ extension DiskStage {
     @discardableResult
     func found(disks: Int = 3, servers: Int = 2) -> (disks: [Node], servers: [Node]) {
         let disks = (0..<disks).map { _ in add(isServer: false) }
+        if !disks.isEmpty { voters = disks }
         let servers = (0..<servers).map { _ in add(hasDisk: false) }
         agree()
         return (disks, servers)

@@ -120,7 +120,7 @@ import Testing
         let before = play()
         let new = stage.add(hasDisk: false)
         stage.announce()
-        new.server?.park(now: stage.now)
+        new.server?.handle(.park, now: stage.now)
         stage.wait(100)
         stage.draining = Set(servers.map(\.instance))
         stage.choose(servers + [new])

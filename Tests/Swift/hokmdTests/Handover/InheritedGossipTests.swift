@@ -19,7 +19,7 @@ import Testing
             name: "b1", cluster: "hokm", listen: SeedAddress(host: "127.0.0.1", port: 0),
             keyring: try GoldenFiles.previous.keyring())
         let old = try await GossipService.start(options, log: log)
-        await old.waitForView(within: .seconds(60))
+        await old.wait(within: .seconds(60)) { $0.view != nil }
         let view = try #require(old.snapshot.view)
         let suspension = try #require(await old.suspend())
         let lent = suspension.inheritance

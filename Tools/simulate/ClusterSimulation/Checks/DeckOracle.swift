@@ -113,6 +113,8 @@ struct DeckOracle {
         matches[instance] = match
     }
 
+    mutating func forget(_ instance: UInt64) { matches[instance] = nil }
+
     mutating func attached(_ recipient: RoomOracle.Recipient, as seat: Seat?) {
         seats[recipient] = seat
     }

@@ -20,8 +20,6 @@ final class RoomOracle {
     private struct Layout {
         let placement: Rendezvous
         let instances: [NodeID: ServerInstance]
-        /// Servers that have installed the view.
-        var knownBy: Set<ServerInstance>
     }
 
     /// A session on one server. A server that was paused may still answer a session whose room has
@@ -44,9 +42,6 @@ final class RoomOracle {
         var safe: (epoch: UInt64, holders: [ServerInstance])?
     }
 
-    /// The rooms that were restored without their latest state, for a reason that `RoomPromise` has
-    /// accepted.
-    private var excused: Set<UInt64> = []
     private(set) var fault: (Violation.Invariant, String)?
     /// A digest of the public events of each version.
     private var digests: [RoomVersion: UInt64] = [:]
@@ -85,19 +80,24 @@ final class RoomOracle {
 
     func ended(node: Int) { alive[node] = nil }
 
-    func excuse(_ instance: UInt64) { excused.insert(instance) }
+    /// Begins a new history for a room that was restored without its latest state, for a reason that
+    /// `RoomPromise` has accepted. All checks apply to that history.
+    func wentBack(_ room: RoomStatus) {
+        histories[room.instance]?.acknowledged = 0
+        digests = digests.filter { $0.key.instance != room.instance }
+        chatTexts = chatTexts.filter { $0.value.instance != room.instance }
+        deck.forget(room.instance)
+    }
 
-    func learned(_ view: View, by server: ServerInstance) {
+    func learned(_ view: View) {
         if let former = lineage, Lineage.supersedes(view.lineage, former) { recovered(to: view) }
         lineage = lineage ?? view.lineage
         if layouts[view.number] == nil {
             layouts[view.number] = Layout(
                 placement: Rendezvous(view, replicas: replicas),
                 instances: Dictionary(
-                    uniqueKeysWithValues: view.servers.map { ($0.id, $0.serverInstance) }),
-                knownBy: [])
+                    uniqueKeysWithValues: view.servers.map { ($0.id, $0.serverInstance) }))
         }
-        layouts[view.number]?.knownBy.insert(server)
     }
 
     /// A recovery from an earlier view uses the numbers of the later ones again.
@@ -141,7 +141,7 @@ final class RoomOracle {
                 checkSecrets(message, to: audience, version, of: instance, code, at: runner, table)
             }
             let place = RoomVersion(instance: instance, version: version)
-            if !excused.contains(instance) { checkEvents(message, at: place, of: server) }
+            checkEvents(message, at: place, of: server)
             return (instance, version)
         case .acknowledged(let session, _, let message?):
             guard let instance = rooms[Recipient(server: server, session: session)],
@@ -180,7 +180,6 @@ final class RoomOracle {
             }
             return
         }
-        guard !excused.contains(instance) else { return }
         if deck.lacks(version, of: instance, at: runner) {
             // The room may have ended in the turn that committed this version. An older state
             // does not show which cards the seat may see.
@@ -240,7 +239,7 @@ final class RoomOracle {
             // A server that was paused may take a room over in an outdated view. That is harmless
             // as long as no successor accepts its copy.
             let isShutOut = !status.isSafe && status.epoch < (history?.safe?.epoch ?? 0)
-            if wasTakenOver(status), !isShutOut, !excused.contains(status.instance), let history {
+            if wasTakenOver(status), !isShutOut, let history {
                 expect(
                     status.version >= history.acknowledged, .acknowledgedStays,
                     """
@@ -289,9 +288,8 @@ final class RoomOracle {
         histories.filter { $0.value.code == code }.keys.sorted()
     }
 
-    /// Whether a room may be lost. That is so if all holders of its newest state are gone, or all
-    /// holders that a later view named, because they may have taken it over. It is also so if no
-    /// remaining server knows such a view.
+    /// Whether all servers of a room have died at once (`Limit.serversLost`). These are its owner and successors
+    /// in the view of its newest state, or in a later one: no survivor can tell whether those have played on.
     ///
     /// - Parameter view: the servers outside of it count as gone.
     func mayBeLost(_ instance: UInt64, in view: View? = nil) -> Bool {
@@ -308,7 +306,6 @@ final class RoomOracle {
                 id.flatMap { layout.instances[$0] }
             }
             if holders.allSatisfy({ !present.contains($0) }) { return true }
-            if layout.knownBy.isDisjoint(with: present) { return true }
         }
         return false
     }

@@ -75,20 +75,20 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             store?.wake(now: now)
             if reportAt <= now {
                 reportAt = .never
-                rooms?.reportLoad(cpuPermille: node.cpuPermille, now: time)
+                rooms?.run(.report(cpuPermille: node.cpuPermille), now: time)
             }
         case .stop:
             stop = .closingSockets
-            if gateway != nil { rooms?.hurry() }
+            if gateway != nil { rooms?.run(.hurry, now: time) }
             guard let rooms, rooms.parksAtOnce else { break }
-            rooms.park(now: time)
+            rooms.run(.park, now: time)
             gateway?.drain(over: .zero, now: now)
         case .ended(let nodes): store?.recordEnd(of: nodes, now: now)
         case .view(let view): install(view, now: now)
         case .member(let member): update(member, now: now, using: &generator)
         case .keyring(let keyring):
             guard let tokens = keyring.seatTokens else { break }
-            rooms?.use(tokens)
+            rooms?.run(.tokens(tokens), now: time)
             gateway?.use(keyring)
             clients.learned(keyring, tokens, at: index)
         case .opened(let link, let node, let isDialled):
@@ -105,7 +105,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         case .socket(let socket, let event) where SimulatedSite.isRequest(socket):
             guard case .bytes(let bytes) = event else { break }
             if let rooms, let request = try? MatchRequest(decoding: bytes.span.bytes) {
-                rooms.handle(request, ticket: UInt64(socket.number), now: time)
+                rooms.run(.request(request, ticket: UInt64(socket.number)), now: time)
             } else {
                 effects.append(.closeOutside(socket, code: 0))
             }
@@ -116,7 +116,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         if let role = roleChanges?.next(
             now: now, isLast: clients.faultsEndedAt != nil, using: &generator)
         {
-            rooms?.setRole(role, now: time)
+            rooms?.run(.role(role), now: time)
         }
         repeat {
             finishStep(now: now, using: &generator)
@@ -152,7 +152,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         links = NodeLinks(own: own, instance: instance.instance, purposes: purposes)
         store = clients.store.open(at: node, as: instance, links: links, rooms: rooms)
         if let rooms, let gateway {
-            rooms.register(Self.local)
+            rooms.run(.gatewayUp(Self.local), now: now.roundedToMilliseconds)
             gateway.linkUp(own, now: now)
         }
         clients.began(self, at: index, instance: instance)
@@ -177,7 +177,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             links.adoptNewerInstance(instance.instance, now: now, using: &generator)
         }
         if member.metadata.state == .draining {
-            if store != nil { clients.store.disks.stopBegan() }
+            if store != nil, member.metadata.isRetiring { clients.store.disks.leaveBegan() }
             if gateway?.isDraining == false { gateway?.drain(over: .seconds(2), now: now) }
         }
     }
@@ -185,7 +185,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private func install(_ view: View, now: Instant) {
         guard view.number > links.view else { return }
         links.view = view.number
-        clients.oracle.learned(view, by: instance)
+        clients.oracle.learned(view)
         clients.site?.installed(view, at: node)
         rooms?.install(view, now: now.roundedToMilliseconds)
         store?.install(view, now: now)
@@ -200,7 +200,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             stop = .draining(
                 until: now.advanced(by: NodeStop.drainTimeMax(hasGateway: gateway != nil)))
         case .draining(let until) where until <= now || rooms?.isDrained ?? true:
-            rooms?.park(now: now.roundedToMilliseconds)
+            rooms?.run(.park, now: now.roundedToMilliseconds)
             stop = .parking(until: now.advanced(by: NodeStop.parkTimeMax))
         case .parking(let until) where until <= now || rooms?.hasParked ?? true:
             stop = .storing
@@ -250,7 +250,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
                 links.send(type, payload, on: WorldLinkID(link))
             case .closeLink(let link, _):
                 links.closeMisbehavingLink(WorldLinkID(link), now: now, using: &generator)
-            case .processBacklog: rooms.processBacklog(now: time)
+            case .processBacklog: rooms.run(.backlog, now: time)
             case .ready: effects += rooms.announcement(hasRamp: node.cpuPermille > 0)
             case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
             case .confirmAlive(let node): effects.append(.confirmAlive(node))
@@ -265,10 +265,10 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         if reportAt == .never { scheduleReport(of: rooms.load, now: now) }
     }
 
-    /// The product reports every second. Reports that would change nothing are skipped here,
-    /// because they would take most of a run's time.
+    /// The product reports every second. A server without rooms skips those here that would change
+    /// nothing, because they would take most of a run's time.
     private func scheduleReport(of load: NodeReport.Load, now: Instant) {
-        guard load != reportedLoad || load.queue > 0 else { return }
+        guard load != reportedLoad || load.queue > 0 || load.rooms > 0 else { return }
         reportAt = now.advanced(by: RoomServer.reportInterval)
     }
 
@@ -282,7 +282,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         for (node, frames) in gateway.takeOutgoing() {
             if node == own {
                 hasSentLocally = true
-                rooms?.receive(frames, from: Self.local)
+                rooms?.receive(frames, from: Self.local, now: now.roundedToMilliseconds)
             } else if let link = links.route(to: node, .gateway) {
                 links.send(
                     .sessions, FrameBatch(view: gateway.viewNumber, frames: frames), on: link)

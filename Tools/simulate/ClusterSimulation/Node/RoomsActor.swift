@@ -65,9 +65,9 @@ final class RoomsActor {
     /// Reads the server in place. A plain call of a getter would copy it in every step.
     private func read<Value>(_ body: (inout RoomServer) -> Value) -> Value { body(&server) }
 
-    private func run(_ event: (inout RoomServer) -> Void) {
+    func run(_ event: RoomServerEvent, now: Instant) {
         server.setWallClock(clients.wallClock)
-        event(&server)
+        server.handle(event, now: now)
         mayHaveEffects = true
     }
 
@@ -95,33 +95,15 @@ final class RoomsActor {
 
     // MARK: Events
 
-    func setRole(_ role: ServerRole, now: Instant) { run { $0.setRole(role, now: now) } }
-    func use(_ tokens: SeatTokens) { run { $0.use(tokens) } }
-    func register(_ gateway: GatewayID) { run { $0.register(gateway) } }
-    func hurry() { run { $0.hurry() } }
-
-    func reportLoad(cpuPermille: Int, now: Instant) {
-        run { $0.setUsage(cpuPermille: cpuPermille, now: now) }
-        run { $0.reportLoad(now: now) }
-    }
-
-    func handle(_ request: MatchRequest, ticket: UInt64, now: Instant) {
-        server.setWallClock(clients.wallClock)
-        run { $0.handle(request, ticket: ticket, now: now) }
-    }
-
-    func park(now: Instant) { run { $0.park(now: now) } }
-
     func wake(now: Instant) {
-        if let nextDeadline, nextDeadline <= now { run { $0.advance(to: now) } }
+        if let nextDeadline, nextDeadline <= now { run(.tick, now: now) }
     }
 
     func update(_ member: Gossip.Member, now: Instant) {
         if member.id == id {
-            run {
-                $0.updateOwnRecord(
-                    instance: member.incarnation.instance, state: member.metadata.state, now: now)
-            }
+            run(
+                .ownRecord(instance: member.incarnation.instance, state: member.metadata.state),
+                now: now)
             bugs.instance = server.instance
             if member.metadata.state == .draining { bugs.isDraining = true }
         }
@@ -150,9 +132,9 @@ final class RoomsActor {
         watch.installed(view, now: now)
         updateCluster(views: [clients.bug.passingToServer(view)], now: now)
         for peer in bugs.serversWithForgedOffers(in: view) {
-            run {
-                $0.receive(FrameBatch(view: view.number, frames: [.offered]), from: peer, now: now)
-            }
+            run(
+                .peerFrames(FrameBatch(view: view.number, frames: [.offered]), from: peer), now: now
+            )
         }
     }
 
@@ -162,33 +144,31 @@ final class RoomsActor {
             let participants = members.values.filter { $0.metadata.lineage == view.lineage }
             balancers = BrokenPaths.awaitedBalancers(among: participants, in: view)
         }
-        run {
-            $0.updateCluster(
-                views: views, draining: draining, seesMajority: seesMajority, regions: regions,
-                balancers: balancers, roster: roster, now: now)
-            // Otherwise several changes in a row would look like a deadline that never moves.
-            if now.hasReached($0.nextDeadline) { $0.advance(to: now) }
-        }
+        let change = ClusterChange(
+            views: views, draining: draining, seesMajority: seesMajority, regions: regions,
+            balancers: balancers, roster: roster)
+        run(.cluster(change), now: now)
+        // Otherwise several changes in a row would look like a deadline that never moves.
+        if now.hasReached(read { $0.nextDeadline }) { run(.tick, now: now) }
     }
 
     func linkUp(_ link: ServerLink, now: Instant) {
         clients.reader?("\(id): link up: \(link)")
-        for lost in bugs.linkUp(link) { run { $0.linkDown(lost, now: now) } }
-        run { $0.linkUp(link, now: now) }
+        for lost in bugs.linkUp(link) { run(.linkDown(lost), now: now) }
+        run(.linkUp(link), now: now)
     }
 
     func linkDown(_ link: ServerLink, now: Instant) {
         clients.reader?("\(id): link down: \(link)")
         if link.purpose == .store { watch.linkDown(link.id, now: now) }
-        if !bugs.hideLoss(of: link) { run { $0.linkDown(link, now: now) } }
+        if !bugs.hideLoss(of: link) { run(.linkDown(link), now: now) }
     }
 
-    func receive(_ frames: [GatewayFrame], from gateway: GatewayID) {
+    func receive(_ frames: [GatewayFrame], from gateway: GatewayID, now: Instant) {
         clients.reader?("\(id) receives \(frames) from its own gateway")
         recordRequests(in: frames)
-        run {
-            $0.receive(bugs.receiving(frames, by: .local(gateway), clients: clients), from: gateway)
-        }
+        let received = bugs.receiving(frames, by: .local(gateway), clients: clients)
+        run(.gatewayFrames(received, from: gateway), now: now)
     }
 
     func receive(_ message: ServerLinkMessage, on link: ServerLink, now: Instant) {
@@ -212,18 +192,13 @@ final class RoomsActor {
             needsCheck = true
         default: break
         }
-        run { $0.receive(message, on: link.id, from: link.peer.id, now: now) }
+        run(.message(message, on: link.id, from: link.peer.id), now: now)
     }
 
     private func recordRequests(in frames: [GatewayFrame]) {
         for case .attach(let session, _, let room, _, _) in frames {
             requestedRooms[session] = room
         }
-    }
-
-    func processBacklog(now: Instant) {
-        server.setWallClock(clients.wallClock)
-        run { $0.processBacklog(now: now) { true } }
     }
 
     // MARK: Effects
@@ -260,7 +235,7 @@ final class RoomsActor {
         case .sendToPeer(let batch, let peer, let link):
             needsCheck = true
             if let answers = bugs.forgedAnswers(to: batch, of: peer) {
-                server.receive(answers, from: peer, now: now)
+                server.handle(.peerFrames(answers, from: peer), now: now)
             }
             return .sendToPeer(bugs.sending(batch), peer, on: link)
         case .sendToStore(let batch, let link):
@@ -287,8 +262,9 @@ final class RoomsActor {
             watch.update(rooms, shown: shown, of: $0.manager, now: now)
         }
         shown.removeAll(keepingCapacity: true)
-        for room in restored where clients.store.rooms.isExcused(room) {
-            clients.oracle.excuse(room)
+        for room in rooms
+        where restored.contains(room.instance) && clients.store.rooms.isExcused(room.instance) {
+            clients.oracle.wentBack(room)
         }
         // A server that is cut off may take one room over while it still holds an outdated other
         // one, for which it can commit nothing.

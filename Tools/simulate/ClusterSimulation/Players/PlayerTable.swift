@@ -144,12 +144,16 @@ final class PlayerTable {
         expect(false, invariant, "table \(number), \(code ?? "-"): \(fault)")
     }
 
-    /// Checks what the players see. They give up a room that has gone back with an excuse.
+    /// Checks what the players see. They give up a room that has gone back with an excuse, because their
+    /// referee can't follow it. The excuse covers only the room's history.
     func expect(
         _ condition: Bool, _ invariant: Violation.Invariant, _ text: @autoclosure () -> String
     ) {
         guard !condition else { return }
-        if instances.contains(where: clients.store.rooms.isExcused) {
+        let isOfHistory = [
+            .oneHistory, .acknowledgedStays, .inputOnce, .eventsInOrder, .socketsStay,
+        ].contains(invariant)
+        if isOfHistory, instances.contains(where: clients.store.rooms.isExcused) {
             ending = ending ?? "an older state"
         } else {
             clients.expect(false, invariant, text())

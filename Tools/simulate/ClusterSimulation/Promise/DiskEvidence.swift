@@ -7,10 +7,12 @@ internal import Simulation
 internal import StoreMessages
 internal import StoreReplication
 
-/// The two limits of the store's promise. The oracle excuses nothing else.
-enum Limit: String {
+/// The limits of the store's promise; the first two are parts of one. The oracle excuses nothing else.
+enum Limit: String, CaseIterable {
     /// A table without a stake played on while the store could not commit, and then lost its servers.
     case playedOn = "limit_played_on"
+    /// All servers of a table without a stake died at once, so its running hand was dealt anew.
+    case serversLost = "limit_servers_lost"
     /// A room or a match was only on disks that faults have destroyed or rolled back.
     case disksLost = "limit_disks_lost"
 }
@@ -77,8 +79,8 @@ final class DiskEvidence {
             ? nil : "only one machine of three has it"
     }
 
-    /// Call this when a node with a disk begins to stop. A commit still needs two machines if three stay.
-    func stopBegan() {
+    /// Call this when a node with a disk begins to leave for good. A commit still needs two machines if three stay.
+    func leaveBegan() {
         let now = run.clients.now
         let staying = run.files.filter {
             $0.actor != nil && $0.node.lifecycle == .staying && $0.openedAt + Self.noticeTime <= now
@@ -115,7 +117,7 @@ final class DiskEvidence {
         if lostRooms[room]?.isEmpty == true { lostRooms[room] = nil }
     }
 
-    /// Failures never lower the number of machines that a commit needs. Clean stops do.
+    /// Only an operator lowers the number of machines that a commit needs.
     func observe(_ world: World) {
         // A retired disk no longer makes up for the faults of others.
         let retired = run.files.count(where: \.isRetired)
@@ -123,7 +125,7 @@ final class DiskEvidence {
             for wreck in wrecks { recordLosses(of: wreck) }
         }
         let isStopping = run.files.contains { $0.node.isAlive && $0.node.lifecycle != .staying }
-        if isStopping { stopBegan() }
+        if run.files.contains(where: { $0.node.isAlive && $0.node.isRetiring }) { leaveBegan() }
         guard needsTwoSince == .never, !isStopping else { return }
         let running = run.files.filter { $0.node.isUp }
         let work = running.allSatisfy {

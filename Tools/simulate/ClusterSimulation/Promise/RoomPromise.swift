@@ -143,6 +143,8 @@ final class RoomPromise {
         } else if room.hasPlayedOn {
             excuse(&room, by: .playedOn)
             room.latest = nil
+        } else if !isContinued {
+            run.count(Limit.serversLost.rawValue)
         }
         room.hasJumped = room.hasJumped || !isContinued
         room.restored = (status.epoch, max(shown, room.restored?.after ?? 0))
@@ -172,7 +174,8 @@ final class RoomPromise {
     /// Whether one of the two limits explains that players were told that their room is gone. A room that
     /// has played on may go back and lack their seats, but may vanish only if it was never stored.
     func excusesLoss(of instances: [UInt64], isRunning: Bool) -> Bool {
-        durability == .off
+        if durability == .off { run.count(Limit.serversLost.rawValue) }
+        return durability == .off
             || instances.allSatisfy { instance in
                 guard var room = rooms[instance] else { return true }
                 defer { rooms[instance] = room }

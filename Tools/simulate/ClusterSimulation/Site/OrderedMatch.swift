@@ -274,6 +274,12 @@ final class OrderedMatch: SocketOwner {
         expect(
             result["reason"] == "lost" || dismissed.allSatisfy { seats[$0]["forfeited"] == true },
             "a forfeit that its user has seen is undone: \(result)")
+        for seat in seats.indices where site.hasOnlyCuts && seats[seat]["forfeited"] == true {
+            let own = devices.filter { $0.seat == seat }
+            site.players.expect(
+                own.isEmpty || !own.allSatisfy(\.isFaithful), .fairness,
+                "\(id): seat \(seat) has forfeited: \(result)")
+        }
         if order.onAbsence == .forfeit, !cheaters.isEmpty {
             site.count("cheated")
             let haveForfeited = cheaters.allSatisfy { seats[$0]["forfeited"] == true }

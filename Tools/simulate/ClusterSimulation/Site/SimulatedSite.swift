@@ -19,6 +19,8 @@ final class SimulatedSite: ExternalClients {
     let oracle: ResultPromise
     let endpoint: WebhookEndpoint
     var random: Randomness
+    /// Whether cuts between nodes are the only faults, so that no user has a reason to be absent.
+    var hasOnlyCuts = false
     /// How often each situation has occurred.
     private(set) var counts: [String: Int] = [:]
     private var matches: [OrderedMatch] = []

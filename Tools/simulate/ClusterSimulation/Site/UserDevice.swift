@@ -21,7 +21,7 @@ final class UserDevice: SocketOwner {
     /// Nil for a guest.
     private let user: String?
     /// The seat that the order names; nil for a stranger.
-    private let seat: Int?
+    let seat: Int?
     private unowned let match: OrderedMatch
     /// A simple client sends only its moves.
     private let sendsRequests: Bool
@@ -38,6 +38,11 @@ final class UserDevice: SocketOwner {
     /// When the user leaves, or only closes the page.
     private var departAt = Instant.never
 
+    private var hasJoined = false
+    private var hasGoneAway = false
+
+    /// Whether the user has come, moves in time, and has neither left nor changed the device.
+    var isFaithful: Bool { hasJoined && !hasGoneAway && conduct == .moves }
     private var site: SimulatedSite { match.site }
     private var room: String { match.room.map { "\($0)" } ?? "" }
     private var name: String { "\(user ?? "a guest") at \(match.id)" }
@@ -60,6 +65,7 @@ final class UserDevice: SocketOwner {
 
     func wake() {
         if departAt <= site.now {
+            hasGoneAway = true
             if isJoined, site.random.chance(0.6) { request(["type": "leave"]) }
             quit()
         } else if connectAt <= site.now {
@@ -170,6 +176,7 @@ final class UserDevice: SocketOwner {
 
     private func joined(_ message: JSONValue) {
         isJoined = true
+        hasJoined = true
         connectAt = .never
         match.expect(message["seat"]?.int == seat, "\(name) gets another seat: \(message)")
         guard seat == nil else {
@@ -197,6 +204,7 @@ final class UserDevice: SocketOwner {
     func closed(_ socket: SocketID, code: UInt16?) {
         guard code == CloseCode.takenOver.rawValue else { return disconnect(for: 100...1_000) }
         site.count("taken_over")
+        hasGoneAway = true
         quit()
     }
 }

@@ -2,7 +2,7 @@ internal import Core
 internal import Gossip
 internal import Simulation
 
-/// Replaces nodes with disks in turn: a new node starts, and when it is ready the old one stops.
+/// Replaces nodes with disks in turn: a new node starts, and when it is ready the old one leaves.
 final class DiskReplacement {
     private enum Step {
         case idle
@@ -41,9 +41,7 @@ final class DiskReplacement {
             guard new.isUp, new.swim.own.metadata.state == .ready, old.node.isUp,
                 world.disagreement == nil || isCalm
             else { return }
-            // Under other faults, only a drain waits until the voters can do without the node.
-            if isCalm { world.terminate(old.node.index) } else { world.drain(old.node.index) }
-            old.node.isRetiring = true
+            world.drain(old.node.index)
             step = .stopping(old)
         case .stopping(let old):
             guard !old.node.isAlive || old.node.lifecycle == .staying else { return }

@@ -21,7 +21,8 @@ final class StoreRun {
     /// Nil for the built-in store. With a database, the files stay empty.
     private(set) var database: SimulatedDatabase?
     private(set) var files: [SimulatedReplica] = []
-    private(set) var counts = [Limit.playedOn.rawValue: 0, Limit.disksLost.rawValue: 0]
+    private(set) var counts = Dictionary(
+        uniqueKeysWithValues: Limit.allCases.map { ($0.rawValue, 0) })
 
     private(set) lazy var faults = DiskFaults(faultKinds, in: self)
     private(set) lazy var disks = DiskEvidence(in: self)

@@ -69,23 +69,28 @@ extension World {
             if server.state != .serving { return "\(node.name) is \(server.state)" }
         }
         let ids = live.map { VoterID(node: $0.id, disk: $0.disk.id) }
-        guard latest.voters.members.allSatisfy(ids.contains) else {
-            return "a voter of view \(latest.number) is gone"
+        let voters = live.filter { latest.voters.contains(VoterID(node: $0.id, disk: $0.disk.id)) }
+        let lasting = live.filter { $0.lifetime == live.map(\.lifetime).min() }
+        guard voters.count == latest.voters.members.count else {
+            // A missing voter stays if no node lasts as long, or if the spread needs its machine or zone.
+            let missing = latest.voters.members.filter { !ids.contains($0) }
+                .compactMap { indexOf[$0.node].map { nodes[$0] } }
+            let spare = live.filter { !latest.voters.contains($0.id) }
+            let isSpread = nodes.contains { !$0.zone.isEmpty || !machineOfNode($0.index).isEmpty }
+            let isReplaceable = missing.contains { voter in
+                voter.isAlive && voter.lifecycle == .staying && !latest.fences(voter.id)
+                    || !isSpread && spare.contains { $0.lifetime <= voter.lifetime }
+            }
+            return isReplaceable ? "a voter of view \(latest.number) is gone" : nil
         }
-        let voters = live.filter { latest.voters.contains($0.id) }
         let votes = Dictionary(grouping: voters) { machineOfNode($0.index) }.mapValues(\.count)
         if mustSurviveMachineLoss, let most = votes.values.max(), 2 * most >= voters.count {
             return "one machine has \(most) of \(voters.count) votes"
         }
-        if voters.count % 2 == 1, latest.voters.casting != nil {
-            return "a voter of view \(latest.number) still has the casting vote"
-        }
         // Five voters can't be spread over every layout of machines, or of zones in a run without machines.
         let groups = votes[""] == nil ? votes.count : Set(voters.map(\.zone)).count
         if voters.count == 3, groups == 3 { return nil }
-        let launched = live.count(where: \.isLaunched)
-        let wanted = Voters.count(among: live.count - launched, launched: launched)
-        return latest.voters.members.count == wanted
-            ? nil : "\(latest.voters.members.count) vote, of \(live.count)"
+        let wanted = Voters.count(among: lasting.count, others: live.count - lasting.count)
+        return voters.count == wanted ? nil : "\(voters.count) vote, of \(live.count)"
     }
 }

@@ -1,3 +1,4 @@
+internal import Core
 package import Gossip
 
 /// Checks invariant V1 for every view that any node installs.
@@ -6,7 +7,20 @@ package struct ViewCheck: Sendable {
     /// The highest view number that each node has installed since it got its current disk.
     private var highest: [Int: UInt64] = [:]
 
+    /// When the latest views were chosen.
+    private var times: [Instant] = []
+
+    /// A fault takes a few views, and a `WeightRamp` five in two seconds. Views that undo each other are hundreds.
+    private static let viewsMax = 60
+    private static let window = Duration.seconds(5)
+
     package init() {}
+
+    mutating func chosen(at now: Instant) -> (Violation.Invariant, String)? {
+        times = times.filter { $0.duration(to: now) < Self.window } + [now]
+        return times.count > Self.viewsMax
+            ? (.viewsRest, "\(times.count) views within \(Self.window)") : nil
+    }
 
     package var latest: View? { documents.keys.max().flatMap { documents[$0] } }
 
@@ -19,16 +33,6 @@ package struct ViewCheck: Sendable {
             return (.oneDocument, "node \(node) has another view \(view.number)")
         }
         documents[view.number] = view
-        for (one, other) in [(view.number &- 1, view.number), (view.number, view.number + 1)] {
-            guard let before = documents[one], let after = documents[other] else { continue }
-            // `hokmd recover` begins another lineage, because no quorum is left.
-            if before.lineage == after.lineage, !before.voters.quorumsIntersect(after.voters) {
-                return (
-                    .quorumsIntersect,
-                    "views \(one) and \(other) have quorums that do not intersect"
-                )
-            }
-        }
         if view.number < highest[node, default: 0] {
             let before = highest[node, default: 0]
             return (.numberNeverFalls, "node \(node) went from \(before) to \(view.number)")

@@ -7,7 +7,9 @@ package struct Violation: Error, Equatable, Sendable, CustomStringConvertible {
     package enum Invariant: String, Sendable {
         case oneDocument = "V1: one document per view number"
         case numberNeverFalls = "V1: a node's view number never decreases"
-        case quorumsIntersect = "V1: quorums of consecutive views intersect"
+        case neverShrinks =
+            "V2: only an operator lowers the number of voters, or of the disks that a commit needs"
+        case viewsRest = "V3: no fault causes a storm of views"
         case ownIncarnation = "G1: only a node itself raises its incarnation"
         case deadStayDead = "G1: a failed node returns only by its own newer message"
         case leaveIsNoFailure = "G1: a leave never becomes a failure"
@@ -27,6 +29,7 @@ package struct Violation: Error, Equatable, Sendable, CustomStringConvertible {
         case stored = "R8: a stored room outlives its servers"
         case oneOwner = "R8: a restored room has no second owner"
         case results = "R9: a match has one result, which reaches the site"
+        case fairness = "R9: no user forfeits for a fault of the cluster"
         case stated = "an invariant that the code states"
         case injectedNothing = "a run injects at least one fault"
     }

@@ -23,11 +23,13 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case slowDisks
     /// All nodes are told to stop within a moment. Those that no scaler launched start again.
     case plannedStop
+    /// One node is told to stop, and starts again later.
+    case stop
 
     /// These kinds were added later. They are drawn from a separate random stream, so that older
     /// seeds still produce the same plan otherwise.
     static let drawnAside: [FaultKind] = [
-        .quickCrash, .powerCut, .restoredState, .slowDisks, .plannedStop,
+        .quickCrash, .powerCut, .restoredState, .slowDisks, .plannedStop, .stop,
     ]
 
     /// Whether this is a lasting condition of the network, not an action at a single moment.

@@ -200,6 +200,7 @@ package struct Injector {
             let time = Duration.milliseconds(random.pick(200...4_000))
             for node in world.nodes { node.disk.delay = time * 0.9...time * 1.1 }
         case .plannedStop: return stopAll(in: &world)
+        case .stop: return stop(index, in: &world)
         case .quickCrash: return crashNewcomers(in: &world)
         case .powerCut: cutPower(in: &world)
         case .restoredState:
@@ -235,6 +236,15 @@ package struct Injector {
     /// give that node its vote.
     package func hasShortLivedNode(in world: World) -> Bool {
         shortLived.contains { world.nodes[$0].isAlive }
+    }
+
+    private mutating func stop(_ index: Int, in world: inout World) -> Bool {
+        // A stop without a disk loses a vote.
+        guard world.nodes[index].lifetime == 0 || world.canLose([index], isForGood: false),
+            world.viewCheck.latest != nil, !hasShortLivedNode(in: world)
+        else { return false }
+        apply(.terminate(index), in: &world)
+        return true
     }
 
     private mutating func stopAll(in world: inout World) -> Bool {

@@ -32,7 +32,7 @@ package struct Restart {
     }
 
     package mutating func run() -> Violation? {
-        agree("before the stop")
+        world.agree("before the stop")
         let all = Array(world.nodes.indices)
         // Launched servers may go on running, as they do after a stop of their scaler.
         let survivors = random.chance(0.3) ? all.filter { world.nodes[$0].isLaunched } : []
@@ -46,7 +46,7 @@ package struct Restart {
         // The seeds are the nodes that are configured, whether they run or not.
         for index in returning { world.nodes[index].lifecycle = .staying }
         inRandomOrder(returning) { $0.start($1) }
-        agree("after the start")
+        world.agree("after the start")
         return world.violation
     }
 
@@ -59,10 +59,14 @@ package struct Restart {
         }
     }
 
-    private mutating func agree(_ when: String) {
-        let time = world.run(atMost: SeedRun.recoveryMax, step: .milliseconds(250)) {
+}
+
+extension World {
+    /// Runs until all nodes agree, and fails if that takes too long.
+    mutating func agree(_ when: String) {
+        let time = run(atMost: SeedRun.recoveryMax, step: .milliseconds(250)) {
             $0.disagreement == nil
         }
-        if time == nil { world.fail((.agreement, "\(when): \(world.disagreement ?? "too late")")) }
+        if time == nil { fail((.agreement, "\(when): \(disagreement ?? "too late")")) }
     }
 }

@@ -264,6 +264,12 @@ struct Evidence: Sendable {
         dismissed[id].map { instance <= $0 } ?? false
     }
 
+    /// Whether an operator or a provisioner has removed the node for good: by `hokmd leave` or `hokmd forget`.
+    func isRetired(_ id: NodeID) -> Bool {
+        guard let member = member(id) else { return dismissed[id] != nil }
+        return member.metadata.isRetiring || isDismissed(member)
+    }
+
     private func isDismissed(_ member: Member) -> Bool {
         !dismissed.isEmpty
             && dismissed[member.id].map { member.incarnation.instance <= $0 } ?? false

@@ -15,14 +15,15 @@ struct ViewPlan {
             servers[index].isRegional = !servers[index].location.region.isEmpty
         }
         CopyZones(evidence: evidence).assign(to: &servers)
-        let step = VoterSelection(evidence: evidence, now: now).step(after: view, of: present)
+        let voters = VoterSelection(evidence: evidence, now: now).next(after: view, of: present)
         let store = store(after: view, servers: servers, with: change)
-        guard servers != view.servers || step != nil || store != view.store || change != nil else {
+        guard servers != view.servers || voters != nil || store != view.store || change != nil
+        else {
             return nil
         }
         return View(
             number: view.number + 1, lineage: view.lineage, servers: servers,
-            voters: step ?? view.voters, store: store)
+            voters: voters ?? view.voters, store: store)
     }
 
     /// The store of the view that follows `view` and has these servers.

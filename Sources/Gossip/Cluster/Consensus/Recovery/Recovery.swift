@@ -35,14 +35,17 @@ struct Recovery: Sendable {
     /// The recovery to which this node has agreed in its current view. It agrees to no other one
     /// before `until`.
     private var consent: (lineage: UInt64, until: Instant)?
-    /// Whether the cluster was recovered without this node, which then takes no further part.
-    private(set) var isShutOut = false
 
     init(now: Instant) { stalledSince = now }
 
     /// The lineage of the recovery that this node is asking for; nil if it asks for none.
     var requested: UInt64? { attempt?.lineage }
     var deadline: Instant { attempt.map { min($0.nextRequest, $0.end) } ?? .never }
+
+    /// No recovery begins before this time.
+    func earliest(by timing: ViewTiming) -> Instant {
+        stalledSince.advanced(by: timing.recoveryWait)
+    }
 
     mutating func majorityChanged(now: Instant) { stalledSince = now }
 
@@ -83,21 +86,6 @@ struct Recovery: Sendable {
         return lost.isSuperset(of: missing) ? nil : .unconfirmed(missing: missing)
     }
 
-    /// Checks the order at a node that has lost its view. A member that has one would send it.
-    func refusal(
-        toFoundWithout lost: Set<NodeID>, as node: ViewMachine.Configuration, evidence: Evidence,
-        now: Instant
-    ) -> RecoveryRefusal? {
-        guard !node.formerMembers.isEmpty else { return .noCluster }
-        let alive = evidence.present.filter { $0.metadata.lineage != 0 }.map(\.id)
-        guard alive.isEmpty else { return .alive(alive) }
-        guard lost.isSuperset(of: node.formerMembers) else {
-            return .unconfirmed(missing: node.formerMembers.sorted())
-        }
-        let earliest = stalledSince.advanced(by: node.timing.recoveryWait)
-        return now < earliest ? .tooEarly(now.duration(to: earliest)) : nil
-    }
-
     /// Records a survivor's answer. Returns the refusal if the answer ends the recovery.
     mutating func recordAnswer(
         to lineage: UInt64, agrees: Bool, from source: NodeID, now: Instant
@@ -132,8 +120,8 @@ struct Recovery: Sendable {
             .recover(lineage: running.lineage, after: running.number, absent: running.absent))
     }
 
-    /// Makes the view without the absent servers. This node is its only voter, and adds others by
-    /// the usual steps.
+    /// Makes the view without the absent servers. This node is its only voter, until the next view
+    /// adds others.
     private mutating func complete(_ attempt: Attempt, at node: Standpoint) -> Step {
         // A lost node may have returned while the answers were on their way.
         if let refusal = agree(
@@ -165,7 +153,7 @@ struct Recovery: Sendable {
         guard !node.seesMajority else { return .hasMajority }
         let alive = node.survivors.filter(absent.contains)
         guard alive.isEmpty else { return .alive(alive) }
-        let earliest = stalledSince.advanced(by: node.timing.recoveryWait)
+        let earliest = earliest(by: node.timing)
         guard node.now >= earliest else { return .tooEarly(node.now.duration(to: earliest)) }
         if let consent, consent.lineage != lineage, node.now < consent.until { return .busy }
         consent = (lineage, node.now.advanced(by: node.timing.recoveryAnswerMax))
@@ -174,9 +162,7 @@ struct Recovery: Sendable {
 
     /// Whether this node may continue in a recovered cluster. It may if it has agreed to it.
     /// Otherwise its rooms and view numbers may contradict those of the survivors, so it is shut out.
-    mutating func admit(_ recovered: View, after number: UInt64) -> Bool {
-        if consent?.lineage == recovered.lineage, recovered.number > number { return true }
-        isShutOut = true
-        return false
+    func admits(_ recovered: View, after number: UInt64) -> Bool {
+        consent?.lineage == recovered.lineage && recovered.number > number
     }
 }

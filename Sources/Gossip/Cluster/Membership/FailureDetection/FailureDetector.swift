@@ -24,7 +24,7 @@ struct FailureDetector: Sendable {
     /// When a probe, a suspicion or a timer of the detector needs the next action.
     func deadline(node: inout MembershipState) -> Instant {
         var next = nextPeriod
-        if node.table.failedCount > 0 { next = min(next, reconnector.nextContact) }
+        if node.table.hasAbsentMember { next = min(next, reconnector.nextContact) }
         for probe in probes { next = min(next, probe.next) }
         for id in node.table.suspects {
             guard let position = node.table.position(of: id) else { continue }

@@ -1,10 +1,11 @@
 internal import Core
 
-/// Pings failed members, so that they return when a network split ends.
+/// Pings failed members, so that they return when a network split ends. It also pings members that have
+/// stopped: one that returns without its files must find its cluster before it founds another.
 struct Reconnector: Sendable {
     private(set) var nextContact = Instant.never
 
-    /// Schedules the next contact, after a member has failed.
+    /// Schedules the next contact, after a member has failed, and from the first view on.
     mutating func scheduleContact(node: inout MembershipState) {
         let wait = min(
             node.timing.contactMax,
@@ -16,11 +17,14 @@ struct Reconnector: Sendable {
         nextContact = nextContact > node.now ? min(nextContact, next) : next
     }
 
-    /// Contacts one failed member. This is repeated without an end, because a network split may
-    /// last for days.
-    mutating func contactFailed(node: inout MembershipState) {
-        let chosen = node.chooseMembers(1) { $0.member.status == .failed }
-        if let position = chosen.first {
+    /// Contacts one failed member and one stopped one. This is repeated without an end, because a network
+    /// split may last for days.
+    mutating func contactAbsent(node: inout MembershipState) {
+        let failed = node.chooseMembers(1) { $0.member.status == .failed }.first
+        let stopped = node.chooseMembers(1) {
+            $0.member.status == .left && !$0.member.isLaunched && !$0.member.metadata.isRetiring
+        }.first
+        for case let position? in [failed, stopped] {
             let member = node.table.entries[position].member
             node.contact(member.address, target: member.id)
         }

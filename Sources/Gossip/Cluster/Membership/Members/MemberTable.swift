@@ -32,6 +32,7 @@ public struct MemberTable: Sendable {
     private(set) var buckets = InlineArray<32, UInt32>(repeating: 0)
     /// The number of members that are alive or suspect, including this node.
     public private(set) var presentCount = 0
+    var hasAbsentMember: Bool { presentCount < entries.count }
     public private(set) var suspects: [NodeID] = []
     public private(set) var failedCount = 0
 

@@ -80,7 +80,7 @@ final class GossipDriver {
         configuration.timing = start.options.timing
         var viewConfiguration = ViewMachine.Configuration(
             id: NodeID(name: configuration.name), founders: start.options.foundersCount)
-        viewConfiguration.hasSeeds = !start.options.seeds.isEmpty
+        viewConfiguration.mayHavePeers = start.options.mayHavePeers
         viewConfiguration.isLaunched = start.options.isLaunched
         viewConfiguration.formerMembers = start.formerMembers
         viewConfiguration.timing = start.options.viewTiming
@@ -155,7 +155,7 @@ final class GossipDriver {
             reportOwnRecord(now)
             runViews(now)
             // The view machine must have this node's own record before it can decide.
-            if !swim.isLeaving, departure?.isDue(swim: swim, views: views, now: now) == true {
+            if !swim.isLeaving, departure?.isDue(views: views, now: now) == true {
                 isQuiet = false
                 swim.leave(now: now)
             }
@@ -406,6 +406,16 @@ final class GossipDriver {
         swim.update(metadata, now: now)
     }
 
+    /// Starts to drain this node, and lets the voters and the store do without it for good.
+    func retire(now: Instant) {
+        guard !swim.own.metadata.isRetiring else { return }
+        log.notice("leaving for good", metadata: ["reason": "requested by an operator"])
+        var metadata = swim.own.metadata
+        metadata.state = .draining
+        metadata.isRetiring = true
+        swim.update(metadata, now: now)
+    }
+
     private func handleNameTaken(by address: Address, now: Instant) {
         let since = nameTaken?.since ?? now
         if nameTaken == nil {
@@ -449,11 +459,10 @@ final class GossipDriver {
                 discovery.savePeers(hasNewNames: true, driver: self)
             }
             let servers = view.servers.count { $0.state == .serving }
-            var metadata: Logger.Metadata = [
+            let metadata: Logger.Metadata = [
                 "number": "\(view.number)", "servers": "\(view.servers.count)",
                 "serving": "\(servers)", "voters": "\(view.voters.members.count)",
             ]
-            if let casting = view.voters.casting { metadata["casting"] = "\(name(of: casting))" }
             log.info("view installed", metadata: metadata)
             firstView?.succeed()
             firstView = nil
@@ -488,8 +497,11 @@ final class GossipDriver {
                 metadata: ["reason": "promises can't be written to the state directory"])
             // The other voters see from the missing disk id that they need another voter.
             announce(\.disk, 0, now: now)
+        case .voteSettled: publisher.isChanged = true
         case .offer(let disk):
-            log.debug("vote", metadata: ["offered": "\(disk != 0)"])
+            log.warning(
+                "state is older than the cluster",
+                metadata: ["consequence": "this node is a new voter"])
             announce(\.disk, disk, now: now)
         case .diskPace(let pace): announce(\.diskPace, pace, now: now)
         }
@@ -541,7 +553,7 @@ final class GossipDriver {
     }
 
     private func stopAsShutOut(storing promises: Promises) {
-        log.warning("fenced", metadata: ["reason": "the cluster was recovered without this node"])
+        log.warning("fenced", metadata: ["reason": "the cluster has gone on without this node"])
         guard let state = store.directory else { return fail(.shutOut) }
         eventLoop.scheduleTask(in: Self.lastWriteMax) { [fail] in fail(.shutOut) }
         store.queue.write(.promises) {

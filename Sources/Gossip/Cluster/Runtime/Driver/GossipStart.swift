@@ -66,7 +66,7 @@ struct GossipStart: Sendable {
         advertised = options.advertise.flatMap { NameLookup.addresses(of: $0) } ?? []
         if let host = options.advertise, advertised.isEmpty { throw .unknownHost(host) }
         sockets = try Sockets(try options.listen.ownAddress(), inheriting: options.inheritance)
-        options.metadata.disk = options.isLaunched ? 0 : promises.disk
+        options.metadata.disk = promises.disk
         let machine = OwnAddress(bound: options.mapped(sockets.address))
         var configuration = SWIMConfiguration(
             name: options.name, cluster: options.cluster,

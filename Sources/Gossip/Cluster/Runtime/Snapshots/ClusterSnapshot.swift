@@ -11,6 +11,10 @@ public struct ClusterSnapshot: Sendable, Equatable {
     public var view: View?
     /// Whether this node sees a majority of the voters. Without one, no new view can be chosen.
     public var seesMajority = false
+    /// See `ViewMachine.isAwaitingVote`.
+    public var isAwaitingVote = false
+    /// See `ViewMachine.awaitedVoters`.
+    public var awaitedVoters: [NodeID] = []
     /// Whether this node is cut off from the other nodes. It must not accept new players or rooms
     /// then.
     public var isIsolated = false
@@ -61,6 +65,9 @@ public struct ClusterSnapshot: Sendable, Equatable {
     public var notReadyReason: String? {
         if let detachedReason { return detachedReason }
         guard seesMajority else { return "no quorum: this node reaches no majority of the voters" }
+        guard !isAwaitingVote else {
+            return "the cluster needs this node's vote, which is not in the view yet"
+        }
         guard own.metadata.facesPlayers else { return nil }
         guard hasServers else { return "no server takes players" }
         return isCutOffFromServers ? "this node can't link to the servers" : nil

@@ -45,6 +45,8 @@ final class SnapshotPublisher {
             members: driver.swim.table.entries.map { ClusterMember($0.member) }
                 .sorted { $0.name < $1.name },
             view: driver.views.installed, seesMajority: driver.views.seesMajority,
+            isAwaitingVote: driver.views.isAwaitingVote,
+            awaitedVoters: driver.views.awaitedVoters(now: driver.now),
             isIsolated: driver.swim.isIsolated, hasJoined: driver.swim.hasJoined,
             isLeaving: driver.departure != nil || driver.swim.isLeaving,
             isKeyFileStale: driver.swim.isKeyFileStale, nameTakenBy: driver.nameTaken?.by,

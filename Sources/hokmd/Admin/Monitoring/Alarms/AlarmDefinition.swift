@@ -64,6 +64,9 @@ package struct AlarmDefinition: Sendable {
             .nodeFailed, .warning,
             todo: "Restart the node, or remove it with `hokmd forget`."),
         .init(
+            .catchingUp, .info,
+            todo: "Wait with the next restart or stop until this alarm has ended."),
+        .init(
             .votingDisabled, .warning,
             todo: "Repair the disk and start the node again."),
         .init(

@@ -13,6 +13,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case noBalancers = "no_balancers"
     case noScaler = "no_scaler"
     case nodeFailed = "node_failed"
+    case catchingUp = "catching_up"
     case votingDisabled = "mute_voter"
     case foundedApart = "founded_apart"
     case incompatibleVersion = "incompatible_version"

@@ -35,8 +35,19 @@ package struct ClusterCauses {
     }
 
     package var all: [AlarmCause] {
-        membership + FailedNodes(snapshot: snapshot, replaced: replaced).causes + disks + rooms
-            + versions
+        membership + FailedNodes(snapshot: snapshot, replaced: replaced).causes + catchingUp
+            + disks + rooms + versions
+    }
+
+    private var catchingUp: [AlarmCause] {
+        guard snapshot.seesMajority else { return [] }
+        let voters = snapshot.awaitedVoters.map(snapshot.name).sorted()
+        let replicas = snapshot.awaitedReplicas.map(snapshot.name)
+        let needs = [("a vote", voters), ("a copy of the store", replicas)].filter { !$1.isEmpty }
+            .map { "\($0) on \($1.joined(separator: ", "))" }
+        guard !needs.isEmpty else { return [] }
+        let summary = "The cluster still waits for \(needs.joined(separator: ", and for "))."
+        return [.advising(.catchingUp, summary, about: Set(voters + replicas).sorted())]
     }
 
     private var versions: [AlarmCause] {
@@ -80,7 +91,7 @@ package struct ClusterCauses {
 
     private var disks: [AlarmCause] {
         var causes: [AlarmCause] = []
-        // Excludes servers that a scaler launched: they vote only when they are needed.
+        // A launched server of release 0.5.0 announces its disk only when its vote is needed.
         let withoutDisk = snapshot.present.filter { $0.metadata.disk == 0 && !$0.isLaunched }.map(
             \.name)
         if !withoutDisk.isEmpty {

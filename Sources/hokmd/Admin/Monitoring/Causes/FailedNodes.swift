@@ -2,8 +2,8 @@ internal import Core
 internal import Gossip
 internal import Text
 
-/// Finds the alarms about failed nodes. They exclude nodes that left in order, and failed ones that
-/// an operator has removed with `hokmd forget`.
+/// Finds the alarms about failed nodes. They exclude nodes that an operator has removed, and stopped
+/// ones that have no vote.
 struct FailedNodes {
     let snapshot: ClusterSnapshot
     /// Failed servers whose places the scaler has filled.
@@ -17,8 +17,17 @@ struct FailedNodes {
         ].compactMap { $0 }
     }
 
+    /// After a restart of all nodes, gossip does not know a voter that has not returned.
+    private var stoppedVoters: [String] {
+        let voters = snapshot.view?.voters.members.map(\.node) ?? []
+        return voters.filter { snapshot[$0].map { $0.status == .left } ?? true }
+            .map(snapshot.name).filter { !LaunchedServer.isName($0) }.sorted()
+    }
+
     private func missing(_ failed: [ClusterMember]) -> AlarmCause? {
-        guard let zone = failed.first?.zone else { return nil }
+        let stopped = stoppedVoters
+        guard !failed.isEmpty || !stopped.isEmpty else { return nil }
+        let zone = failed.first?.zone ?? ""
         let started = failed.filter { !$0.isLaunched }.map(\.name)
         let launched = failed.filter(\.isLaunched).map(\.name)
         var facts: [String] = []
@@ -32,7 +41,15 @@ struct FailedNodes {
             facts.append(
                 "\(Quantities.counted(started.count, "node")) failed: "
                     + "\(started.joined(separator: ", ")).")
-            let (each, name) = started.count == 1 ? ("it", started[0]) : ("each one", "NODE")
+        }
+        if !stopped.isEmpty {
+            facts.append(
+                "\(Quantities.counted(stopped.count, "voter")) stopped: \(stopped.joined(separator: ", "))."
+            )
+        }
+        let absent = started + stopped
+        if !absent.isEmpty {
+            let (each, name) = absent.count == 1 ? ("it", absent[0]) : ("each one", "NODE")
             advice.append("Restart \(each), or remove it with `hokmd forget \(name)`.")
         }
         if !launched.isEmpty {
@@ -43,7 +60,7 @@ struct FailedNodes {
         }
         return .advising(
             .nodeFailed, facts.joined(separator: " "), todo: advice.joined(separator: " "),
-            about: started + launched)
+            about: absent + launched)
     }
 
     private func notice(_ names: [String]) -> AlarmCause? {

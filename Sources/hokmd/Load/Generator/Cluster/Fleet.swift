@@ -126,13 +126,10 @@ package final class Fleet {
     /// How many servers a complete view has.
     var serversCount: Int { servers.count + scaled }
 
-    /// How many voters a complete view has.
+    /// How many voters a complete view has at least. Stopped nodes may stay among them.
     private var voters: Int {
-        let count = running.count + scaled
-        var voters = count < 3 ? 1 : count < 5 ? 3 : 5
-        // Those of a scaler vote only where the others are a majority without them.
-        while running.count <= voters / 2 { voters -= 2 }
-        return voters
+        // A launched server votes only as the third one.
+        running.count >= 5 ? 5 : running.count >= 2 && running.count + scaled >= 3 ? 3 : 1
     }
 
     /// Waits until all running nodes have the same view, all servers in it run rooms, and it has
@@ -143,8 +140,7 @@ package final class Fleet {
                 let views = running.map(\.view)
                 guard let first = views.first, let view = first else { return false }
                 return views.allSatisfy { $0 == view } && view.servers == serversCount
-                    && view.serving == serversCount && view.voters == voters
-                    && !view.hasCastingVote
+                    && view.serving == serversCount && view.voters >= voters
             }
         } catch is ConditionNotMet {
             let views = running.map { "\($0.name): \(String(describing: $0.view))" }

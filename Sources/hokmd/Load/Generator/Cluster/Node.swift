@@ -41,8 +41,6 @@ package final class Node: Sendable {
         package let servers: Int
         package let serving: Int
         package let voters: Int
-        /// Whether one voter has two votes. Such a view is temporary, and others will follow.
-        package let hasCastingVote: Bool
     }
 
     package var view: InstalledView? {
@@ -56,7 +54,7 @@ package final class Node: Sendable {
         func number(_ name: String) -> Int { Self.field(name, of: line).flatMap { Int($0) } ?? 0 }
         return InstalledView(
             number: number("number"), servers: number("servers"), serving: number("serving"),
-            voters: number("voters"), hasCastingVote: Self.field("casting", of: line) != nil)
+            voters: number("voters"))
     }
 
     /// The address where it listens for `gossip`, `link`, `players` or `admin`; nil before it does.

@@ -39,6 +39,7 @@ final class OperatorActions: Sendable {
         switch action {
         case .drain(let name): return try drain(name ?? queries.name)
         case .forget(let name): return try forget(name)
+        case .leave: return try await LeaveAction(gossip: gossip).perform()
         case .recover(let lost):
             let action = RecoverAction(gossip: gossip, reports: reports, meter: game.store?.meter)
             return try await action.perform(lost: lost)

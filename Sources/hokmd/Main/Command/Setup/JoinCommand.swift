@@ -3,6 +3,7 @@ import ArgumentParser
 import Gateway
 import Gossip
 import Keys
+import Monitoring
 import NIOCore
 import Platform
 
@@ -13,7 +14,8 @@ struct JoinCommand: ParsableCommand {
         abstract: "Joins this machine to a cluster, with the line that hokmd invite printed.",
         discussion: """
             Fetches the cluster's key and the options that must agree, with their files. Writes \
-            them, and restarts the package's service. Returns when the node is ready.
+            them, and restarts the package's service. Returns when the node is ready, \
+            and has its vote and its copy of the store if the cluster needs them.
             """)
 
     @Argument(help: "The gossip address of the inviting node.")
@@ -47,6 +49,8 @@ struct JoinCommand: ParsableCommand {
     /// Machines behind NAT may all have the address in the line, and then reach themselves.
     private static let otherAddress =
         "If the inviting machine has several addresses, put the one that this machine reaches into the line"
+
+    private static let pollInterval = Duration.milliseconds(200)
 
     func run() throws {
         guard let seed = try? PeerAddress(text: address), let secret = Key(base64: invitation)
@@ -94,7 +98,19 @@ struct JoinCommand: ParsableCommand {
         try PackageService.waitUntilReady(
             new.settings, "the node is set up and needs no new invitation",
             advice: "see journalctl -u hokmd")
+        waitUntilCaughtUp(new.settings)
         print("\(new.settings.nodeName) has joined \(new.settings.cluster.text) in mode \(mode)")
+    }
+
+    /// A large store takes minutes to copy, so this waits as long as the cluster does.
+    private func waitUntilCaughtUp(_ settings: Settings) {
+        var shown: String?
+        while let alarm = AdminClient.status(of: settings)?.alarms.first(where: {
+            $0.name == AlarmKind.catchingUp.rawValue
+        }) {
+            if exchange(&shown, with: alarm.text) != alarm.text { print(alarm.text) }
+            Program.pause(Self.pollInterval)
+        }
     }
 
     private func redeem(_ secret: Key, at seed: HostPort, as name: String) throws(Failure)

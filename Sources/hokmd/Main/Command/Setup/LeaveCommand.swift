@@ -1,23 +1,47 @@
 import Admin
 import ArgumentParser
 import Gossip
+import JSON
 import Platform
 
-/// `hokmd leave`: removes this machine from its cluster for good.
+/// `hokmd leave`: removes this machine, or one node, from its cluster for good.
 struct LeaveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "leave",
         abstract: "Removes this machine from its cluster for good.",
         discussion: """
             The package's service and its further servers hand over their rooms, votes and results. \
-            The service is then disabled, and its configuration names no cluster any more.
+            The service is then disabled, and its configuration names no cluster any more. \
+            Without the package, or with --admin, one node does the same and then stops.
             """)
 
-    @Flag(help: "Leave even if the other machines can't take over.")
+    @Flag(help: "Let the package's service leave even if the other machines can't take over.")
     var force = false
+    @OptionGroup var options: OperatorOptions
 
     func run() throws {
-        let old = try PackageService.open(alternative: "stop the node, and delete its state-dir")
+        guard options.selectsNode || !PackageService.isInstalled else {
+            return try leaveWithPackage()
+        }
+        guard !force else {
+            throw Failure(
+                .badUsage,
+                "--force needs the package; stop the node, and run hokmd forget on another one")
+        }
+        try repeatUntilDone { () throws(Failure) in try options.perform(.leave) }
+    }
+
+    private func repeatUntilDone(_ leave: () throws(Failure) -> Void) throws(Failure) {
+        while true {
+            do { return try leave() } catch {
+                guard error.reason.contains(LeaveAction.unfinished) else { throw error }
+                Failure.printError("\(LeaveAction.unfinished); a restart of the node cancels this")
+            }
+        }
+    }
+
+    private func leaveWithPackage() throws {
+        let old = try PackageService.open(alternative: "name the node with --admin")
         guard let keyFile = old.settings.keyFile else {
             throw Failure(.failed, "\(old.path) has no key-file, so this machine is in no cluster")
         }
@@ -25,18 +49,12 @@ struct LeaveCommand: ParsableCommand {
         let new = try old.setting([
             "key-file": "", "join": "", "bootstrap-expect": "0", "store-url-file": "",
         ])
-        if !force, let obstacle = obstacle(old.settings) {
+        let obstacle = obstacle(old.settings)
+        if !force, let obstacle {
             throw Failure(.failed, "\(obstacle). --force leaves nevertheless")
         }
-        let wasRunning = PackageService.isActive
-        let servers = try PackageService.stop()
-        let hasHandedOver = wasRunning && !PackageService.hasFailed
-        guard hasHandedOver || force else {
-            try PackageService.start(with: servers)
-            throw Failure(
-                .unavailable,
-                "the node could not hand its data over, and runs again; see journalctl -u hokmd")
-        }
+        if obstacle == nil { try handOver(old.settings) }
+        try PackageService.stop()
         let names = PackageService.serverNames
         try Program.run(
             ["systemctl", "--quiet", "disable", PackageService.unit]
@@ -49,7 +67,20 @@ struct LeaveCommand: ParsableCommand {
         print(
             "\(name) has left \(old.settings.cluster.text); remove its files with: sudo apt purge hokmd"
         )
-        if !hasHandedOver { print("on another machine, run: sudo hokmd forget \(name)") }
+        if obstacle != nil { print("on another machine, run: sudo hokmd forget \(name)") }
+    }
+
+    /// The further servers go first, so that none of them takes over the service's vote or data.
+    private func handOver(_ settings: Settings) throws(Failure) {
+        let client = AdminClient.owner(of: settings)
+        for name in PackageService.serverNames where !LaunchedServer.isName(name) {
+            try Program.run(["systemctl", "stop", PackageService.unit(ofServer: name)])
+            // The cluster does not know a server that stopped long ago.
+            _ = try? client.post(AdminPath.forget.rawValue, .object([.init("node", .string(name))]))
+        }
+        try repeatUntilDone { () throws(Failure) in
+            _ = try client.post(AdminPath.leave.rawValue, .object([]))
+        }
     }
 
     /// Why the cluster could not continue without this machine.

@@ -24,11 +24,6 @@ enum PackageService {
         isInstalled && (try? Program.run(["systemctl", "--quiet", "is-active", unit])) != nil
     }
 
-    /// Whether the service's latest run has ended with an error.
-    static var hasFailed: Bool {
-        (try? Program.run(["systemctl", "--quiet", "is-failed", unit])) != nil
-    }
-
     /// The service's configuration, if this process may change the service.
     ///
     /// - Parameter alternative: what to do on a machine without the service.

@@ -84,7 +84,7 @@ final class ScalerRuntime: Service {
     func run() async throws {
         guard let initial = try? await cancelWhenGracefulShutdown(validPolicy) else { return }
         // Links use this node's instance number, which is final only now.
-        await gossip.waitForView(within: Self.settlingMax)
+        await gossip.wait(within: Self.settlingMax) { $0.view != nil }
         let policy = initial.policy
         var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
         scaling.isDryRun = settings.dryRun

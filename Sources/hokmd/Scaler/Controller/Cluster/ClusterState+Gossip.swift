@@ -25,7 +25,7 @@ extension ClusterState {
         if let view, let store = view.store {
             fences = FenceRequest(view: view.number, servers: store.fenced)
         }
-        for member in members {
+        for member in members where !isOfOtherCluster(member) {
             let id = member.id
             let metadata = member.metadata
             let isPresent = member.status.isPresent
@@ -33,7 +33,6 @@ extension ClusterState {
             if isPresent, id != own.id, metadata.state == .ready, joinAddresses.count < 3 {
                 joinAddresses.append(member.address)
             }
-            guard !isOfOtherCluster(member) else { continue }
             if let rank = metadata.scalerRank { ranks[id] = rank }
             if isPresent, metadata.modes.contains(.scaler), metadata.state != .draining {
                 scalers.append(Scaler(id: id, name: member.name))

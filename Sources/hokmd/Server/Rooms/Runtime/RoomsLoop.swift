@@ -85,7 +85,7 @@ final class RoomsLoop {
         let promise = loop.makePromise(of: Void.self)
         parked = promise
         loop.scheduleTask(in: time) { promise.succeed() }
-        run { $0.park(now: $1) }
+        run(.park)
         return promise.futureResult.assumeIsolated().map { self.logParking() }.nonisolated()
     }
 
@@ -94,7 +94,7 @@ final class RoomsLoop {
         let storage = server.storageStatus
         let names = storage.replicas.map(gossip.snapshot.name(of:)).joined(separator: ",")
         guard rooms > 0, server.manager.isParked, !names.isEmpty else { return }
-        if !storage.isStalled, server.hasParked {
+        if storage.hasFlushed || !storage.isStalled && server.hasParked {
             logger.info("rooms saved", metadata: ["rooms": "\(rooms)", "keepers": "\(names)"])
         } else {
             logger.warning("rooms not saved", metadata: ["rooms": "\(rooms)"])
@@ -133,25 +133,25 @@ final class RoomsLoop {
     func register(_ gateway: GatewayID, _ port: any GatewayPort) {
         localGateways[gateway] = port
         refreshOwnReport()
-        run { server, _ in server.register(gateway) }
+        run(.gatewayUp(gateway))
     }
 
     func unregister(_ gateway: GatewayID) {
         localGateways[gateway] = nil
-        run { server, _ in server.unregister(gateway) }
+        run(.gatewayDown(gateway))
     }
 
     func receive(_ frames: [GatewayFrame], from gateway: GatewayID) {
-        run { server, _ in server.receive(frames, from: gateway) }
+        run(.gatewayFrames(frames, from: gateway))
     }
 
     func localStoreLink(isUp: Bool) {
         let link = ServerLink(id: .local, peer: instance, purpose: .store, direction: .accepted)
-        run { isUp ? $0.linkUp(link, now: $1) : $0.linkDown(link, now: $1) }
+        run(isUp ? .linkUp(link) : .linkDown(link))
     }
 
     func receiveLocally(_ message: ServerLinkMessage) {
-        run { $0.receive(message, on: .local, from: $0.instance.id, now: $1) }
+        run(.message(message, on: .local, from: instance.id))
     }
 
     func handle(_ request: MatchRequest, _ waiter: CheckedContinuation<MatchAnswer, Never>) {
@@ -159,31 +159,31 @@ final class RoomsLoop {
         lastTicket += 1
         matchWaiters?[lastTicket] = waiter
         clock.setTimeOfDay(in: &server)
-        run { $0.handle(request, ticket: lastTicket, now: $1) }
+        run(.request(request, ticket: lastTicket))
     }
 
     func announce(_ text: String) {
-        run { server, now in server.change(now: now) { $0.announce(text, now: now) } }
+        run(.change { $0.announce(text, now: $0.turn.now) })
     }
 
-    func use(_ revocations: Revocations?) { run { $0.use(revocations, now: $1) } }
+    func use(_ revocations: Revocations?) { run(.revocations(revocations)) }
 
     func matches(_ filter: RunningMatches.Filter) -> RunningMatches? {
         var isErased = true
         if filter.erasesUser, let user = filter.user {
-            run { $0.change(now: $1) { isErased = $0.erase(user) } }
+            run(.change { isErased = $0.erase(user) })
         }
         return isErased ? RunningMatches(filter, in: server.manager) : nil
     }
 
     func setWeightFactor(_ factor: UInt32) { server.reporter.weightFactor = factor }
 
-    func hurry() { run { server, _ in server.hurry() } }
+    func hurry() { run(.hurry) }
 
     /// Completes the promise at the end of the drain, with whether all rooms have left.
     func whenDrained(_ promise: EventLoopPromise<Bool>) {
         drainWaiters.append(promise)
-        run { $0.advance(to: $1) }
+        run(.tick)
     }
 
     /// Handles a change of the cluster: views, members or keys.
@@ -193,11 +193,11 @@ final class RoomsLoop {
         }
         let snapshot = update.snapshot
         let own = update.snapshot.own
-        run { $0.updateOwnRecord(instance: own.instance, state: own.state, now: $1) }
+        run(.ownRecord(instance: own.instance, state: own.state))
         if update.keyring != keyring {
             keyring = update.keyring
             hub.use(update.keyring)
-            if let tokens = update.keyring.seatTokens { server.use(tokens) }
+            if let tokens = update.keyring.seatTokens { run(.tokens(tokens)) }
         }
         hub.keepLinks(to: snapshot, except: own.id)
         var views: [View] = []
@@ -214,12 +214,10 @@ final class RoomsLoop {
         {
             balancers = BrokenPaths.awaitedBalancers(among: snapshot.participants, in: view)
         }
-        run {
-            $0.updateCluster(
-                views: views, draining: Set(draining), seesMajority: snapshot.seesMajority,
-                regions: regions, balancers: balancers, roster: ServerRoster(snapshot.members),
-                now: $1)
-        }
+        let change = ClusterChange(
+            views: views, draining: Set(draining), seesMajority: snapshot.seesMajority,
+            regions: regions, balancers: balancers, roster: ServerRoster(snapshot.members))
+        run(.cluster(change))
         store?.updateLocalLink()
     }
 
@@ -228,9 +226,9 @@ final class RoomsLoop {
         switch event {
         case .up(let link):
             refreshOwnReport()
-            run { $0.linkUp(ServerLink(link), now: $1) }
+            run(.linkUp(ServerLink(link)))
         case .incompatible, .broken: break
-        case .down(let link, _): run { $0.linkDown(ServerLink(link), now: $1) }
+        case .down(let link, _): run(.linkDown(ServerLink(link)))
         }
     }
 
@@ -238,7 +236,7 @@ final class RoomsLoop {
     {
         do throws(WireError) {
             let message = try decoder.decode(type, payload)
-            run { $0.receive(message, on: link, from: node, now: $1) }
+            run(.message(message, on: link, from: node))
         } catch {
             hub.closeMisbehavingLink(link, "\(error)")
         }
@@ -251,8 +249,7 @@ final class RoomsLoop {
         loop.pacer.players = server.manager.counters.players
         let usage = server.reporter.ownReport?.status.cpuPermille ?? 0
         loop.pacer.cpuPermille = usage
-        server.setUsage(cpuPermille: usage, now: clock.now)
-        run { $0.reportLoad(now: $1) }
+        run(.report(cpuPermille: usage))
         logRestoredRooms()
         if server.manager.isOverloaded,
             overloads.admit("", now: clock.now) != nil
@@ -291,10 +288,13 @@ final class RoomsLoop {
 
     /// Passes an event to the server and carries out the effects. Calls may nest, because the hub
     /// reports at once the end of a link that an effect closed.
-    private func run(_ event: (inout RoomServer, _ now: Instant) -> Void) {
+    private func run(_ event: consuming RoomServerEvent) {
         let now = clock.now
-        server.noticePause(now: now)
-        event(&server, now)
+        server.handle(event, now: now)
+        finish(now: now)
+    }
+
+    private func finish(now: Instant) {
         while let effect = server.popEffect() { perform(effect, now: now) }
         if !drainWaiters.isEmpty,
             server.manager.isDrained(hasOtherServer: gossip.snapshot.hasOtherServer)
@@ -318,15 +318,12 @@ final class RoomsLoop {
             matchWaiters?.removeValue(forKey: ticket)?.resume(returning: answer)
         case .send(let type, let payload, let link): hub.send(type, payload.span.bytes, on: link)
         case .closeLink(let link, let reason): hub.closeMisbehavingLink(link, reason)
-        case .processBacklog(afterPause: false): processBacklog(of: &server, now: now)
+        case .processBacklog(afterPause: false): processBacklog(now: now)
         case .processBacklog(afterPause: true): processBacklogAfterPause()
         case .findBotMove(let request):
             botWorkers.findMove(request, for: loop) { action in
-                self.run { server, now in
-                    server.change(now: now) { manager in
-                        manager.change(request.room) { $0.botMoved(action, at: request.mark) }
-                    }
-                }
+                self.run(
+                    .change { $0.change(request.room) { $0.botMoved(action, at: request.mark) } })
             }
         case .cancelBotMove(let room): botWorkers.cancel(room)
         case .ready: gossip.update { [readiness = server.readiness] in readiness.apply(to: &$0) }
@@ -378,17 +375,21 @@ final class RoomsLoop {
             metadata: ["name": "\(name)", "room": "\(room)", "suppressed": "\(suppressed)"])
     }
 
-    private func processBacklog(of server: inout RoomServer, now: Instant) {
+    private func processBacklog(now: Instant) {
         server.setDelay(loop.delay, now: now)
         let end = NIODeadline.now() + Self.turnMax
         clock.setTimeOfDay(in: &server)
-        server.processBacklog(now: now) { NIODeadline.now() < end }
+        server.handle(.backlog, now: now) { NIODeadline.now() < end }
     }
 
     private func processBacklogAfterPause() {
         loop.recordBacklog()
         // The loop writes and reads its sockets before it runs a new timer.
-        loop.assumeIsolated().scheduleTask(in: .zero) { self.run(self.processBacklog) }
+        loop.assumeIsolated().scheduleTask(in: .zero) { [self] in
+            let now = clock.now
+            processBacklog(now: now)
+            finish(now: now)
+        }
     }
 
     private func completeDrain() {
@@ -408,7 +409,7 @@ final class RoomsLoop {
         let delay = clock.timeScale.amount(max(.zero, deadline - now))
         let task = loop.assumeIsolated().scheduleTask(in: delay) { [self] in
             timer = nil
-            run { $0.advance(to: $1) }
+            run(.tick)
         }
         timer = (task, deadline)
     }

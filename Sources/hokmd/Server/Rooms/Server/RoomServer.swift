@@ -4,13 +4,12 @@ public import Game
 public import Gossip
 public import Link
 public import PlayerProtocol
-public import RoomMessages
+internal import RoomMessages
 
 /// A game server as a state machine without I/O: its rooms, its lobby, and its links to gateways,
 /// scalers and other servers. `RoomsLoop` drives it in the product, and so does the simulator.
 ///
-/// After each call the caller carries out the effects from `popEffect`. It calls `advance` at
-/// `nextDeadline`, and `reportLoad` once per `reportInterval`.
+/// All events go through `handle`. After each one, the caller carries out the effects from `popEffect`.
 ///
 /// Work is done in *turns*. At the end of a turn the changed rooms are replicated, and the frames
 /// for each receiver become one batch.
@@ -25,7 +24,7 @@ public struct RoomServer {
     public private(set) var isJoining = true
     private var balancers: Set<NodeID>? = []
     private var effects: Deque<RoomServerEffect> = []
-    /// The time of the latest call of `noticePause`.
+    /// The time of the latest event.
     private var awakeAt = Instant.never
 
     public static let reportInterval = Duration.seconds(1)
@@ -64,18 +63,55 @@ public struct RoomServer {
         }
     }
 
-    /// Call this before each event. Load reports wake the server regularly, so a longer gap shows that
-    /// the process or its machine stood still. Players lose no time by that.
-    public mutating func noticePause(now: Instant) {
+    /// - Parameter hasTime: called between two frames of the backlog; false leaves the rest to a later turn.
+    package mutating func handle(
+        _ event: consuming RoomServerEvent, now: Instant, while hasTime: () -> Bool = { true }
+    ) {
+        noticePause(now: now)
+        switch consume event {
+        case .tick:
+            manager.continueFailover(now: now)
+            finishTurn(now)
+        case .report(let cpuPermille):
+            setUsage(cpuPermille: cpuPermille, now: now)
+            reportLoad(now: now)
+        case .backlog: processBacklog(now: now, while: hasTime)
+        case .change(let body): change(now: now, body)
+        case .revocations(let revocations):
+            gateways.send(lobby.use(revocations))
+            change(now: now) { $0.use(revocations) }
+        case .request(let request, let ticket):
+            manager.turn.advance(to: now)
+            desk.handle(request, ticket: ticket, &manager)
+            finishTurn(now)
+        case .tokens(let tokens): manager.turn.tokens.sealer = tokens
+        case .ownRecord(let number, let state):
+            updateOwnRecord(instance: number, state: state, now: now)
+        case .cluster(let change): updateCluster(change, now: now)
+        case .role(let role): setRole(role, now: now)
+        case .hurry: hurry()
+        case .park:
+            hurry()
+            manager.turn.advance(to: now)
+            store.park(&manager)
+            finishTurn(now)
+        case .linkUp(let link): linkUp(link, now: now)
+        case .linkDown(let link): linkDown(link, now: now)
+        case .message(let message, let link, let node):
+            receive(message, on: link, from: node, now: now)
+        case .peerFrames(let batch, let peer): receive(batch, from: peer, now: now)
+        case .gatewayUp(let gateway): register(gateway, on: instance.id)
+        case .gatewayDown(let gateway): unregister(gateway)
+        case .gatewayFrames(let frames, let gateway): receive(frames, from: gateway, view: 0)
+        }
+    }
+
+    /// Load reports wake the server regularly, so a longer gap shows that the process or its machine stood
+    /// still. Players lose no time by that.
+    private mutating func noticePause(now: Instant) {
         let before = exchange(&awakeAt, with: now)
         guard before < now - Self.reportInterval * 2 else { return }
         for running in manager.rooms.all.values { running.excuse(outage: before, now: now) }
-    }
-
-    /// Does everything that is due.
-    public mutating func advance(to now: Instant) {
-        manager.continueFailover(now: now)
-        finishTurn(now)
     }
 
     /// Sets how long frames wait for the server's event loop.
@@ -83,34 +119,16 @@ public struct RoomServer {
         manager.setDelay(delay, now: now)
     }
 
-    /// Changes the rooms in a turn of their own: with a bot's move or a notice.
-    package mutating func change(now: Instant, _ body: (inout RoomManager) -> Void) {
+    /// Changes the rooms in a turn of their own.
+    private mutating func change(now: Instant, _ body: (inout RoomManager) -> Void) {
         manager.turn.advance(to: now)
         body(&manager)
         finishTurn(now)
     }
 
-    /// Takes the users whom the site has removed out of the queue and the rooms.
-    package mutating func use(_ revocations: Revocations?, now: Instant) {
-        gateways.send(lobby.use(revocations))
-        change(now: now) { $0.use(revocations) }
-    }
-
-    /// Handles a request of the site. One `answer` effect with the ticket follows within 4 s.
-    public mutating func handle(_ request: MatchRequest, ticket: UInt64, now: Instant) {
-        manager.turn.advance(to: now)
-        desk.handle(request, ticket: ticket, &manager)
-        finishTurn(now)
-    }
-
     // MARK: The cluster
 
-    /// Uses the seat tokens of the cluster's new keys.
-    public mutating func use(_ tokens: SeatTokens) { manager.turn.tokens.sealer = tokens }
-
-    /// Handles gossip's record of this node. Its instance number rises if other nodes know a newer
-    /// instance of this server.
-    public mutating func updateOwnRecord(
+    private mutating func updateOwnRecord(
         instance number: UInt64, state: Metadata.State, now: Instant
     ) {
         // The role may have changed since the announcement that ended the joining.
@@ -123,30 +141,18 @@ public struct RoomServer {
         finishTurn(now)
     }
 
-    /// Handles a change of the cluster.
-    ///
-    /// - Parameters:
-    ///   - views: every view since the last call, in order. A room continues from one view to the
-    ///     next only if none is missing.
-    ///   - draining: the present members that drain according to gossip.
-    ///   - balancers: those that a joining server waits for (`BrokenPaths.awaitedBalancers`); nil until
-    ///     gossip has the cluster's members.
-    public mutating func updateCluster(
-        views: [View], draining: Set<ServerInstance>, seesMajority: Bool,
-        regions: [NodeID: String] = [:], balancers: Set<NodeID>? = [],
-        roster: ServerRoster = ServerRoster(), now: Instant
-    ) {
-        store.update(roster, in: manager.map.view)
-        self.balancers = balancers
-        gateways.regions = regions
-        gateways.balancers = roster.balancers
-        if seesMajority != manager.cluster.seesMajority { store.majorityChanged() }
-        manager.update(seesMajority: seesMajority, silent: roster.silent)
-        if draining != manager.cluster.draining {
-            manager.update(draining: draining, now: now)
+    private mutating func updateCluster(_ change: ClusterChange, now: Instant) {
+        store.update(change.roster, in: manager.map.view)
+        balancers = change.balancers
+        gateways.regions = change.regions
+        gateways.balancers = change.roster.balancers
+        if change.seesMajority != manager.cluster.seesMajority { store.majorityChanged() }
+        manager.update(seesMajority: change.seesMajority, silent: change.roster.silent)
+        if change.draining != manager.cluster.draining {
+            manager.update(draining: change.draining, now: now)
             finishTurn(now)
         }
-        for view in views where view.number > manager.map.number { install(view, now: now) }
+        for view in change.views where view.number > manager.map.number { install(view, now: now) }
         announceIfReady()
     }
 
@@ -172,25 +178,15 @@ public struct RoomServer {
     /// The announcement for a `ready` effect.
     public var readiness: ServerReadiness { reporter.readiness(servers: manager.map.servers.count) }
 
-    /// Takes the role that the scaler assigned.
-    public mutating func setRole(_ role: ServerRole, now: Instant) {
+    private mutating func setRole(_ role: ServerRole, now: Instant) {
         guard reporter.assign(role) else { return }
         if !isJoining { effects.append(.ready) }
         reportLoad(now: now)
     }
 
-    /// Has the next view take all rooms from this server if it drains, because it must stop soon.
-    public mutating func hurry() {
+    private mutating func hurry() {
         reporter.hurry()
         if !isJoining { effects.append(.ready) }
-    }
-
-    /// Stops all rooms for good and stores them. Wait for `hasParked` afterwards.
-    public mutating func park(now: Instant) {
-        hurry()
-        manager.turn.advance(to: now)
-        store.park(&manager)
-        finishTurn(now)
     }
 
     public var hasParked: Bool { store.hasParked(manager) }
@@ -201,7 +197,7 @@ public struct RoomServer {
 
     // MARK: Links
 
-    public mutating func linkUp(_ link: ServerLink, now: Instant) {
+    private mutating func linkUp(_ link: ServerLink, now: Instant) {
         switch link.purpose {
         case .gateway:
             register(GatewayID(link: link.id), on: link.peer.id)
@@ -221,7 +217,7 @@ public struct RoomServer {
         }
     }
 
-    public mutating func linkDown(_ link: ServerLink, now: Instant) {
+    private mutating func linkDown(_ link: ServerLink, now: Instant) {
         switch link.purpose {
         case .gateway: unregister(GatewayID(link: link.id))
         case .scaler: reporter.removeScaler(link.id)
@@ -232,7 +228,7 @@ public struct RoomServer {
         }
     }
 
-    public mutating func receive(
+    private mutating func receive(
         _ message: ServerLinkMessage, on link: LinkID, from node: NodeID, now: Instant
     ) {
         if message.view > manager.map.number {
@@ -264,8 +260,7 @@ public struct RoomServer {
 
     // MARK: Other servers
 
-    /// Handles the frames of a connected server.
-    public mutating func receive(
+    private mutating func receive(
         _ batch: FrameBatch<PeerFrame>, from peer: ServerInstance, now: Instant
     ) {
         let hasLobby = lobby.isHere || batch.view > manager.map.number
@@ -290,14 +285,14 @@ public struct RoomServer {
     // MARK: Gateways
 
     /// Adds an event loop of a gateway, and sends it this server's load.
-    public mutating func register(_ gateway: GatewayID, on node: NodeID? = nil) {
-        gateways.add(gateway, on: node ?? instance.id)
+    private mutating func register(_ gateway: GatewayID, on node: NodeID) {
+        gateways.add(gateway, on: node)
         effects.append(LoadReporter.sending(load, to: gateway))
     }
 
     /// Handles the loss of a gateway. Its earlier frames still count: it does not resend a player's
     /// last input.
-    mutating func unregister(_ gateway: GatewayID) {
+    private mutating func unregister(_ gateway: GatewayID) {
         gateways.remove(gateway)
         gateways.scheduleBacklog(effects: &effects)
     }
@@ -305,17 +300,15 @@ public struct RoomServer {
     /// Adds a gateway's frames to the backlog.
     ///
     /// - Parameter view: the number of the gateway's view; 0 for gateways of this process.
-    public mutating func receive(
-        _ frames: [GatewayFrame], from gateway: GatewayID, view: UInt64 = 0
+    private mutating func receive(
+        _ frames: [GatewayFrame], from gateway: GatewayID, view: UInt64
     ) {
         gateways.enqueue(frames, from: gateway, view: view)
         gateways.scheduleBacklog(effects: &effects)
     }
 
     /// Handles events of gateways in one turn, as a `processBacklog` effect asked for.
-    ///
-    /// - Parameter hasTime: called between two events; false leaves the rest to a later turn.
-    public mutating func processBacklog(now: Instant, while hasTime: () -> Bool) {
+    private mutating func processBacklog(now: Instant, while hasTime: () -> Bool) {
         repeat {
             switch gateways.popEvent() {
             case .frame(let frame, let gateway, let view)?:
@@ -408,10 +401,7 @@ public struct RoomServer {
 
     public var load: NodeReport.Load { reporter.load(of: manager, lobby: lobby) }
 
-    /// Call this with each load report.
-    ///
-    /// - Parameter cpuPermille: the node's CPU usage, in thousandths of its limit.
-    public mutating func setUsage(cpuPermille: Int, now: Instant) {
+    private mutating func setUsage(cpuPermille: Int, now: Instant) {
         guard !isJoining, reporter.updatePace(cpuPermille: cpuPermille, load: load, now: now) else {
             return
         }
@@ -432,7 +422,7 @@ public struct RoomServer {
     }
 
     /// Sends this server's load to all gateways, servers and scalers that are linked to it.
-    public mutating func reportLoad(now: Instant) {
+    private mutating func reportLoad(now: Instant) {
         protectStakes(now: now)
         if !manager.cluster.seesMajority { change(now: now) { $0.sendPausedSessionsAway() } }
         let load = load

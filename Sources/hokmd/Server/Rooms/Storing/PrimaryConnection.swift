@@ -55,8 +55,10 @@ struct PrimaryConnection<Purpose> {
         announcePeers()
     }
 
-    private mutating func announcePeers() {
-        for peer in peers { send(.peers(linkedNodes), on: peer.link) }
+    private mutating func announcePeers() { sendToAll(.peers(linkedNodes)) }
+
+    mutating func sendToAll(_ frame: StoreFrame) {
+        for peer in peers { send(frame, on: peer.link) }
     }
 
     /// Begins or ends a session.
@@ -88,7 +90,7 @@ struct PrimaryConnection<Purpose> {
         send(.command(lastNumber, command), on: session.link)
     }
 
-    mutating func send(_ frame: StoreFrame, on link: LinkID) {
+    private mutating func send(_ frame: StoreFrame, on link: LinkID) {
         guard let index = peers.firstIndex(where: { $0.link == link }) else { return }
         peers[index].frames.append(frame)
         hasFrames = true

@@ -7,7 +7,7 @@ struct RoomSaver {
     struct Policy: Equatable {
         /// Whether the cluster has a disk.
         var isActive = false
-        /// Whether all servers or all replicas are stopping, so that every record must be exact.
+        /// Whether all servers, or nodes that the cluster needs, are stopping, so that every record must be exact.
         var isStopping = false
         /// Whether tables without a stake play on although the store can't commit.
         var playsOn = false

@@ -5,6 +5,8 @@ public import Gossip
 public struct ServerRoster: Equatable, Sendable {
     private struct Node: Equatable {
         let isAlive: Bool
+        let hasFailed: Bool
+        let isStopping: Bool
         let mayHavePlayers: Bool
         let deliversResults: Bool
         let machine: String
@@ -20,12 +22,22 @@ public struct ServerRoster: Equatable, Sendable {
 
     public mutating func update(_ id: NodeID, _ status: MemberStatus, _ metadata: Metadata) {
         nodes[id] = Node(
-            isAlive: status == .alive, mayHavePlayers: metadata.facesPlayers && status != .left,
+            isAlive: status == .alive, hasFailed: status == .failed,
+            isStopping: status == .left || metadata.state == .draining,
+            mayHavePlayers: metadata.facesPlayers && status != .left,
             deliversResults: metadata.deliversResults, machine: metadata.machine)
     }
 
     /// The members that are suspected, or have failed or left.
     var silent: Set<NodeID> { Set(nodes.filter { !$1.isAlive }.keys) }
+
+    /// Whether a clean stop ends the quorum, or has ended it. The remaining nodes may be stopped next.
+    func isQuorumStopped(in view: View?) -> Bool {
+        guard let voters = view?.voters,
+            voters.members.contains(where: { nodes[$0.node]?.isStopping == true })
+        else { return false }
+        return !voters.isQuorum { nodes[$0.node].map { !$0.hasFailed && !$0.isStopping } ?? false }
+    }
 
     /// The nodes with a player port that have not left. One that has failed may run on behind a cut.
     var balancers: [NodeID] { nodes.filter { $1.mayHavePlayers }.map(\.key) }

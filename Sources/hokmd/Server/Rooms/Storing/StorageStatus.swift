@@ -6,6 +6,8 @@ public struct StorageStatus: Equatable, Sendable {
     public var replicas: [NodeID] = []
     /// Whether the store does not answer this server.
     public var isStalled = false
+    /// Whether a stop has stored all rooms exactly.
+    public var hasFlushed = false
     /// Stored rooms that this server must not restore yet.
     public var heldRooms = 0
     /// The nodes for which they wait, because these may still run rooms.

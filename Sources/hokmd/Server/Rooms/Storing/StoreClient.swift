@@ -63,6 +63,7 @@ final class StoreClient {
         guard settings.durability != .off else { return status }
         status.replicas = manager.map.view?.store?.replicas.map(\.node).sorted() ?? []
         status.isStalled = connection.isStalled
+        status.hasFlushed = hasFlushed
         status.heldRooms = stored.unproven.isEmpty ? 0 : stored.orphans.count
         status.unprovenServers = stored.unproven
         status.isLeaseOver = saver.policy.isLeaseOver
@@ -198,10 +199,10 @@ final class StoreClient {
             among: manager.map.servers, apartFrom: manager.instance.id)
         stopping = stopping.union(manager.cluster.draining).filter(manager.map.contains)
         let allDrain = stopping.count == manager.map.servers.count
-        policy.isStopping = allDrain || stop != .running || connection.primary.isStopping
+        let isPaused = stop != .running || roster.isQuorumStopped(in: manager.map.view)
+        policy.isStopping = allDrain || isPaused || connection.primary.isStopping
         policy.playsOn =
-            connection.isStalled && settings.durability == .auto && !policy.isLeaseOver
-            && stop == .running
+            connection.isStalled && settings.durability == .auto && !policy.isLeaseOver && !isPaused
         if exchange(&saver.policy, with: policy) != policy {
             for running in manager.rooms.sorted() { manager.wake(running) }
         }
@@ -232,9 +233,9 @@ final class StoreClient {
     }
 
     private func advanceStop(_ manager: inout RoomManager) {
-        if let session = connection.session, !hasFlushed, isFlushed(manager) {
+        if connection.session != nil, !hasFlushed, isFlushed(manager) {
             hasFlushed = true
-            connection.send(.flushed, on: session.link)
+            connection.sendToAll(.flushed)
         }
         guard case .flushing(let until) = stop, until <= manager.turn.now || mayPark(manager) else {
             return

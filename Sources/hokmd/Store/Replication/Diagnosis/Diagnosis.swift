@@ -170,7 +170,7 @@ private struct Examination {
             guard silent.isEmpty else { return ofFailed(silent, in: stall, wanted: absent) }
             guard hasSource else {
                 if state.hasLeftDatabase { return Diagnosis(.leftDatabase, [listed[0]], .wait) }
-                let others = disks.filter { !isPresent($0) && !roster.isLeaving($0) }
+                let others = roster.members(of: view).filter { !isPresent($0) }
                 let wanted = absent + others.filter { !absent.contains($0) }
                 return Diagnosis(
                     .dataLost, listed.filter(isPresent), wanted: wanted, .recover(listed))
@@ -183,7 +183,7 @@ private struct Examination {
             if !refilled.isEmpty, working.contains(listed[0]) {
                 return Diagnosis(.refill, refilled, .wait)
             }
-            let staying = disks.filter { !roster.isLeaving($0) }
+            let staying = roster.members(of: view)
             let gone = staying.filter { !isPresent($0) }
             if view.store?.minimum == 2, !gone.isEmpty, !working.isEmpty,
                 roster.machineCount(of: staying.filter(isPresent)) < 3

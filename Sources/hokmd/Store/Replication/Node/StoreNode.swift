@@ -89,9 +89,12 @@ public struct StoreNode {
     public mutating func update(
         view newer: View?, roster: StoreRoster, seesMajority: Bool, now: Instant
     ) {
+        // The voters may drop a dismissed node before the store has lowered its minimum.
+        let isShrinking =
+            newer.map { $0.store?.minimum == 2 && turn.roster.hasShrunk(in: $0) } ?? false
         let dismissed = turn.roster.dismissed.filter {
             !roster.isPresent($0)
-                && (roster.nodes[$0] != nil || newer?.nodes.contains($0) == true)
+                && (roster.nodes[$0] != nil || newer?.nodes.contains($0) == true || isShrinking)
         }
         turn.now = now
         turn.roster = roster

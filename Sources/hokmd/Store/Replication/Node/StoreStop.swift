@@ -2,8 +2,8 @@ internal import ClusterModel
 internal import Core
 internal import StoreMessages
 
-/// Decides when a replica that drains may stop: when another disk has its place or, for the last
-/// replicas, when the servers have stored their rooms exactly.
+/// Decides when a replica that drains may stop: when another disk has its place or, if the cluster
+/// can't go on without it, when the servers have stored their rooms exactly.
 enum StoreStop: Equatable {
     case running
     /// Another disk stays. Only the caller limits this wait, since a refill can take minutes.
@@ -31,21 +31,42 @@ enum StoreStop: Equatable {
             self = .over
             return
         }
-        let hasHeir = turn.roster.disks(in: view).contains {
-            $0 != turn.own.id && turn.roster.isPresent($0) && !turn.roster.isLeaving($0)
-        }
-        guard !hasHeir || !turn.seesMajority else {
+        guard !Self.canGoOn(list, in: view, turn) else {
             self = .awaitingDisk
             return
         }
         let until = deadline ?? turn.now + Self.serversAwaitedMax
-        // No server has a room during an import.
-        self = until <= turn.now || view.awaitsImport ? .over : .awaitingServers(until: until)
+        // No server has a room during an import. If too few disks are left, an earlier stop has stored the rooms.
+        let disks = turn.roster.disks(in: view).filter { turn.roster.nodes[$0]?.status != .left }
+        let isUseless = view.awaitsImport || disks.count < list.minimum
+        self = until <= turn.now || isUseless ? .over : .awaitingServers(until: until)
         let hasAllRooms = turn.links.servers.allSatisfy {
             $0.hasStopped || $0.hasFlushed && !turn.roster.isLeaving($0.instance.id)
+                // Only the primary receives the last command of this node's server, which has parked.
+                || primary == nil && $0.instance.id == turn.own.id
         }
-        guard hasAllRooms, primary?.hasCommands == false else { return }
+        guard let primary else {
+            if hasAllRooms, list.replicas.first.map({ turn.roster.isLeaving($0.node) }) != true {
+                self = .over
+            }
+            return
+        }
+        guard hasAllRooms, !primary.hasCommands else { return }
         for each in list.replicas.dropFirst() { turn.send(.closed, to: each.node) }
         self = .over
+    }
+
+    /// Whether the nodes that stay can choose views and commit.
+    private static func canGoOn(_ list: StoreView, in view: View, _ turn: borrowing StoreTurn)
+        -> Bool
+    {
+        let roster = turn.roster
+        let heirs = roster.disks(in: view).filter {
+            $0 != turn.own.id && roster.isPresent($0) && !roster.isLeaving($0)
+        }
+        let machinesMin = roster.hasShrunk(in: view) ? 1 : list.minimum
+        // The only voter hands its vote to one of these disks.
+        let keepsQuorum = view.voters.members.count == 1 || roster.keepsQuorum(of: view)
+        return turn.seesMajority && keepsQuorum && roster.machineCount(of: heirs) >= machinesMin
     }
 }

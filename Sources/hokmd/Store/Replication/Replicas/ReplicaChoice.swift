@@ -20,10 +20,8 @@ struct ReplicaChoice {
         let disks = listed + roster.disks(in: view).filter { !listed.contains($0) }
         excluded = Set(disks.filter { roster.isExcluded($0, from: view) })
         let staying = disks.filter { !roster.isLeaving($0) }
-        // Only a decision lowers the number, and a machine that has failed still counts. The voters may have
-        // dropped founders, though.
-        let isShrinking = staying != disks && roster.machineCount(of: staying) < 3
-        minimum = isShrinking ? 1 : min(list.minimum, listed.count)
+        // Only an operator lowers the number. The voters may have dropped founders, though.
+        minimum = roster.hasShrunk(in: view) ? 1 : min(list.minimum, listed.count)
         var candidates = staying.filter { roster.isPresent($0) && isUsable($0) }
         while desired.count < StoreView.replicasMax,
             let best = candidates.min(by: { cost(of: $0).lexicographicallyPrecedes(cost(of: $1)) })

@@ -194,6 +194,8 @@ struct ReplicaSet: CommitTarget {
                 next.replicas.prefix(StoreView.replicasMax - 1)
                 + [.init(node: node, instance: peer.instance, state: .founding)]
         }
+        // The voters would undo the change if they took this disk for the better one.
+        if turn.roster.isExcluded(node, from: view) { next.replicas[0].state = .restarted }
         next.promote(node)
         request(next, in: &turn)
     }

@@ -12,6 +12,7 @@ public struct StoreRoster: Equatable, Sendable {
         let lineage: UInt64
         let isServer: Bool
         let isDraining: Bool
+        let isRetiring: Bool
         let hasDisk: Bool
         /// See `Metadata.disk`.
         let disk: UInt64
@@ -49,7 +50,7 @@ public struct StoreRoster: Equatable, Sendable {
         nodes[id] = Node(
             instance: instance, status: status, lineage: metadata.lineage,
             isServer: metadata.modes.contains(.server) && metadata.canLink,
-            isDraining: metadata.state == .draining,
+            isDraining: metadata.state == .draining, isRetiring: metadata.isRetiring,
             hasDisk: metadata.hasStoreDisk, disk: metadata.disk,
             isDiskHung: metadata.diskPace == .hung,
             hasWebhook: metadata.deliversResults && metadata.canLink,
@@ -70,6 +71,28 @@ public struct StoreRoster: Equatable, Sendable {
     /// Whether the node is stopping or gone by an operator's decision.
     func isLeaving(_ id: NodeID) -> Bool {
         dismissed.contains(id) || nodes[id].map { $0.isDraining || $0.status == .left } ?? false
+    }
+
+    /// The disks that the operator has given to the store, the listed ones first. One that has stopped or failed
+    /// counts until `hokmd leave` or `hokmd forget`. After a restart, only the view's voters may show it.
+    func members(of view: View) -> [NodeID] {
+        let listed = view.store?.replicas.map(\.node) ?? []
+        let voters = view.voters.members.filter { !$0.isVolatile }.map(\.node)
+        let unlisted = Set(disks(in: view) + voters).subtracting(listed).sorted()
+        return (listed + unlisted).filter {
+            !dismissed.contains($0) && nodes[$0]?.isRetiring != true
+        }
+    }
+
+    /// Whether an operator has left so few machines that one of them must be enough for a commit.
+    func hasShrunk(in view: View) -> Bool {
+        (!dismissed.isEmpty || nodes.values.contains(where: \.isRetiring))
+            && machineCount(of: members(of: view)) < 3
+    }
+
+    /// Whether the nodes that run and stay are a quorum.
+    func keepsQuorum(of view: View) -> Bool {
+        view.voters.isQuorum { isPresent($0.node) && !isLeaving($0.node) }
     }
 
     /// Whether the view leaves this server out for its broken links. The voters replace such a primary.

@@ -1,24 +1,31 @@
 internal import Core
 
-/// Decides which cluster a node without a view joins, and how long it searches for that cluster
-/// before it continues a stored single-node cluster.
+/// Decides which cluster a node without a view joins, and how long it searches for that cluster before it
+/// founds one, or continues a stored single-node cluster.
+///
+/// A node that would be alone searches if other nodes may have its key. It may have lost its files, or got
+/// older ones, while its cluster runs on. That cluster contacts it several times a second.
 struct ClusterSearch: Sendable {
     /// The stored cluster that is set aside during the search.
     private(set) var singleNode: SingleNodeState?
-    /// When the node gives up the search and continues `singleNode`.
+    private(set) var isRunning: Bool
+    /// When the node gives up the search.
     private(set) var deadline = Instant.never
     private let duration: Duration
     /// The addresses of the nodes that this node is configured to join.
     private var seeds: [Address] = []
 
-    init(singleNode: SingleNodeState?, duration: Duration) {
-        self.singleNode = singleNode
-        self.duration = duration
+    init(_ configuration: ViewMachine.Configuration, stored: Promises) {
+        duration = configuration.timing.clusterSearch
+        singleNode =
+            configuration.mayHavePeers ? SingleNodeState(stored, of: configuration.id) : nil
+        let foundsAlone = stored.view == nil && configuration.founders == 1
+        isRunning = singleNode != nil || configuration.mayHavePeers && foundsAlone
     }
 
-    /// Starts the time in which the seeds can send their view.
+    /// Starts the time in which other nodes can send their view.
     mutating func start(now: Instant) {
-        if singleNode != nil { deadline = now.advanced(by: duration) }
+        if isRunning { deadline = now.advanced(by: duration) }
     }
 
     /// The search does not time out until the addresses of all seeds have been looked up.
@@ -33,6 +40,7 @@ struct ClusterSearch: Sendable {
 
     mutating func end() {
         singleNode = nil
+        isRunning = false
         deadline = .never
     }
 
@@ -46,9 +54,7 @@ struct ClusterSearch: Sendable {
 }
 
 /// The stored view of a cluster that consists of this node alone, set aside while the node searches
-/// for the cluster that it is configured to join.
-///
-/// A node that was once started without addresses to join has founded such a cluster.
+/// for a larger one.
 struct SingleNodeState: Sendable {
     let view: View
     let voter: Voter

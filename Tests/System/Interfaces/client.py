@@ -136,6 +136,7 @@ def takes_each_action(site: Site, models: ModuleType) -> None:
     act("token", 409)
     # A single node has nothing to do these with, so the client reads refusals.
     act("forget", 404, node="unknown")
+    act("leave", 409)
     act("recover", 404, lost="unknown")
     act("startRollout", 409, version="2")
     for operation in "pauseRollout", "resumeRollout", "undoRollout":

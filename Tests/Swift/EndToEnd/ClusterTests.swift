@@ -31,14 +31,14 @@ extension EndToEnd {
                 let survivors = [nodes[0], nodes[1], nodes[3], nodes[4]]
                 for node in survivors {
                     try await node.wait("member", "status=failed", "node=n2")
-                    try await node.wait("view installed", "servers=4", "voters=3")
+                    try await node.wait("view installed", "servers=4", "voters=5")
                 }
 
                 for node in survivors { node.forget() }
                 #expect(try await nodes[3].end(by: SIGTERM, within: .seconds(5)) == .exit(0))
                 for node in [nodes[0], nodes[1], nodes[4]] {
                     try await node.wait("member", "status=left", "node=n3")
-                    try await node.wait("view installed", "servers=3", "voters=3")
+                    try await node.wait("view installed", "servers=3", "voters=5")
                     #expect(!node.hasLogged("status=failed", "node=n3"))
                     #expect(!node.hasLogged("status=suspect", "node=n3"))
                 }

@@ -63,7 +63,7 @@ extension EndToEnd {
 
             lost[2].resume()
             #expect(try await lost[2].ended() == .exit(69))
-            try await until("the reason") { lost[2].hasLogged("recovered without this node") }
+            try await until("the reason") { lost[2].hasLogged("gone on without this node") }
             try await fleet.start(.server, name: lost[2].name, flags: ["--zone", "b"])
             try await fleet.waitForStableView(within: patience)
             try await clients.waitForMoves()

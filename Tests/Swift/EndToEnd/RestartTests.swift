@@ -44,7 +44,7 @@ extension EndToEnd {
                     nodes.append(try await start(name, in: folder, join: nodes.first))
                     add(nodes[nodes.count - 1])
                 }
-                for node in nodes { try await node.wait("view installed", "voters=5") }
+                for node in nodes { try await node.wait("view installed", "serving=2", "voters=3") }
                 for node in nodes { node.process.send(SIGTERM) }
                 for node in nodes { #expect(try await node.end(by: 0) == .exit(0)) }
 

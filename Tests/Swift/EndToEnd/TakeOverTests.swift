@@ -107,6 +107,10 @@ extension EndToEnd {
                 // The other scaler knows the first two servers well enough to replace one, under a
                 // new name.
                 try await other.wait(forMetric: #"hokmd_scaler_instances{state="ready"}"#, toBe: 3)
+                // That server may be the third voter beside the killed scaler.
+                let forgotten = try await hokmd(["forget", "s2", "--admin", "127.0.0.1:\(admin)"])
+                #expect(forgotten.ending == .exit(0), "\(forgotten.errors)")
+                try await other.wait("view installed", "voters=1")
                 kill(try #require(servers.running["auto-1"]), SIGKILL)
                 try await poll(until: "the next is started") { servers.started.count == 4 }
                 #expect(servers.started.last == "auto-4")

@@ -48,8 +48,9 @@ def set_path(pairs: Iterable[tuple[Machine, Machine]], is_open: bool) -> None:
                              f"neigh replace {host(other)} lladdr 02:00:00:00:00:01 dev eth1 nud permanent")
 
 
-def count_lines(machine: Machine, peer: Machine, event: str) -> int:
-    return len(re.findall(f"{event} direction=dialled .*node={peer.name} ", machine.process.text()))
+def dialled_links(machine: Machine, peer: Machine) -> int:
+    events = re.findall(f"link (up|down) direction=dialled .*node={peer.name} ", machine.process.text())
+    return events.count("up") - events.count("down")
 
 
 async def open_room(machine: Machine) -> str:
@@ -120,11 +121,10 @@ def test_rooms_wait_for_no_healed_path_when_their_last_server_stops(world: World
         rooms = [asyncio.run(open_room(first)) for _ in range(6)]
     # Each lost link doubles the time for which a healed path still counts as broken.
     for _ in range(5):
-        for is_open, event in (False, "link down"), (True, "link up"):
-            before = [count_lines(*pair, event) for pair in itertools.permutations([first, second])]
-            set_path([(first, second)], is_open)
-            for pair, count in zip(itertools.permutations([first, second]), before, strict=True):
-                wait(event, lambda pair=pair, count=count, event=event: count_lines(*pair, event) > count + 1)
+        set_path([(first, second)], is_open=False)
+        wait("the links are down", lambda: dialled_links(first, second) == dialled_links(second, first) == 0)
+        set_path([(first, second)], is_open=True)
+        wait("the links are up", lambda: min(dialled_links(first, second), dialled_links(second, first)) > 1)
     wait("one server is left", lambda: first.get("/v1/status")["view"]["serving"] == [third.name])
     number = first.get("/v1/status")["view"]["number"]
     third.stop()

@@ -139,7 +139,7 @@ def test_an_edit_that_would_undo_a_newer_one_is_refused_and_names_the_way_out(wo
     third.run().wait_for_alarm(complaint)
     expect_policy(nodes, "one", second)
 
-    shutil.copy(third.state / "cluster-policy.yaml", files[2])
+    shutil.copyfile(third.state / "cluster-policy.yaml", files[2])
     edit(files[2], "policy: one", "policy: two")
     expect_policy(nodes, "two", third)
     wait_for_calm(nodes)
@@ -157,7 +157,7 @@ def test_the_file_of_a_machine_that_is_gone_is_not_named(world):
     wait("each scaler names its copy", lambda: all(
         node.get("/v1/scaling")["policy"]["file"].endswith(f"{node.name}/state/cluster-policy.yaml")
         for node in (first, second)))
-    shutil.copy(second.state / "cluster-policy.yaml", files[1])
+    shutil.copyfile(second.state / "cluster-policy.yaml", files[1])
     expect_policy([first, second], "two", second)
 
 

@@ -29,8 +29,8 @@ def restart_beside_hung_disk(world: World, hung_index: int) -> None:
         for stopping, staying in healthy, healthy[::-1]:
             stopping.settings["join"] = staying.address("gossip")
             stopping.stop()
-            wait("the healthy node decides alone", lambda node=staying: voters(node) == [node.name])
-            expect_delivery(world, staying, f"without-{stopping.name}")
+            # The hung disk counts as missing too, so the third node waits.
+            assert len(voters(staying)) == 3 and staying.order(f"without-{stopping.name}")[0] == 503
             stopping.run()
             wait_for_replicas(healthy)
             expect_delivery(world, stopping, f"with-{stopping.name}")
@@ -74,20 +74,19 @@ def test_no_order_waits_for_the_refills_of_new_machines(world: World) -> None:
 
 def test_a_stop_of_one_node_after_the_other_needs_no_refill(world: World) -> None:
     run_three(world)
-    *early, last = world.nodes
+    first, second, last = world.nodes
     matches = last.finish("early", 2)
     for node in world.nodes:
         node.stop()
     with contextlib.ExitStack() as faults:
         for node in world.nodes:
             faults.enter_context(broken_disk(node, "no_draft"))
-        matches += last.run().finish("alone", 2)
-        for node in early:
-            node.settings["join"] = last.address("gossip")
-            node.start(BINARY)
+        second.start(BINARY)
+        matches += last.run().finish("later", 2)
+        first.start(BINARY)
         wait("all nodes are ready", lambda: agree(world.nodes))
         wait_for_replicas(world.nodes)
-    assert early[0].results() == set(matches)
+    assert first.results() == set(matches)
 
 
 def test_a_disk_without_space_for_a_refill_has_an_alarm(world: World) -> None:

@@ -2,8 +2,8 @@ import ArgumentParser
 import ClusterSimulation
 import Simulation
 
-/// `hokmd-simulate --broken-paths` and `--lasting-faults`: simulates clusters with a fault that lasts, and prints
-/// for each kind of fault how long players waited.
+/// `hokmd-simulate --broken-paths`, `--view-churn` and `--lasting-faults`: simulates clusters with a fault that lasts,
+/// and prints for each kind of fault how long players waited.
 struct LastingCommand {
     let seeds: Range<UInt64>
     let isTraced: Bool
@@ -13,6 +13,14 @@ struct LastingCommand {
     func runBrokenPaths() throws {
         try run(BrokenPathRun.Fault.self) { seed in
             var run = BrokenPathRun(seed: seed, reader: reader)
+            let outcome = run.simulate()
+            return (outcome.fault, outcome.wait, outcome.violation)
+        }
+    }
+
+    func runViewChurn() throws {
+        try run(ViewChurnRun.Fault.self) { seed in
+            var run = ViewChurnRun(seed: seed, reader: reader)
             let outcome = run.simulate()
             return (outcome.fault, outcome.wait, outcome.violation)
         }

@@ -48,6 +48,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "Clusters with one lasting fault of the network, during which games must continue.")
     var brokenPaths = false
 
+    @Flag(help: "Clusters with a fault that returns again and again, or causes many views.")
+    var viewChurn = false
+
     @Flag(
         help: "Three machines with one fault that never heals, during which the store must commit.")
     var lastingFaults = false
@@ -117,11 +120,12 @@ struct Simulate: ParsableCommand {
 
     mutating func run() throws {
         setenv(Invariants.variable, "1", 1)
-        if brokenPaths || lastingFaults || restarts {
+        if brokenPaths || viewChurn || lastingFaults || restarts {
             let first = seed ?? UInt64.random(in: 1...(1 << 40))
             let range = first..<first + (seeds ?? (trace ? 1 : 100))
             if restarts { return try RestartCommand(seeds: range, isTraced: trace).run() }
             let command = LastingCommand(seeds: range, isTraced: trace)
+            if viewChurn { return try command.runViewChurn() }
             return try brokenPaths ? command.runBrokenPaths() : command.runLastingFaults()
         }
         if findBugs, bug == "list" {

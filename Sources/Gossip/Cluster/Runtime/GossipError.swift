@@ -7,7 +7,7 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
     case taken(address: String)
     case notPermitted(address: String)
     case unknownHost(String)
-    /// An operator has recovered the cluster without this node.
+    /// The cluster has gone on without this node: by a recovery, or while this node ran alone.
     case shutOut
     case listening(address: String, errno: Int32)
     case stateDirectory(path: String, errno: Int32)

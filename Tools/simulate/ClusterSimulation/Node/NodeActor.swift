@@ -121,6 +121,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         repeat {
             finishStep(now: now, using: &generator)
         } while advanceStop(now: now, using: &generator)
+        announceIfLinked()
         add(links.takeEffects())
         if let gateway { add(gateway.takeEffects()) }
         // A request may lead to a view at once, whose frames must follow those of this step.
@@ -190,7 +191,17 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         rooms?.install(view, now: now.roundedToMilliseconds)
         store?.install(view, now: now)
         gateway?.install(view, now: now)
-        if rooms == nil { effects.append(.ready) }
+        if rooms == nil, gateway == nil { effects.append(.ready) }
+    }
+
+    private func announceIfLinked() {
+        guard rooms == nil, gateway != nil, node.swim.own.metadata.state == .joining,
+            let view = node.views.installed
+        else { return }
+        let reached = view.servers.map(\.id).filter { links.route(to: $0, .gateway) != nil }
+        if node.swim.own.metadata.isLinkedBalancer(in: view, reaching: Set(reached)) {
+            effects.append(.ready)
+        }
     }
 
     /// Returns whether a clean stop has reached its next stage.

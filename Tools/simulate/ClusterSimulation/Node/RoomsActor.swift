@@ -140,7 +140,9 @@ final class RoomsActor {
 
     private func updateCluster(views: [View] = [], now: Instant) {
         var balancers: Set<NodeID>?
-        if read({ $0.isJoining }), hasJoined, let view = views.last ?? manager.map.view {
+        if read({ $0.isJoining }), hasJoined, let view = views.last ?? manager.map.view,
+            members[id]?.metadata.reportsServer(of: view) != true
+        {
             let participants = members.values.filter { $0.metadata.lineage == view.lineage }
             balancers = BrokenPaths.awaitedBalancers(among: participants, in: view)
         }

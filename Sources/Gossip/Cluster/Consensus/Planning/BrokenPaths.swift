@@ -125,3 +125,17 @@ package struct BrokenPaths {
         return group
     }
 }
+
+// A new node stays joining while its readiness would remove a server.
+extension Metadata {
+    /// Whether the node has a player port, and reports a broken link to a server of the view.
+    package func reportsServer(of view: View) -> Bool {
+        facesPlayers && brokenLinks.contains { view.server($0.server) != nil }
+    }
+
+    /// Whether a balancer without rooms that has links to these servers may become ready.
+    package func isLinkedBalancer(in view: View, reaching servers: Set<NodeID>) -> Bool {
+        state == .joining && !modes.contains(.server) && !reportsServer(of: view)
+            && view.servers.allSatisfy { $0.state != .serving || servers.contains($0.id) }
+    }
+}

@@ -73,12 +73,6 @@ public struct ClusterSnapshot: Sendable, Equatable {
         return isCutOffFromServers ? "this node can't link to the servers" : nil
     }
 
-    /// Whether this node has a player port, and its record would remove a server from the view.
-    package var reportsListedServer: Bool {
-        own.metadata.facesPlayers
-            && own.metadata.brokenLinks.contains { view?.server($0.server) != nil }
-    }
-
     /// Whether players are better off at another balancer.
     private var isCutOffFromServers: Bool {
         guard let view, !own.metadata.brokenLinks.isEmpty else { return false }

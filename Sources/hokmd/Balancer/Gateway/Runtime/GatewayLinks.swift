@@ -106,9 +106,8 @@ public final class GatewayLinks: ServerPort {
 
     /// A balancer is joining until it has reached all servers that have rooms. In mode `all`, the server decides.
     private func announceIfLinked(in snapshot: ClusterSnapshot) {
-        guard snapshot.own.state == .joining, !snapshot.own.modes.contains(.server),
-            !snapshot.reportsListedServer, let servers = snapshot.view?.servers,
-            servers.allSatisfy({ $0.state != .serving || reachableServers.contains($0.id) })
+        guard snapshot.own.state == .joining, let view = snapshot.view,
+            snapshot.own.metadata.isLinkedBalancer(in: view, reaching: reachableServers)
         else { return }
         gossip.update { if $0.state == .joining { $0.state = .ready } }
     }

@@ -97,7 +97,7 @@ package final class Fleet {
             if let address = other.address(of: "gossip") { words += ["--join", address] }
         }
         let node = Node(
-            name: name, mode: mode, host: host,
+            name: name, mode: mode, host: host, hasDisk: words.contains("--state-dir"),
             // A scaler writes the logs of its servers to this directory.
             child: try ChildProcess.start(
                 words + flags + more,
@@ -128,8 +128,10 @@ package final class Fleet {
 
     /// How many voters a complete view has at least. Stopped nodes may stay among them.
     private var voters: Int {
-        // A launched server votes only as the third one.
-        running.count >= 5 ? 5 : running.count >= 2 && running.count + scaled >= 3 ? 3 : 1
+        // Beside nodes that last longer, another node votes only as the third one.
+        let lasting =
+            running.contains(where: \.hasDisk) ? running.count(where: \.hasDisk) : running.count
+        return lasting >= 5 ? 5 : lasting >= 2 && running.count + scaled >= 3 ? 3 : 1
     }
 
     /// Waits until all running nodes have the same view, all servers in it run rooms, and it has

@@ -25,8 +25,11 @@ package final class Node: Sendable {
     package let child: ChildProcess
     /// The IP address where it listens.
     package let host: String
+    /// Whether it has a state directory.
+    let hasDisk: Bool
 
-    init(name: String, mode: Mode, host: String, child: ChildProcess) {
+    init(name: String, mode: Mode, host: String, hasDisk: Bool, child: ChildProcess) {
+        self.hasDisk = hasDisk
         self.name = name
         self.mode = mode
         self.host = host

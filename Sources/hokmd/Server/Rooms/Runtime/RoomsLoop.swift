@@ -209,8 +209,8 @@ final class RoomsLoop {
             .map { ServerInstance(id: $0.id, instance: $0.instance) }
         let regions = snapshot.members.reduce(into: [:]) { $0[$1.id] = $1.region }
         var balancers: Set<NodeID>?
-        if server.isJoining, snapshot.hasJoined, !snapshot.reportsListedServer,
-            let view = snapshot.view
+        if server.isJoining, snapshot.hasJoined, let view = snapshot.view,
+            !snapshot.own.metadata.reportsServer(of: view)
         {
             balancers = BrokenPaths.awaitedBalancers(among: snapshot.participants, in: view)
         }

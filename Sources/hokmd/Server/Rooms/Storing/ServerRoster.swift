@@ -5,6 +5,7 @@ public import Gossip
 public struct ServerRoster: Equatable, Sendable {
     private struct Node: Equatable {
         let isAlive: Bool
+        /// Whether the node can't vote, because it has failed or its disk hangs.
         let hasFailed: Bool
         let isStopping: Bool
         let mayHavePlayers: Bool
@@ -22,7 +23,7 @@ public struct ServerRoster: Equatable, Sendable {
 
     public mutating func update(_ id: NodeID, _ status: MemberStatus, _ metadata: Metadata) {
         nodes[id] = Node(
-            isAlive: status == .alive, hasFailed: status == .failed,
+            isAlive: status == .alive, hasFailed: status == .failed || metadata.diskPace == .hung,
             isStopping: status == .left || metadata.state == .draining,
             mayHavePlayers: metadata.facesPlayers && status != .left,
             deliversResults: metadata.deliversResults, machine: metadata.machine)

@@ -61,9 +61,7 @@ enum StoreStop: Equatable {
         -> Bool
     {
         let roster = turn.roster
-        let heirs = roster.disks(in: view).filter {
-            $0 != turn.own.id && roster.isPresent($0) && !roster.isLeaving($0)
-        }
+        let heirs = roster.disks(in: view).filter { $0 != turn.own.id && roster.isWorking($0) }
         let machinesMin = roster.hasShrunk(in: view) ? 1 : list.minimum
         // The only voter hands its vote to one of these disks.
         let keepsQuorum = view.voters.members.count == 1 || roster.keepsQuorum(of: view)

@@ -90,9 +90,14 @@ public struct StoreRoster: Equatable, Sendable {
             && machineCount(of: members(of: view)) < 3
     }
 
-    /// Whether the nodes that run and stay are a quorum.
+    /// Whether the node runs and stays, and its disk answers.
+    func isWorking(_ id: NodeID) -> Bool {
+        isPresent(id) && !isLeaving(id) && nodes[id]?.isDiskHung == false
+    }
+
+    /// Whether the working nodes are a quorum.
     func keepsQuorum(of view: View) -> Bool {
-        view.voters.isQuorum { isPresent($0.node) && !isLeaving($0.node) }
+        view.voters.isQuorum { isWorking($0.node) }
     }
 
     /// Whether the view leaves this server out for its broken links. The voters replace such a primary.

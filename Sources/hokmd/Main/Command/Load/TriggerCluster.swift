@@ -31,7 +31,7 @@ struct TriggerCluster {
         return TriggerCluster(endpoint: endpoint, admin: admin, fleet: fleet)
     }
 
-    /// Suspends a server for a while and resumes it. Returns once the view is stable again.
+    /// Suspends a server for a while and restarts it. Returns once the view is stable again.
     ///
     /// - Parameter meanwhile: sends moves. Each one pauses its room if the copy is on that server.
     func disturb(meanwhile: () async throws -> Void) async throws {
@@ -40,7 +40,10 @@ struct TriggerCluster {
         server.suspend()
         try await meanwhile()
         try await pause(Self.hangTime)
-        server.resume()
+        // The same process would get no rooms for up to 30 s after it has frozen again.
+        server.kill()
+        _ = try await server.ended()
+        try await fleet.start(.server, name: server.name)
         try await fleet.waitForStableView()
     }
 

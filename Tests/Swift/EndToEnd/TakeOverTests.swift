@@ -110,7 +110,6 @@ extension EndToEnd {
                 // That server may be the third voter beside the killed scaler.
                 let forgotten = try await hokmd(["forget", "s2", "--admin", "127.0.0.1:\(admin)"])
                 #expect(forgotten.ending == .exit(0), "\(forgotten.errors)")
-                try await other.wait("view installed", "voters=1")
                 kill(try #require(servers.running["auto-1"]), SIGKILL)
                 try await poll(until: "the next is started") { servers.started.count == 4 }
                 #expect(servers.started.last == "auto-4")

@@ -38,7 +38,7 @@ final class OperatorActions: Sendable {
     {
         switch action {
         case .drain(let name): return try drain(name ?? queries.name)
-        case .forget(let name): return try forget(name)
+        case .forget(let name): return try await forget(name)
         case .leave: return try await LeaveAction(gossip: gossip).perform()
         case .recover(let lost):
             let action = RecoverAction(gossip: gossip, reports: reports, meter: game.store?.meter)
@@ -133,7 +133,7 @@ final class OperatorActions: Sendable {
     }
 
     /// Forgets all of the nodes, or none if one of them is present.
-    private func forget(_ list: String) throws(AdminRefusal) -> String {
+    private func forget(_ list: String) async throws(AdminRefusal) -> String {
         let snapshot = gossip.snapshot
         let ids = try ids(list, in: snapshot)
         for member in snapshot.present where ids.contains(member.id) {
@@ -144,6 +144,10 @@ final class OperatorActions: Sendable {
                     : "\(member.name) is \(member.status): drain it, or stop it")
         }
         for id in ids { gossip.forget(id) }
+        // The operator may stop the next node at once.
+        await gossip.wait(within: .seconds(5)) { snapshot in
+            !snapshot.seesMajority || !ids.contains { snapshot.view?.voters.contains($0) == true }
+        }
         return ids.map { "\(snapshot.name(of: $0)) is forgotten" }.joined(separator: "; ")
     }
 

@@ -88,6 +88,7 @@ package struct ViewChurnRun {
     private mutating func joinBehindFirewall() {
         let new = world.addNode(founders: 0, modes: random.chance(0.5) ? .all : .balancer)
         _ = world.cut(.between(new, machines[0]))
+        clients.unlistedGateway = new
         world.start(new)
         let id = world.nodes[machines[0]].id
         play(for: .seconds(20)) { $0.server(id) == nil ? "a new node has removed a server" : nil }

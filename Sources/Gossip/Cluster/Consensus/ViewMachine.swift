@@ -380,6 +380,9 @@ public struct ViewMachine: Sendable {
         // voters.
         let wasVoter = isVoter || view == nil && configuration.founders > 0
         if view == nil { evidence.recordFounding(now: now) }
+        if let view, view.voters != newer.voters {
+            evidence.nextVoterSwap = now.advanced(by: timing.stability)
+        }
         search.end()
         view = newer
         confirmations = ViewConfirmations(areAwaited: wasVoter && !isVoter)

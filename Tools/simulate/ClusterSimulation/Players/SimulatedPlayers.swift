@@ -128,10 +128,13 @@ package final class SimulatedPlayers: ExternalClients {
 
     func startCount(of node: Int) -> Int { startCounts[node] ?? 0 }
 
+    /// A new node that the operator has not put into DNS, because it is not ready.
+    var unlistedGateway: Int?
+
     /// The nodes that a player may connect to. After the faults have ended, these are only the open
     /// gateways.
     var knownGateways: [Int] {
-        faultsEndedAt == nil ? gatewayNodes : gatewayNodes.filter { isOpen($0) }
+        gatewayNodes.filter { faultsEndedAt == nil ? $0 != unlistedGateway : isOpen($0) }
     }
 
     /// Stores the cluster keys that a node has.

@@ -48,6 +48,8 @@ struct Evidence: Sendable {
     var fenceRequest: FenceRequest?
     /// When a `WeightRamp` may take its next step.
     var nextRampStep = Instant.origin
+    /// When the voters may change again for a better choice alone.
+    var nextVoterSwap = Instant.origin
     let own: NodeID
     private let timing: ViewTiming
     private let start: Instant

@@ -83,7 +83,7 @@ struct ViewPlan {
         let replicas = (view.store?.replicas ?? []).compactMap {
             evidence.gone($0.node, instance: $0.instance)
         }
-        let times = servers + voters + replicas + [evidence.nextRampStep]
+        let times = servers + voters + replicas + [evidence.nextRampStep, evidence.nextVoterSwap]
         let next = times.filter { $0 > now }.min() ?? .never
         return min(next, evidence.nextStable(after: now), evidence.departed.nextEnd(after: now))
     }

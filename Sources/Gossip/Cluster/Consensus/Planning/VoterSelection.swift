@@ -32,6 +32,11 @@ struct VoterSelection {
         else { return nil }
         let next = Voters(desired(after: view, of: present, isAdmitted: isStable))
         guard next != view.voters, next.isQuorum(canVote) else { return nil }
+        // For a moment, voters may differ in their evidence, and would undo each other's choice.
+        let isNeeded =
+            isGain(next.members, over: view)
+            || view.voters.members.contains { isRetired($0, in: view) }
+        guard isNeeded || evidence.nextVoterSwap <= now else { return nil }
         invariant(
             !view.voters.members.allSatisfy { !isRetired($0, in: view) }
                 || view.voters.members.allSatisfy(isWorking)
@@ -44,8 +49,12 @@ struct VoterSelection {
     func awaited(in view: View) -> [NodeID] {
         guard !leavesChoiceToPreviousRelease(view) else { return [] }
         let desired = desired(after: view, of: evidence.present) { _ in true }
-        let isGain = desired.count(where: isWorking) > view.voters.members.count(where: isWorking)
-        return isGain ? desired.filter { !view.voters.contains($0) }.map(\.node) : []
+        guard isGain(desired, over: view) else { return [] }
+        return desired.filter { !view.voters.contains($0) }.map(\.node)
+    }
+
+    private func isGain(_ voters: [VoterID], over view: View) -> Bool {
+        voters.count(where: isWorking) > view.voters.members.count(where: isWorking)
     }
 
     /// Release 0.5.0 changes the voters in several steps, and its voters refuse a change in one.

@@ -136,7 +136,9 @@ public struct StoreNode {
 
     /// Records that an operator or a provisioner has declared an absent node gone.
     public mutating func dismiss(_ node: NodeID, now: Instant) {
-        if !turn.roster.isPresent(node) { turn.roster.dismissed.insert(node) }
+        // A scaler dismisses each server that it has ended, which must not lower the store's minimum.
+        let hasDisk = view.map(turn.roster.members)?.contains(node) == true
+        if hasDisk, !turn.roster.isPresent(node) { turn.roster.dismissed.insert(node) }
         primary?.requestReview()
         advance(to: now)
     }

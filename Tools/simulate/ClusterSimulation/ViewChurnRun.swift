@@ -73,16 +73,16 @@ package struct ViewChurnRun {
     }
 
     private mutating func flapAndStop() {
-        for _ in 0..<5 {
+        // Each lost link doubles the hold-down, so the path may work for longer each time.
+        for seconds in [2, 3, 6, 6, 6] {
             let cut = world.cut(.between(machines[0], machines[1]))
             world.run(for: .seconds(3))
             world.network.heal(cut)
-            world.run(for: .milliseconds(random.pick(1_500...1_900)))
+            world.run(for: .seconds(seconds) + .milliseconds(random.pick(0...900)))
         }
-        world.run(for: .seconds(2))
         world.terminate(machines[2])
         play(for: .seconds(15)) { _ in nil }
-        world.start(machines[2])
+        if !world.nodes[machines[2]].isAlive { world.start(machines[2]) }
     }
 
     private mutating func joinBehindFirewall() {

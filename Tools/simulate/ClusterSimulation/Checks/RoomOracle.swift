@@ -20,6 +20,8 @@ final class RoomOracle {
     private struct Layout {
         let placement: Rendezvous
         let instances: [NodeID: ServerInstance]
+        /// The nodes that have installed the view.
+        var knownBy: Set<ServerInstance> = []
     }
 
     /// A session on one server. A server that was paused may still answer a session whose room has
@@ -89,7 +91,7 @@ final class RoomOracle {
         deck.forget(room.instance)
     }
 
-    func learned(_ view: View) {
+    func learned(_ view: View, by node: ServerInstance) {
         if let former = lineage, Lineage.supersedes(view.lineage, former) { recovered(to: view) }
         lineage = lineage ?? view.lineage
         if layouts[view.number] == nil {
@@ -98,6 +100,7 @@ final class RoomOracle {
                 instances: Dictionary(
                     uniqueKeysWithValues: view.servers.map { ($0.id, $0.serverInstance) }))
         }
+        layouts[view.number]?.knownBy.insert(node)
     }
 
     /// A recovery from an earlier view uses the numbers of the later ones again.
@@ -290,6 +293,7 @@ final class RoomOracle {
 
     /// Whether all servers of a room have died at once (`Limit.serversLost`). These are its owner and successors
     /// in the view of its newest state, or in a later one: no survivor can tell whether those have played on.
+    /// If all servers that had a later view have died, no survivor can even tell which those were.
     ///
     /// - Parameter view: the servers outside of it count as gone.
     func mayBeLost(_ instance: UInt64, in view: View? = nil) -> Bool {
@@ -305,7 +309,9 @@ final class RoomOracle {
             let holders = [place?.owner, place?.successor, place?.third].compactMap { id in
                 id.flatMap { layout.instances[$0] }
             }
-            if holders.allSatisfy({ !present.contains($0) }) { return true }
+            if present.isDisjoint(with: holders) || present.isDisjoint(with: layout.knownBy) {
+                return true
+            }
         }
         return false
     }

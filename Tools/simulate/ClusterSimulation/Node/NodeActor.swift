@@ -186,7 +186,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private func install(_ view: View, now: Instant) {
         guard view.number > links.view else { return }
         links.view = view.number
-        clients.oracle.learned(view)
+        clients.oracle.learned(view, by: instance)
         clients.site?.installed(view, at: node)
         rooms?.install(view, now: now.roundedToMilliseconds)
         store?.install(view, now: now)

@@ -163,8 +163,9 @@ def holder(machine, room):
 
 def scaled(machine):
     """Checks that the scaler controls servers through systemd, as in docs/provisioners.md."""
-    machine.run("systemctl", "stop", "hokmd-server@s1", "hokmd-server@s2")
-    # The view still lists one, so the node's next start takes ten seconds, and systemd queues its launches.
+    for name in "s1", "s2":
+        machine.run("systemctl", "stop", f"hokmd-server@{name}")
+        machine.run("hokmd", "forget", name)
     machine.configure(mode="all", dry_run="false")
     limits(machine, least=2)
     machine.run("systemctl", "stop", "hokmd")

@@ -157,7 +157,9 @@ package struct LastingFaultRun {
         let files = nodes.compactMap(store.file(of:)).filter { $0.actor?.status.isListed == true }
         let steps = files.map(\.refillSteps)
         for index in nodes {
-            if index == nodes.last, nodes.count > 1 { checkedFrom = .never }
+            // If two machines of three are missing, the third one waits.
+            let others = healthy.filter { $0 != index && world.nodes[$0].isAlive }
+            if Set(others.map(world.machineOfNode)).count < 2 { checkedFrom = .never }
             world.terminate(index)
             pass(75_000...75_000) { !$0.nodes[index].isAlive }
             pass(0...3_000)

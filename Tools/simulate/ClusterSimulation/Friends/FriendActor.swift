@@ -13,6 +13,8 @@ final class FriendActor {
     private var sight = SightCheck()
     /// The seats on which the table has shown this player.
     private var ownSeats: Set<Int> = []
+    /// Whether this spectator has sent `sit`, and has no answer yet.
+    private var awaitsSeat = false
     private(set) var stall = StallCheck()
     private(set) var nextStepAt = Instant.never
     /// The player does nothing before this time.
@@ -29,6 +31,7 @@ final class FriendActor {
     /// Turns the first request of a connection into this friend's.
     func greeting(_ request: JSONValue) -> JSONValue {
         friend.expectsClose = false
+        awaitsSeat = false
         if !friend.hasKey, request["type"] != "resume" { table.referee.becameStranger(viewer) }
         guard friend.watchesFirst || friend.isVisitor, request["type"] == "join" else {
             return friend.introduce(request)
@@ -47,6 +50,7 @@ final class FriendActor {
         case .send(let request):
             friend.expectsClose = request["type"] == "leave"
             if request["type"] == "sit", seat == nil {
+                awaitsSeat = true
                 sight.askForSeat()
                 // A player who has left while the room was out of reach may have missed its own seating.
                 ownSeats.formUnion(
@@ -86,6 +90,7 @@ final class FriendActor {
             table.seatedNames.append((name, seat))
         }
         clients.count(message)
+        if message["re"] != nil { awaitsSeat = false }
         switch message["type"]?.string {
         case "latecomers":
             let waiting = message["waiting"]?.array ?? []
@@ -139,7 +144,10 @@ final class FriendActor {
         let isExpected =
             code == CloseCode.left.rawValue && friend.expectsClose
         // A gateway closes with 4001 if the seat was lost while it could not reach the room.
-        guard isExpected || code == CloseCode.takenOver.rawValue else { return false }
+        // It closes with 1012 if it has never learned of that seat.
+        let isLost =
+            code == CloseCode.takenOver.rawValue || code == CloseCode.restart.rawValue && awaitsSeat
+        guard isExpected || isLost else { return false }
         loseSeat("the close code \(code ?? 0)")
         return true
     }

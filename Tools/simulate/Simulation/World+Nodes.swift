@@ -54,10 +54,14 @@ extension World {
     package mutating func addLaunched() -> Int {
         // Other nodes recognize a launched server only by its name.
         let prefix = bug == .launchedVoters ? "unmarked-" : LaunchedServer.namePrefix
-        let index = addNode(founders: 0, modes: .server, name: "\(prefix)\(nodes.count + 1)")
+        var number = nodes.count + 1
+        while hasNode(named: "\(prefix)\(number)") { number += 1_000 }
+        let index = addNode(founders: 0, modes: .server, name: "\(prefix)\(number)")
         nodes[index].isLaunched = true
         return index
     }
+
+    package func hasNode(named name: String) -> Bool { nodes.contains { $0.name == name } }
 
     /// Replaces a node's state machines by empty ones, to measure how much memory they used.
     mutating func emptyMachines(of index: Int) {

@@ -280,6 +280,8 @@ final class Cloud {
             return world.retire(index)
         }
         guard instances[name] == nil else { return true }
+        // A fault may have added a server of that name.
+        guard !world.hasNode(named: name) else { return false }
         guard !random.chance(haveFaultsEnded ? 0 : hangs) else {
             instances[name] = .some(nil)
             return true
@@ -297,7 +299,9 @@ final class Cloud {
     /// An instance that has hung may start at the worst moment: while the call that ends it is under way.
     private func startLateInstances(in world: inout World) {
         for id in calls.map(\.action.id) where id.kind == .terminate && !haveFaultsEnded {
-            if instances[id.subject] == .some(nil), random.chance(0.3) {
+            if instances[id.subject] == .some(nil), random.chance(0.3),
+                !world.hasNode(named: id.subject)
+            {
                 start(id.subject, in: &world)
             }
         }

@@ -86,7 +86,7 @@ public struct StoreRoster: Equatable, Sendable {
 
     /// Whether an operator has left so few machines that one of them must be enough for a commit.
     func hasShrunk(in view: View) -> Bool {
-        (!dismissed.isEmpty || nodes.values.contains(where: \.isRetiring))
+        (!dismissed.isEmpty || nodes.values.contains { $0.isRetiring && $0.hasDisk })
             && machineCount(of: members(of: view)) < 3
     }
 

@@ -144,8 +144,13 @@ private func check<LinkFrame: BatchedFrame>(
     taken batch: FrameBatch<LinkFrame>?, _ bytes: [UInt8], _ round: Int
 ) {
     guard let batch, !batch.frames.isEmpty else { return }
+    let again = FrameBatch.encode(batch.frames, view: batch.view)
+    // An `attach` of release 0.5.0 may have another level or no profile, which makes no difference.
+    let hasAttach = batch.frames.contains {
+        if case .attach? = $0 as? GatewayFrame { true } else { false }
+    }
     #expect(
-        FrameBatch.encode(batch.frames, view: batch.view) == [bytes],
+        again == [bytes] || hasAttach && (try? decode(again[0], LinkFrame.self)) == batch,
         "SEED=\(frameSeed) round \(round)")
 }
 

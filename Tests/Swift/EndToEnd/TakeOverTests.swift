@@ -51,6 +51,14 @@ extension EndToEnd {
             #expect(after["launch:auto-4"]?.contains("auto-1") == true, "\(after)")
         }
 
+        private func startScaler(_ name: String, join: ClusterNode? = nil, policy: String)
+            async throws -> ClusterNode
+        {
+            try await ClusterNode.start(
+                name, join: join, mode: "scaler", environment: ["HOKMD_DRY_RUN=false"],
+                ["--policy", policy, "--audit-log", "\(folder.get().path)/\(name).log"])
+        }
+
         @Test
         func `when the active scaler is killed in a launch, the other completes only that one`()
             async throws
@@ -58,20 +66,15 @@ extension EndToEnd {
             let servers = try ScriptedServers()
             let file = try policy(servers, min: 2)
             let path = try folder.get().path
-            func start(_ name: String, join: ClusterNode? = nil) async throws -> ClusterNode {
-                try await ClusterNode.start(
-                    name, join: join, mode: "scaler", environment: ["HOKMD_DRY_RUN=false"],
-                    ["--policy", file, "--audit-log", "\(path)/\(name).log"])
-            }
             try await withCluster { add in
-                let other = try await start("s1")
+                let other = try await startScaler("s1", policy: file)
                 add(other)
                 try await other.wait("listening", "admin=")
                 // s2 becomes the active scaler, so no action may be pending when it starts.
                 try await other.wait(until: "two servers are ready") {
                     try await other.metric(#"hokmd_scaler_instances{state="ready"}"#) == 2
                 }
-                let active = try await start("s2", join: other)
+                let active = try await startScaler("s2", join: other, policy: file)
                 add(active)
                 try await active.wait("listening", "admin=")
                 // With fewer voters, the cluster would not survive a scaler.

@@ -34,7 +34,7 @@ tests:
       - {series: 'hokmd_players{job="hokmd",instance="a"}', values: '4000x80'}
       - {series: 'hokmd_players_max{job="hokmd",instance="a"}', values: '5000x80'}
       - {series: 'hokmd_queue_players{job="hokmd",instance="a"}', values: '0x40 3x8 0x32'}
-      - {series: 'hokmd_tls_certificate_expiry_timestamp_seconds{job="hokmd",instance="a"}', values: '5000000x80'}
+      - {series: 'hokmd_tls_certificate_expiry_timestamp_seconds{job="hokmd",instance="a"}', values: '518400x80'}
       - {series: 'hokmd_audit_writable{job="hokmd",instance="a"}', values: '1x80'}
       - {series: 'hokmd_alarm_active{job="hokmd",instance="a",alarm="node_failed",severity="warning"}', values: '0x80'}
       - {series: 'hokmd_alarm_active{job="hokmd",instance="a",alarm="no_scaler",severity="critical"}', values: '0x20 1x10 0x50'}
@@ -170,7 +170,7 @@ tests:
       - {series: 'hokmd_players{instance="a"}', values: '4900x80'}
       - {series: 'hokmd_players_max{instance="a"}', values: '5000x80'}
       - {series: 'hokmd_queue_players{instance="a"}', values: '3x80'}
-      - {series: 'hokmd_tls_certificate_expiry_timestamp_seconds{instance="a"}', values: '604800x80'}
+      - {series: 'hokmd_alarm_active{instance="a",alarm="certificate_expires",severity="warning"}', values: '1x80'}
       - {series: 'hokmd_audit_writable{instance="a"}', values: '0x80'}
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'

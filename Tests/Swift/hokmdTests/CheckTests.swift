@@ -9,7 +9,8 @@ import Testing
     @Test(
         arguments: [
             (0, CheckFinding.Outcome.error, "c.pem: not valid before 1970-01-01T00:16:40"),
-            (1_000, .warning, "c.pem: valid until 1970-01-02"),
+            (1_000, .ok, "c.pem: valid until 1970-01-02"),
+            (81_000, .warning, "c.pem: valid until 1970-01-02"),
             (100_000, .error, "c.pem: expired 1970-01-02T03:46:40"),
         ] as [(Int64, CheckFinding.Outcome, String)])
     func `a certificate is good between its dates`(

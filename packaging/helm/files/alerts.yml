@@ -299,11 +299,11 @@ groups:
           description: No server has room.
 
       - alert: HokmdCertificateExpires
-        expr: hokmd_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        expr: max by (job, namespace, cluster) (hokmd_alarm_active{alarm="certificate_expires"}) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          description: Replace the files, then `systemctl reload hokmd`.
+          summary: A certificate is overdue for renewal
+          description: Renew it. `hokmd status` names the node and the time.
 
       - alert: HokmdAuditStopped
         expr: hokmd_audit_writable == 0

@@ -334,10 +334,10 @@ spec:
         severity: critical
     - alert: HokmdCertificateExpires
       annotations:
-        description: Replace the files, then `systemctl reload hokmd`.
-        summary: The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration
-          }}
-      expr: hokmd_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        description: Renew it. `hokmd status` names the node and the time.
+        summary: A certificate is overdue for renewal
+      expr: max by (job, namespace, cluster) (hokmd_alarm_active{alarm="certificate_expires"})
+        > 0
       labels:
         severity: warning
     - alert: HokmdAuditStopped

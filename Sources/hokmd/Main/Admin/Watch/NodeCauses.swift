@@ -52,11 +52,12 @@ struct NodeCauses: Sendable {
 }
 
 extension CertificateValidity {
-    /// A short-lived certificate is renewed when a third of its life is left, so its warning comes later.
+    /// ACME clients renew a certificate when a third of its life is left. One that lasts for years needs no
+    /// warning earlier than two weeks before its end.
+    func needsRenewal(at now: Int64) -> Bool { until - now < min(14 * 86_400, (until - from) / 5) }
+
     func cause(at now: Int64) -> AlarmCause? {
-        guard until - now < min(FilesCheck.daysLeftMin * 86_400, (until - from) / 5) else {
-            return nil
-        }
+        guard needsRenewal(at: now) else { return nil }
         let time = RFC3339.text(milliseconds: until * 1_000, omitsZeroFraction: true)
         return now < until
             ? .advising(.certificateExpires, "The certificate expires at \(time).")

@@ -151,10 +151,6 @@ struct FilesCheck {
         ]
     }
 
-    /// The check warns when a certificate expires in fewer days. The alert on the metric has the
-    /// same limit.
-    static let daysLeftMin: Int64 = 14
-
     static func finding(
         _ subject: String, _ file: String, _ validity: CertificateValidity, now: Int64
     ) -> CheckFinding {
@@ -168,7 +164,7 @@ struct FilesCheck {
         }
         let days = (validity.until - now) / 86_400
         return CheckFinding(
-            subject, days < daysLeftMin ? .warning : .ok,
+            subject, validity.needsRenewal(at: now) ? .warning : .ok,
             "\(file): valid until \(until), \(Quantities.counted(Int(days), "day"))")
     }
 

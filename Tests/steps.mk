@@ -104,7 +104,7 @@ harness/scripts: FORCE
 first-use/make-run: FORCE
 	$(STEP) Tests/System/FirstUse/run
 browser/basics: FORCE
-	$(STEP) Tests/System/Browser/run files linked unloaded words units languages back_again restarted
+	$(STEP) Tests/System/Browser/run files linked unloaded words units languages back_again restarted moved
 
 BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines store returns lasting advice users \
 	backups backup_files joins figures pools stakes erasing addresses names proxies access money copies mistakes limits \

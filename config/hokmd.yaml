@@ -148,12 +148,12 @@
 # --tls-key FILE, HOKMD_TLS_KEY
 # tls-key: FILE
 
-# A balancer's plain HTTP address, which redirects to `players` and answers ACME challenges.
+# A balancer's plain HTTP address, which redirects to `players`. It has the same limits and proxies.
 # --redirect HOST:PORT, HOKMD_REDIRECT
 # redirect: HOST:PORT
 
-# The folder into which an ACME client, such as certbot, writes its challenges. Every `redirect`
-# port of the cluster serves them.
+# The folder into which an ACME client, such as certbot, writes its challenges. Every balancer
+# serves them, on `redirect` and on `players`.
 # --acme-webroot DIR, HOKMD_ACME_WEBROOT
 # acme-webroot: DIR
 
@@ -161,12 +161,6 @@
 # a node behind a proxy that ends TLS.
 # --players-tls true|false, HOKMD_PLAYERS_TLS
 # players-tls: true
-
-# Whether hokmd takes the TLS 1.3 connections of players and links over from OpenSSL after the
-# handshake. That saves memory and time, and lets players stay connected through `hokmd upgrade`.
-# With `--tls-own-records=false` OpenSSL keeps them.
-# --tls-own-records true|false, HOKMD_TLS_OWN_RECORDS
-# tls-own-records: true
 
 # The number of event loops for players' connections, each with a thread. 0: one for each core that
 # the process may use, in a container as many as its CPU limit allows. From 0 to 256.
@@ -251,8 +245,9 @@
 # --hold TIME, HOKMD_HOLD
 # hold: 30s
 
-# The time over which a stopping node closes the players' sockets, so that they do not all reconnect
-# at once. At most 1s in mode `all`. From 0 to 10m.
+# The time within which a node that stops or drains moves its players, so that they do not all
+# connect at once. Without another balancer it closes their sockets, in mode `all` within 1s. From 0
+# to 10m.
 # --drain-spread TIME, HOKMD_DRAIN_SPREAD
 # drain-spread: 10s
 

@@ -509,7 +509,7 @@ paths:
     post:
       operationId: drain
       tags: [actions]
-      summary: Moves a server's rooms away.
+      summary: Moves a node's rooms and players away.
       requestBody:
         content:
           application/json:

@@ -21,7 +21,8 @@ public final class SeatTokens: Sendable {
     private static let tagBytes = 16
     private static let claimBytes = 4 + 1 + 8 + 4 + 8
     private static let tokenBytes = nonceBytes + claimBytes + tagBytes
-    private static let context = Array("hokmd seat v1".utf8)
+    private static let seatContext = Array("hokmd seat v1".utf8)
+    private static let moveContext = Array("hokmd move v1".utf8)
 
     /// - Parameter keys: 32 bytes each. The first one encrypts new tokens, the others decrypt older
     ///   ones.
@@ -53,31 +54,45 @@ public final class SeatTokens: Sendable {
         writer.fixed(claim.roomInstance)
         writer.fixed(claim.generation)
         writer.fixed(claim.expires)
-        var nonce = [UInt8](repeating: 0, count: Self.nonceBytes)
-        randombytes_buf(&nonce, nonce.count - Self.generationBytes)
-        for place in 0..<Self.generationBytes {
-            nonce[nonce.count - 1 - place] = UInt8(truncatingIfNeeded: generation >> (8 * place))
-        }
-        var sealed = [UInt8](repeating: 0, count: Self.claimBytes + Self.tagBytes)
-        let status = crypto_aead_xchacha20poly1305_ietf_encrypt(
-            &sealed, nil, writer.bytes, UInt64(writer.bytes.count), Self.context,
-            UInt64(Self.context.count), nil, nonce, keys[0].bytes)
-        precondition(status == 0, "the encryption always succeeds")
-        return Base64URL.encode(nonce + sealed)
+        return seal(writer.bytes, context: Self.seatContext)
     }
 
     /// - Returns: `nil` if the text is not a token of this cluster. The caller must check when the
     ///   token expires.
     public func open(_ token: String) -> SeatClaim? {
-        guard let bytes = Base64URL.decode(token, count: Self.tokenBytes) else { return nil }
+        open(token, context: Self.seatContext).flatMap { try? SeatClaim($0) }
+    }
+
+    /// Makes the token of a `move` frame, which is no seat token.
+    package func seal(move bytes: [UInt8]) -> String { seal(bytes, context: Self.moveContext) }
+
+    package func open(move token: String) -> [UInt8]? { open(token, context: Self.moveContext) }
+
+    private func seal(_ plain: [UInt8], context: [UInt8]) -> String {
+        var nonce = [UInt8](repeating: 0, count: Self.nonceBytes)
+        randombytes_buf(&nonce, nonce.count - Self.generationBytes)
+        for place in 0..<Self.generationBytes {
+            nonce[nonce.count - 1 - place] = UInt8(truncatingIfNeeded: generation >> (8 * place))
+        }
+        var sealed = [UInt8](repeating: 0, count: plain.count + Self.tagBytes)
+        let status = crypto_aead_xchacha20poly1305_ietf_encrypt(
+            &sealed, nil, plain, UInt64(plain.count), context, UInt64(context.count), nil, nonce,
+            keys[0].bytes)
+        precondition(status == 0, "the encryption always succeeds")
+        return Base64URL.encode(nonce + sealed)
+    }
+
+    private func open(_ token: String, context: [UInt8]) -> [UInt8]? {
+        guard let bytes = Base64URL.decode(token), bytes.count > Self.nonceBytes + Self.tagBytes
+        else { return nil }
         let sealed = Array(bytes[Self.nonceBytes...])
         let nonce = Array(bytes[..<Self.nonceBytes])
         for key in keys {
-            var plain = [UInt8](repeating: 0, count: Self.claimBytes)
+            var plain = [UInt8](repeating: 0, count: sealed.count - Self.tagBytes)
             let status = crypto_aead_xchacha20poly1305_ietf_decrypt(
-                &plain, nil, nil, sealed, UInt64(sealed.count), Self.context,
-                UInt64(Self.context.count), nonce, key.bytes)
-            if status == 0 { return try? SeatClaim(plain) }
+                &plain, nil, nil, sealed, UInt64(sealed.count), context, UInt64(context.count),
+                nonce, key.bytes)
+            if status == 0 { return plain }
         }
         return nil
     }

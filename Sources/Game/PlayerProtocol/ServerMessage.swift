@@ -71,6 +71,17 @@ public enum ServerMessage {
         }
     }
 
+    /// Asks a client to continue on a new connection.
+    ///
+    /// - Parameter token: what a client without a seat sends in `resume`.
+    package static func move(token: String) -> [UInt8] {
+        // Not `token`: a client may store that field of any frame as its seat's token.
+        message("move", re: nil) { writer in
+            writer.key("move_token")
+            writer.string(token)
+        }
+    }
+
     /// Tells the players that the room is paused.
     public static func waiting(reason: String) -> [UInt8] {
         message("waiting", re: nil) { writer in

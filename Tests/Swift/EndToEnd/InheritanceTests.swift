@@ -22,7 +22,7 @@ extension EndToEnd {
             return try await ClusterNode.startScaling([
                 "--policy", policy, "--admin-token-file", token, "--audit-log", audit, "--loops",
                 "1",
-                "--tls-own-records=false", "--capacity", "77",
+                "--capacity", "77",
             ])
         }
 
@@ -61,7 +61,7 @@ extension EndToEnd {
                 let pid = try #require(
                     Instances.of(scope: "hokm of \(node.process.pid)@")["auto-1"])
                 let words = lines(of: "/proc/\(pid)/cmdline").joined()
-                #expect(words.contains("--loops\01") && words.contains("--tls-own-records=false"))
+                #expect(words.contains("--loops\01"))
                 #expect(!(words + lines(of: "/proc/\(pid)/environ").joined()).contains("89abcdef"))
                 #expect(try await node.end(by: SIGTERM) == .exit(0))
             }

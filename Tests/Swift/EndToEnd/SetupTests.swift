@@ -69,7 +69,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func `the redirect port serves another balancer's challenges, and no other file`()
+        @Test func `both ports serve another balancer's challenges, and no other file`()
             async throws
         {
             let folder = try TemporaryFolder()
@@ -96,6 +96,8 @@ extension EndToEnd {
                             == 404)
                 }
                 let players = try await second.waitForPort("players")
+                let redirected = try await RawConnection.get("\(challenges)/token", port: players)
+                #expect(redirected.body == "token.thumb")
                 let page = try await RawConnection.get("/a?b", port: port)
                 #expect(page.status == 307 && page.text.contains("http://127.0.0.1:\(players)/a?b"))
                 #expect(try await RawConnection.get("http://other/", port: port).status == 400)

@@ -6,11 +6,11 @@ import Testing
 /// What a client may send at the level of TLS, before and after the upgrade to WebSocket.
 @Suite(.serialized) struct ClientRecordsTests {
     enum Stage: CaseIterable {
-        case http, webSocket, handedOver
+        case http, webSocket
     }
 
-    private static let kinds: [OpenSSLPeer.Kind] = [.aes128, .tls13, .tls12]
-    private static let tls13: [OpenSSLPeer.Kind] = [.aes128, .tls13]
+    private static let kinds: [OpenSSLPeer.Kind] = [.aes128, .tls12]
+    private static let tls13: [OpenSSLPeer.Kind] = [.aes128]
 
     /// Returns whether the server has closed the connection after `count` records of `bytes` bytes.
     private func isClosed(
@@ -20,7 +20,6 @@ import Testing
         try OpenSSLPeer.connect(kind) { peer in
             peer.deliver()
             if stage != .http { peer.upgrade() }
-            if stage == .handedOver { _ = try peer.handOver() }
             if let padding { peer.pad(to: padding) }
             for _ in 0..<count where !peer.socket.isClosed {
                 before(peer)
@@ -69,26 +68,6 @@ import Testing
             peer.renegotiate()
             peer.deliver()
             return peer.socket.isClosed
-        }
-        #expect(isClosed)
-    }
-
-    @Test(arguments: [[23], [21, 1, 90]] as [[UInt8]])
-    func `empty records and alerts count, also with data between them`(record: [UInt8]) throws {
-        var peer = try RecordPeer()
-        for _ in 0..<100 {
-            try peer.send(Array(record[1...]), as: .init(rawValue: record[0])!)
-            try peer.send([UInt8](repeating: 7, count: 20), as: .data)
-        }
-        let (records, wire) = (try #require(peer.layer.encode()), peer.sent)
-        let isClosed = try OpenSSLPeer.connect(.aes128) { server in
-            server.deliver()
-            server.upgrade()
-            _ = try server.handOver { $0.records = records }
-            server.wire = wire
-            server.deliver()
-            #expect(server.accepted.readableBytes == 2_000)
-            return server.socket.isClosed
         }
         #expect(isClosed)
     }

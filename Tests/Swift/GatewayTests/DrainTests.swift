@@ -2,7 +2,6 @@ import Gateway
 import Link
 import NIOCore
 import Sockets
-import Synchronization
 import TestSupport
 import Testing
 
@@ -16,35 +15,63 @@ import Testing
         return await client.receiveToEnd()
     }
 
-    @Test func `a stopping gateway fails its readiness check and refuses new players`()
+    @Test
+    func `a stopping gateway closes its port at once, and serves the connections that it has`()
         async throws
     {
-        let isDraining = Atomic<Bool>(false)
-        let routes = Routes(notReadyReason: {
-            isDraining.load(ordering: .relaxed) ? "draining" : nil
-        })
-        try await withListener(routes: routes) { listener in
-            let player = try await RawClient.connect(to: listener.address)
-            try await player.send(WebSocketUpgrade.request("/v1/play"))
-            #expect(await player.receiveHead().hasPrefix("HTTP/1.1 101"))
-            #expect(await player.receiveFrame() == .text("hello"))
-            #expect(try await get("/readyz", listener).hasPrefix("HTTP/1.1 200"))
-            isDraining.store(true, ordering: .relaxed)
-            let second = try await RawClient.connect(to: listener.address)
-            try await second.send(WebSocketUpgrade.request("/v1/play"))
-            #expect(await second.receiveHead().hasPrefix("HTTP/1.1 101"))
-            // The spread is far longer than the test: the first player is closed at once, the
-            // second never.
-            let closing = Task {
-                await listener.closeAll(.serviceRestart, spread: .seconds(600))
-            }
-            #expect(await player.receiveFrame() == .close(.serviceRestart))
-            let answer = try await get("/readyz", listener)
-            #expect(answer.hasPrefix("HTTP/1.1 503") && answer.hasSuffix("draining\n"))
+        try await withListener { listener in
+            let idle = try await RawClient.connect(to: listener.address)
+            try await idle.send("HEAD /healthz HTTP/1.1\r\nHost: a\r\n\r\n")
+            #expect(await idle.receiveHead().hasPrefix("HTTP/1.1 200"))
             let late = try await RawClient.connect(to: listener.address)
+            while listener.connections < 2 { await Task.yield() }
+            // The time is far longer than the test.
+            let closing = Task { await listener.closeAll(.moving(2, within: .seconds(600))) }
+            #expect(await idle.receiveToEnd() == "")
             try await late.send(WebSocketUpgrade.request("/v1/play"))
-            #expect(await late.receiveHead().hasPrefix("HTTP/1.1 503"))
-            closing.cancel()
+            #expect(await late.receiveHead().hasPrefix("HTTP/1.1 101"))
+            await #expect(throws: (any Error).self) {
+                try await RawClient.connect(to: listener.address)
+            }
+            try await late.close()
+            await closing.value
+        }
+    }
+
+    @Test func `a full gateway is alive but not ready, also on a connection that it has`()
+        async throws
+    {
+        var limits = GatewayLimits.patient
+        limits.connectionsMax = 1
+        try await withListener(limits: limits) { listener in
+            let first = try await RawClient.connect(to: listener.address)
+            while listener.connections < 1 { await Task.yield() }
+            #expect(try await get("/healthz", listener).hasPrefix("HTTP/1.1 200"))
+            #expect(try await get("/readyz", listener).hasPrefix("HTTP/1.1 503"))
+            try await first.send("HEAD /readyz HTTP/1.1\r\nHost: a\r\n\r\n")
+            #expect(await first.receiveHead().hasPrefix("HTTP/1.1 503"))
+        }
+    }
+
+    @Test func `a trusted proxy keeps an idle connection, but has no more time for a request`()
+        async throws
+    {
+        var limits = GatewayLimits.patient
+        limits.requestHeadTimeMax = .milliseconds(200)
+        limits.proxies = [try #require(AddressNetwork("127.0.0.0/8"))]
+        limits.proxyProtocol = .never
+        try await withListener(limits: limits) { listener in
+            let request = "HEAD /healthz HTTP/1.1\r\nHost: a\r\n\r\n"
+            let idle = try await RawClient.connect(to: listener.address)
+            try await idle.send(request)
+            #expect(await idle.receiveHead().hasPrefix("HTTP/1.1 200"))
+            for _ in 0..<2 {
+                let slow = try await RawClient.connect(to: listener.address)
+                try await slow.send("GET /")
+                #expect(await slow.receiveToEnd().hasPrefix("HTTP/1.1 408"))
+            }
+            try await idle.send(request)
+            #expect(await idle.receiveHead().hasPrefix("HTTP/1.1 200"))
         }
     }
 

@@ -92,7 +92,7 @@ import Testing
         #expect(isDated(try await exchange("GET /", limits: limits)))
         limits = .patient
         limits.connectionsMax = 0
-        let refused = try await exchange("HEAD /healthz HTTP/1.0\r\n\r\n", limits: limits)
+        let refused = try await exchange("HEAD /readyz HTTP/1.0\r\n\r\n", limits: limits)
         #expect(refused.hasPrefix("HTTP/1.1 503 ") && isDated(refused))
         #expect(refused.hasSuffix("\r\n\r\n"), "HEAD has no body")
     }

@@ -135,8 +135,7 @@ import Testing
             for _ in 0..<10 { clients.append(try await upgraded(listener, "/v1/play")) }
             let waiting = try await RawClient.connect(to: listener.address)
             while listener.connections < 11 { await Task.yield() }
-            await listener.stopAccepting()
-            await listener.closeAll(.serviceRestart, spread: .milliseconds(50))
+            await listener.closeAll(.closing(within: .milliseconds(50)))
             for client in clients {
                 #expect(await client.receiveFrame() == .text("hello"))
                 #expect(await client.receiveFrame() == .close(.serviceRestart))

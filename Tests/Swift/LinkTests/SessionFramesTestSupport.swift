@@ -85,7 +85,7 @@ struct FrameDraw {
                 room: room, seat: Seat.all[number(0...3)], roomInstance: word(),
                 generation: UInt32(truncatingIfNeeded: word()), expires: word())
             return .resume(claim, version: word())
-        case 4: return .watch
+        case 4: return coin() ? .watch : .replace(session(), version: word())
         case 5:
             let (seat, players) = seatAmongPlayers()
             return .matched(name: name(), seat, players: players)
@@ -122,11 +122,15 @@ struct FrameDraw {
         case 1: return .input(session(), id: id(), room(), index: word(), input())
         case 2: return .detach(session(), room())
         case 3 where coin():
-            return .seek(session(), id: id(), name: name(), preferences: profile().preferences)
+            return .seek(
+                session(), id: id(), name: name(), preferences: profile().preferences,
+                replaces: coin() ? session() : nil)
         case 3:
             var user = user()
             user?.avoided = (0..<number(0...3)).map { _ in word() }
-            return .seek(session(), id: id(), name: name(), wasFull: coin(), user: user)
+            return .seek(
+                session(), id: id(), name: name(), wasFull: coin(), user: user,
+                replaces: coin() ? session() : nil)
         case 4: return .abandon(session())
         default: return .echo(session(), coin() ? room() : nil, isBinary: coin(), bytes())
         }

@@ -99,9 +99,9 @@ extension Settings {
 
         ## Signals and exit codes
 
-        **SIGTERM and SIGINT** stop the node cleanly. It closes its players' connections with the code 1012,
-        which makes them reconnect. Its rooms move to other servers, or are stored. That usually takes a few
-        seconds, and a balancer takes `drain-spread`. Allow every node 65 s beyond `drain-spread`, because a busy
+        **SIGTERM and SIGINT** stop the node cleanly. Its players move to another balancer, or get the close
+        code 1012, which makes them reconnect. Its rooms move to other servers, or are stored. That usually takes a few
+        seconds, and with players up to `drain-spread`. Allow every node 65 s beyond `drain-spread`, because a busy
         server waits for its rooms to move, and a node with a `state-dir` until another disk has its data. A second
         signal ends the process at once.
 

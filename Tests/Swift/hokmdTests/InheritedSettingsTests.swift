@@ -21,23 +21,22 @@ import Testing
         variables: [String: String]
     ) throws {
         let scaler = [
-            "--loops", "3", "--tls-own-records=false", "--bot-think", "0", "--zone", "a",
+            "--loops", "3", "--bot-think", "0", "--zone", "a",
             "--key-file", "k", "--weight", "5",
         ]
         let server = try server(of: scaler, variables: variables)
         #expect(
-            server.loops == 3 && !server.tlsOwnRecords
+            server.loops == 3
                 && server.rooms.botThinkTime != Settings().rooms.botThinkTime)
         #expect(server.zone == nil && server.keyFile == nil && server.rooms.weight == 100)
     }
 
     @Test func `the server's own values take precedence, except the defaults in its file`() throws {
         let server = try server(
-            of: ["--loops", "3", "--capacity", "7", "--replicas", "3", "--tls-own-records=false"],
+            of: ["--loops", "3", "--capacity", "7", "--replicas", "3"],
             ["--loops", "0"], variables: ["HOKMD_REPLICAS": "2"],
-            file: "capacity: 9\ntls-own-records: true")
+            file: "capacity: 9")
         #expect(server.loops == 0 && server.rooms.replicas == 2 && server.rooms.capacity == 9)
-        #expect(!server.tlsOwnRecords)
     }
 
     @Test func `a server's own tokens and audit log replace the scaler's`() throws {

@@ -239,7 +239,7 @@ import YAML
             mode config name cluster join gossip link advertise advertise-gossip-port
             advertise-link-port zone region region-copies key-file state-dir bootstrap-expect players
             admin admin-token-file audit-log audit-files policy dry-run tls-cert tls-key players-tls
-            tls-own-records loops capacity replicas weight standby connections-max
+            loops capacity replicas weight standby connections-max
             connections-per-address-max rooms-per-address-max wrong-codes-per-address-max word-filter
             allow-origin proxy-protocol-from proxy-protocol hold drain-spread bots bot-think echo
             log-level log-format
@@ -266,6 +266,12 @@ import YAML
         #expect(all.playersSpread + all.gatewayLimits.closeTimeMax * 2 < all.stopTimeMax)
         #expect(all.stopTimeMax < .seconds(5))
         #expect(try settings(["--drain-spread", "0"]).playersSpread == .zero)
+    }
+
+    @Test func `the former option tls-own-records is ignored`() throws {
+        #expect(
+            try settings(["--tls-own-records=false"], file: "tls-own-records: false")
+                == settings(file: "{}"))
     }
 
     @Test func `the commented default file says what the defaults are`() throws {

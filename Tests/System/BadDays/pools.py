@@ -119,16 +119,17 @@ def test_users_stay_apart_after_a_handover_of_their_balancer_and_the_loss_of_the
     wait_for_replicas(nodes)
     wait_for_three_voters(nodes)
 
-    def move_session_and_lobby() -> None:
-        code, text = upgrade(str(balancer.program), "--pid", balancer.process.pid)
-        assert code == 0 and "1 player handed over" in text, text
+    def move_lobby() -> None:
         add_node(world, {"state-dir": None, "join": other.address("gossip")}).run()
         server.kill()
 
     async def play() -> None:
         apart = [await queue(world, balancer, "ann", "gold", avoid=["bob"], **PAIRS),
                  await queue(world, other, "bob", "gold", **PAIRS)]
-        await asyncio.to_thread(move_session_and_lobby)
+        (code, text), moved = await asyncio.gather(
+            asyncio.to_thread(upgrade, str(balancer.program), "--pid", balancer.process.pid), apart[0].move())
+        assert code == 0 and moved["type"] == "queued", (text, moved)
+        await asyncio.to_thread(move_lobby)
         # When this pool has had its draw, the first one has had one too.
         await rooms([await queue(world, node, f"clock-{node.name}", "silver", **PAIRS) for node in (balancer, other)])
         newcomers = [await queue(world, other, user, "gold", **PAIRS) for user in ("cyrus", "dara")]

@@ -53,6 +53,7 @@ def webkit() -> Iterator[WebDriver]:
         options = webdriver.WebKitGTKOptions()
         options.binary_location = str(next(Path("/usr/lib").glob("*/webkit2gtk-4.*/MiniBrowser")))
         options.add_argument("--automation")
+        options.set_capability("acceptInsecureCerts", True)
         with webdriver.WebKitGTK(executable_path=shutil.which("WebKitWebDriver"), options=options) as driver:
             yield driver
 
@@ -67,6 +68,7 @@ def firefox() -> Iterator[WebDriver]:
             options.add_argument(argument)
         for name in ("ui.prefersReducedMotion", "ui.useOverlayScrollbars"):
             options.set_preference(name, 1)
+        options.accept_insecure_certs = True
         options.set_preference("toolkit.legacyUserProfileCustomizations.stylesheets", True)
         service = Service(shutil.which("geckodriver"), log_path=os.devnull)
         with webdriver.Firefox(service=service, options=options) as driver:

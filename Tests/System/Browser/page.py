@@ -43,7 +43,7 @@ def start_browser(preferences=None):
     options.binary_location = shutil.which("chromium")
     for flag in (
         "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
-        "--hide-scrollbars", "--disable-background-timer-throttling",
+        "--hide-scrollbars", "--ignore-certificate-errors", "--disable-background-timer-throttling",
         "--disable-renderer-backgrounding", "--disable-backgrounding-occluded-windows",
         # Each window would render its invisible address bar in a process of its own.
         "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,PreloadTopChromeWebUI",

@@ -27,6 +27,8 @@ class Relay(socketserver.ThreadingTCPServer):
         super().__init__(("127.0.0.1", 0), socketserver.BaseRequestHandler)
         self.target = urlsplit(url)
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
+        # Gets the connections that the target refuses.
+        self.second_port = self.target.port
         self.paths: list[str] = []
         self.bytes = 0
         # Returns the answer for a path, or None to forward the request.
@@ -51,7 +53,8 @@ class Relay(socketserver.ThreadingTCPServer):
                     browser.sendall(data)
                 elif (answer := self.intercept(data)) is None:
                     if server not in ends:
-                        server.connect((self.target.hostname, self.target.port))
+                        if server.connect_ex((self.target.hostname, self.target.port)):
+                            server.connect((self.target.hostname, self.second_port))
                         ends.append(server)
                     server.sendall(data)
                 elif answer == CLOSE:

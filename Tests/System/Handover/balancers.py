@@ -20,12 +20,14 @@ PR_SET_CHILD_SUBREAPER = 36
 
 @contextlib.contextmanager
 def owning_successors() -> Iterator[None]:
-    """Makes this process the parent of orphaned successors, and ends all its children afterwards."""
+    """Makes this process the parent of orphaned successors, and ends all its later children afterwards."""
+    listing = pathlib.Path(f"/proc/self/task/{os.getpid()}/children")
+    earlier = set(listing.read_text().split())
     assert ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0
     try:
         yield
     finally:
-        while children := pathlib.Path(f"/proc/self/task/{os.getpid()}/children").read_text().split():
+        while children := set(listing.read_text().split()) - earlier:
             for child in children:
                 os.kill(int(child), signal.SIGKILL)
                 os.waitpid(int(child), 0)
@@ -67,14 +69,17 @@ class Balancer(Node):
     def connect(self, **options: Any) -> Client:
         return Client(self.ports["players"], self.tls, **options)
 
-    def upgrade(self, reconnecting: int = 0) -> int:
-        """Returns the players' pause in milliseconds, once the old process has ended."""
+    def upgrade(self) -> None:
+        """Returns once the old process has ended."""
         code, text = upgrade(self.program, "--pid", self.pid, "--timeout", f"{PATIENCE}s")
-        found = re.search(rf"process (\d+): \d+ players? handed over in (\d+) ms, {reconnecting} to reconnect", text)
+        found = re.search(r"as process (\d+): ", text)
         assert code == 0 and found, text
         assert exit_code(self.pid) == 0
         self.pid = int(found[1])
-        return int(found[2])
+
+    def stop(self) -> None:
+        os.kill(self.pid, signal.SIGTERM)
+        assert exit_code(self.pid) == 0
 
     def fail_upgrade(self, reason: str, seconds: int = PATIENCE) -> None:
         code, text = upgrade(self.program, "--pid", self.pid, "--timeout", f"{seconds}s")

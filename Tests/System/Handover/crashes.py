@@ -12,7 +12,7 @@ from support.waiting import PATIENCE, wait
 from support.wire import BINARY, Client
 
 # The kinds of the messages are numbered in the order of docs/decisions/network.md#handover.
-HELLO, COMMIT, PROMOTE, RUNNING = 1, 9, 10, 11
+HELLO, PLAYERS, COMMIT, PROMOTE, RUNNING = 1, 6, 9, 10, 11
 
 
 class Faulty(Single):
@@ -54,7 +54,7 @@ def check_crashes(program: str, folder: str, is_full: bool) -> str:
     """Afterwards exactly one process serves, or all have ended with a failure, after which systemd restarts."""
     old = Faulty(program, folder)
     # The other checks kill the new process at its own messages.
-    for kind in (2, 4, 6, 7):
+    for kind in (2, 4, 7):
         text, _ = old.upgrade(kind)
         assert "goes on" in text, text
         old.expect_echo()
@@ -67,13 +67,13 @@ def check_crashes(program: str, folder: str, is_full: bool) -> str:
         assert "took over, but" in text and old.process.wait(PATIENCE) == 1, text + old.log.read_text()
         assert exit_code(new) == signal.SIGKILL
 
-    for kind in range(HELLO, RUNNING + 1) if is_full else (COMMIT, PROMOTE):
+    for kind in sorted(set(range(HELLO, RUNNING + 1)) - {PLAYERS}) if is_full else (COMMIT, PROMOTE):
         old = Faulty(program, folder)
         _, new = old.upgrade(kind, hits_old=True)
         if kind <= COMMIT:
             assert exit_code(new) == 1
         else:
             wait("the new process has taken over", lambda node=old: "took over" in node.log.read_text())
-            old.expect_echo()
+            Client(old.ports["players"], None, "/v1/echo").echo()
             os.kill(new, signal.SIGKILL)
     return "after a crash of either process, one process serves or the service fails"

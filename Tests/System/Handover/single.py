@@ -12,7 +12,7 @@ from support.nodes import BareNode
 from support.paths import FIXTURES
 from support.processes import Process
 from support.waiting import PATIENCE, wait
-from support.wire import BINARY, Client, frame
+from support.wire import Client
 
 NOBODY = 65534
 
@@ -36,20 +36,15 @@ class Single(BareNode):
         return super().launch([*self.prefix, *words])
 
 
-def check_plain(program: str, folder: str, count: int) -> str:
-    """Plain sockets go on under a new configuration, even one that would not admit them."""
+def check_plain(program: str, folder: str) -> str:
+    """The new process has the new configuration. A client that does not move gets 1012."""
     old = Single(program, folder)
-    port = old.ports["players"]
-    clients = [Client(port, None, "/v1/echo") for _ in range(count)]
-    frames = [frame(BINARY, b"%d is this client" % index) for index in range(count)]
-    for client, wire in zip(clients, frames):
-        client.write(wire[:11])
-    old.configuration.write_text(f"log-format: json\nconnections-max: {count - 1}")
+    client = Client(old.ports["players"], None, "/v1/echo")
+    old.configuration.write_text("log-format: json\ntls-own-records: false")
     code, answer = upgrade(program, "--name", old.name, "--timeout", f"{PATIENCE}s")
-    assert code == 0 and f" {count} players" in answer and old.process.wait(PATIENCE) == 0, answer + old.log.read_text()
-    for index, client in enumerate(clients):
-        client.write(frames[index][11:])
-        assert client.payload() == b"%d is this client" % index
+    assert code == 0 and "1 connection to move" in answer, answer + old.log.read_text()
+    client.echo()
+    assert client.close_code() == 1012 and old.process.wait(PATIENCE) == 0
     wait("the new log format", lambda: '"took over"' in old.log.read_text())
     return answer.split(": ")[1].strip()
 

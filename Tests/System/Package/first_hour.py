@@ -107,18 +107,27 @@ def secure(first, second, authority):
 
 
 async def renew(machine, address, trust):
-    """One socket plays through a renewal and a reload, which is a handover for a balancer."""
+    """A player plays through a renewal and a reload, which is a handover for a balancer."""
     player = await Player(f"wss://{address}/v1/play", pause=0.07, ssl=trust, server_hostname=DOMAIN).connect()
     await player.begin(target=3, turn_seconds=0)
     await player.play(until=1)
     before = certificate(address, trust)
     await asyncio.to_thread(machine.run, "certbot", "renew", "--force-renewal", "--no-random-sleep-on-renew")
     wait("the new certificate", lambda: certificate(address, trust) != before, pause=0.3)
+    main = ("systemctl", "show", "--property", "MainPID", "hokmd")
+    process = machine.run(*main)
     machine.run("systemctl", "reload", "hokmd")
+    if machine.run(*main) != process:
+        # The events on the first socket are dropped, so the second one must repeat them.
+        version = player.version
+        while not player.move_token:
+            await player.receive()
+        player.version = version
+        assert (await player.move())["resumed"]
     await player.play(until=3)
     await player.socket.close()
     check_redirect(address)
-    say(f"{address} has renewed its certificate, and the match continues on the same socket")
+    say(f"{address} has renewed its certificate, and the match continues")
 
 
 def lose_permission(machine):

@@ -1,4 +1,4 @@
-"""What players do in a mixed cluster. At a story's `yield`, the caller may kill a server or hand sockets over."""
+"""What players do in a mixed cluster. At a story's `yield`, the caller may kill a server or upgrade a balancer."""
 
 import asyncio
 import contextlib
@@ -95,6 +95,21 @@ class Port:
 
     def __init__(self, node: BareNode, cleanup: contextlib.AsyncExitStack, tls: ssl.SSLContext | None = None) -> None:
         self.node, self.cleanup, self.tls = node, cleanup, tls
+        # The guests that return after a handover, each with the fields of its `watch`.
+        self.staying: dict[Guest, Message] = {}
+
+    async def follow_handover(self, moves: bool) -> None:
+        """Release 0.5.0 neither asks for a move nor knows its token, so with that release the guests reconnect."""
+        async def follow(guest: Guest, watching: Message) -> None:
+            if moves:
+                answer = await guest.move()
+            else:
+                guest.move_token = ""
+                await self.cleanup.enter_async_context(guest)
+                request = {"token": guest.token, "version": 0} if guest.token else watching
+                answer = await guest.ask("resume" if guest.token else "watch", level=2, extras=True, **request)
+            assert (answer["type"], answer.get("seat")) == ("joined", guest.entered["seat"]), answer
+        await asyncio.gather(*(follow(*each) for each in self.staying.items()))
 
     async def enter(self, kind: str, role: type[Role] = Guest, **fields: Any) -> Role:
         """Enters as a client that gets the whole protocol from release 0.5.0 too."""
@@ -232,15 +247,18 @@ async def claim(port: Port) -> Story:
 async def signed_spectators(changing: Port, steady: Port) -> Story:
     """Sessions keep getting the frame `table`, and a spectator takes a seat as the user of its token.
 
-    The check of a user ends its session, so there is one for each of two handovers and two kills.
+    The check of a user ends its session, so there is one for each of three handovers and three kills.
     """
     host = await steady.enter("create", options=HOSTED)
     room = host.entered["room"]
     player = await changing.enter("join", room=room)
-    tokens = [SIGNER.token(secrets.token_hex(8), name="Mina") for _ in range(4)]
+    tokens = [SIGNER.token(secrets.token_hex(8), name="Mina") for _ in range(6)]
     spectators = [await changing.enter("watch", room=room, auth=token) for token in tokens]
-    for token, spectator, strength in zip(tokens, spectators, ["easy", "strong"] * 2, strict=True):
+    changing.staying[player] = {}
+    changing.staying |= {guest: {"room": room, "auth": token} for guest, token in zip(spectators, tokens, strict=True)}
+    for token, spectator, strength in zip(tokens, spectators, ["easy", "strong"] * 3, strict=True):
         yield
+        del changing.staying[spectator]
         for guest in host, player, spectator:
             await guest.catch_up()
         await host.expect("ok", "strength", bots=strength)
@@ -251,6 +269,7 @@ async def signed_spectators(changing: Port, steady: Port) -> Story:
         device = await steady.enter("join", room=room, auth=token)
         assert device.entered["seat"] == 3, "the seat does not belong to the user"
         await device.expect("ok", "leave")
+    del changing.staying[player]
 
 
 async def advance(running: list[Story]) -> None:

@@ -25,11 +25,12 @@ class Players:
         self.process.kill()
         self.process.wait()
 
-    def finish(self) -> dict[str, Any]:
-        """Returns the report. The generator's referee must have found nothing wrong."""
+    def finish(self, may_close: bool = False) -> dict[str, Any]:
+        """Returns the report. The generator's referee must have found nothing wrong, except sockets that `may_close`."""
         self.process.send_signal(signal.SIGINT)
         report = json.loads(self.process.communicate(timeout=PATIENCE)[0])
-        assert self.process.returncode == 0, json.dumps(report, indent=1)[:4000]
+        is_excused = may_close and not any(report[name] for name in ("lost_moves", "ended_rooms", "faults", "strange", "unseated"))
+        assert self.process.returncode == 0 or is_excused, json.dumps(report, indent=1)[:4000]
         return report
 
 

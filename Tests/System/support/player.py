@@ -24,6 +24,8 @@ class Player:
         self.number = 0
         self.entered: Message = {}
         self.token = ""
+        self.version = 0
+        self.move_token = ""
         self.cards: list[str] = []
         self.led: str | None = None
         self.plays = 0
@@ -47,7 +49,21 @@ class Player:
     async def receive(self) -> Message:
         message: Message = json.loads(await asyncio.wait_for(self.socket.recv(), PATIENCE))
         self.token = message.get("token") or self.token
+        self.move_token = message.get("move_token") or self.move_token
+        if message["type"] in ("joined", "events"):
+            self.version = message["version"]
         return message
+
+    async def move(self, url: str | None = None) -> Message:
+        """Waits until the balancer asks for it, and continues on a second socket. Returns the answer there."""
+        while not self.move_token:
+            await self.receive()
+        token, self.move_token = self.token or self.move_token, ""
+        first, self.url = self.socket, url or self.url
+        await self.connect()
+        answer = await self.ask("resume", token=token, version=self.version)
+        await first.close()
+        return answer
 
     async def ask(self, kind: str, **fields: Any) -> Message:
         """Returns the answer, and drops the messages before it."""

@@ -32,7 +32,7 @@ struct TLSEchoServer: AsyncParsableCommand {
         let eventLoop = group.next()
         let loop = try await eventLoop.submit {
             NIOLoopBound(
-                TLSLoop(eventLoop: eventLoop, usesOwnRecords: true, logger: Logger(label: "bench")),
+                TLSLoop(eventLoop: eventLoop, logger: Logger(label: "bench")),
                 eventLoop: eventLoop)
         }.get()
         let channel = try await ServerBootstrap(group: eventLoop)

@@ -13,9 +13,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case words
     /// A player's token, and the keys of `auth-keys-file`.
     case token
-    /// A player's TLS records after the handshake.
-    case records
-    /// A player's socket against OpenSSL's client, with cut reads and handovers.
+    /// A player's socket against OpenSSL's client, with cut reads.
     case stream
     case json
     /// A table's snapshot.
@@ -43,7 +41,6 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .origin: OriginFuzz.parse(bytes)
         case .words: WordFilterFuzz.filter(bytes)
         case .token: TokenFuzz.verify(bytes)
-        case .records: RecordFuzz.read(bytes)
         case .stream: StreamFuzz.run(bytes)
         case .json: JSONFuzz.scan(bytes)
         case .snapshot: SnapshotFuzz.decode(bytes)

@@ -11,16 +11,11 @@ package import Sockets
 /// client's bytes are cut into reads.
 package final class OpenSSLPeer {
     package enum Kind: CaseIterable, Sendable {
-        /// A `RecordLayer` continues these three.
-        case aes128, aes256, chacha20
-        /// OpenSSL keeps these two.
-        case tls13, tls12
-
-        package var usesOwnRecords: Bool { self != .tls13 && self != .tls12 }
+        case aes128, aes256, chacha20, tls12
 
         fileprivate var suite: String {
             switch self {
-            case .aes128, .tls13, .tls12: "TLS_AES_128_GCM_SHA256"
+            case .aes128, .tls12: "TLS_AES_128_GCM_SHA256"
             case .aes256: "TLS_AES_256_GCM_SHA384"
             case .chacha20: "TLS_CHACHA20_POLY1305_SHA256"
             }
@@ -32,12 +27,11 @@ package final class OpenSSLPeer {
     /// The plaintext that the server has received, and that the client has received.
     package private(set) var accepted = ByteBuffer()
     package private(set) var echoed = ByteBuffer()
-    package private(set) var socket: StreamSocket
+    package let socket: StreamSocket
 
     private let ssl: OpaquePointer?
     private let descriptor: CInt
     private let channel: OpeningChannel
-    private let makeTLSLoop: () -> TLSLoop
 
     private static let loop = SocketLoop()
     private static let clientContext = Shared(pointer: SSL_CTX_new(TLS_method()))
@@ -76,16 +70,13 @@ package final class OpenSSLPeer {
         descriptor = ends[1]
         socket = try StreamSocket(ends[0], on: Self.loop)
         channel = OpeningChannel(socket, peer: try SocketAddress(ipAddress: "127.0.0.1", port: 1))
-        makeTLSLoop = {
-            var limits = limits
-            // The timer runs after this task, and must not keep the `TLSLoop` for long.
-            limits.handshakeTimeMax = .zero
-            let tls = TLSLoop(
-                eventLoop: Self.loop, limits: limits, usesOwnRecords: kind != .tls13,
-                logger: Logger(label: "fuzz") { _ in SwiftLogNoOpLogHandler() })
-            tls.budget.workMax = .seconds(3_600)
-            return tls
-        }
+        var limits = limits
+        // The timer runs after this task, and must not keep the `TLSLoop` for long.
+        limits.handshakeTimeMax = .zero
+        let tls = TLSLoop(
+            eventLoop: Self.loop, limits: limits,
+            logger: Logger(label: "fuzz") { _ in SwiftLogNoOpLogHandler() })
+        tls.budget.workMax = .seconds(3_600)
         ssl = SSL_new(Self.clientContext.pointer)
         SSL_set_bio(ssl, BIO_new_socket(descriptor, BIO_NOCLOSE), BIO_new(BIO_s_mem()))
         SSL_set_ciphersuites(ssl, kind.suite)
@@ -93,7 +84,7 @@ package final class OpenSSLPeer {
             SSL_ctrl(ssl, SSL_CTRL_SET_MAX_PROTO_VERSION, Int(TLS1_2_VERSION), nil)
         }
         try channel.pipeline.syncOperations.addHandler(
-            TLSHandler(Self.serverContext.get(), loop: makeTLSLoop()))
+            TLSHandler(Self.serverContext.get(), loop: tls))
         for _ in 0..<3 where call(SSL_connect) != 1 { deliver() }
         precondition(SSL_is_init_finished(ssl) == 1, "the handshake failed")
     }
@@ -203,30 +194,12 @@ extension OpenSSLPeer: StreamReader {
                 byteCount: piece.readableBytes, alignment: 1)
             defer { bytes.deallocate() }
             piece.withUnsafeReadableBytes { bytes.copyMemory(from: $0) }
-            if !socket.isClosed { socket.process(bytes) }
+            if !socket.isClosed { socket.process(UnsafeRawBufferPointer(bytes)) }
         }
     }
 
     /// Drops NIO's pipeline, as the upgrade to WebSocket does. The handshake must be delivered.
     package func upgrade() { channel.detach { $0.reader = self } }
-
-    /// Continues with a new socket from the encoded state, as another process would.
-    ///
-    /// - Returns: whether the socket could be suspended.
-    package func handOver(_ change: (inout SocketState) -> Void = { _ in }) throws -> Bool {
-        guard var old = socket.suspend() else { return false }
-        change(&old)
-        var writer = WireWriter()
-        old.encode(into: &writer)
-        let bytes = writer.bytes
-        var reader = WireReader(bytes.span.bytes)
-        let state = try SocketState(descriptor: dup(old.descriptor), from: &reader)
-        socket.abandon()
-        socket = try StreamSocket(adopting: state, on: Self.loop, tls: makeTLSLoop())
-        socket.reader = self
-        socket.resume()
-        return true
-    }
 
     package func received(_ bytes: UnsafeRawBufferPointer) {
         accepted.writeBytes(bytes)

@@ -5,15 +5,14 @@ import Sockets
 /// Compares a player's socket, and so `StreamTLS`, with OpenSSL's client.
 ///
 /// The socket must deliver exactly the data of the complete records before the first damaged one,
-/// however the reads are cut and whenever it moves to another process. OpenSSL must decrypt the echo.
+/// however the reads are cut. OpenSSL must decrypt the echo.
 struct StreamFuzz {
     private enum Step: UInt8, CaseIterable {
         case sendShort, sendAny, sendFull, deliverFew, deliverAny, deliverAllButFew
-        case handOver, updateKey, pad, damage, receive
+        case updateKey, pad, damage, receive
     }
 
     private let peer: OpenSSLPeer
-    private let kind: OpenSSLPeer.Kind
     private var sent = ByteBuffer()
     /// Places on the wire count from the start of `peer.wire`, which discards nothing.
     private let handshakeEnd: Int
@@ -35,23 +34,22 @@ struct StreamFuzz {
         limits.recordDebtBytesMax = .max
         do {
             try OpenSSLPeer.connect(kind, limits: limits) { peer in
-                var fuzz = StreamFuzz(peer, kind)
+                var fuzz = StreamFuzz(peer)
                 var steps = ByteBuffer(bytes: bytes.dropFirst().prefix(3 * stepsMax))
                 while let (step, number) = steps.readMultipleIntegers(as: (UInt8, UInt16).self) {
-                    try fuzz.perform(Step.allCases[Int(step) % Step.allCases.count], Int(number))
+                    fuzz.perform(Step.allCases[Int(step) % Step.allCases.count], Int(number))
                 }
                 fuzz.finish()
             }
         } catch { preconditionFailure("the connection failed: \(error)") }
     }
 
-    private init(_ peer: OpenSSLPeer, _ kind: OpenSSLPeer.Kind) {
+    private init(_ peer: OpenSSLPeer) {
         self.peer = peer
-        self.kind = kind
         handshakeEnd = peer.wire.writerIndex
     }
 
-    private mutating func perform(_ step: Step, _ number: Int) throws {
+    private mutating func perform(_ step: Step, _ number: Int) {
         switch step {
         case .sendShort: send(1 + number % 64)
         case .sendAny: send(1 + number % Self.recordBytesMax)
@@ -63,10 +61,6 @@ struct StreamFuzz {
         case .pad: peer.pad(to: number % (Self.recordBytesMax + 1))
         case .damage: damage(number)
         case .receive: peer.receive()
-        case .handOver:
-            guard isUpgraded, !peer.socket.isClosed else { return }
-            let hasMoved = try peer.handOver()
-            precondition(hasMoved == kind.usesOwnRecords, "only own records can move")
         }
     }
 

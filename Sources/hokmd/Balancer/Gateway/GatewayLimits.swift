@@ -6,6 +6,9 @@ public struct GatewayLimits: Sendable {
     /// response. Long enough for a phone on a bad network, and short enough that slow clients
     /// cannot occupy sockets.
     public var requestHeadTimeMax = Duration.seconds(5)
+    /// How long a trusted proxy may keep an idle connection. The proxy must be the first to close it, and Google's
+    /// load balancer does so after 600 s.
+    public var proxyIdleMax = Duration.seconds(620)
     /// The size of a request's head in bytes: 32 KiB of headers, and room for the request line and
     /// for what proxies add. The web client needs 300, but browsers add the parent site's cookies.
     public var requestHeadBytesMax = 33 << 10

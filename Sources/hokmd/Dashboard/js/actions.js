@@ -109,10 +109,10 @@ function drainConsequences(node) {
   const mode = hasMode(node, "server") ? "server" : "balancer";
   const others = answering(mode).filter((other) => other.node !== node.node && other.state === "ready").length;
   const left = `Then ${plural(others, `${mode} is`, `${mode}s are`)} left`;
-  if (mode === "balancer") return [`It takes no new players. Its ${plural(node.connections, "connection")} move when it stops.`, `${left}.`];
+  if (mode === "balancer") return [`It closes its port until its restart, and asks its ${plural(node.connections, "connection")} to move.`, `${left}.`];
   const load = `Its ${plural(node.rooms, "room")} and ${plural(node.players, "player")}`;
   return [
-    others ? `${load} move to other servers. Players stay connected.` : `${load} have no other server to move to.`,
+    others ? `${load} move to other servers. Players play on.` : `${load} have no other server to move to.`,
     `${left}. ${replacement(node, others)}`,
   ];
 }

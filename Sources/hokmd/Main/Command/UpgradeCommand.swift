@@ -4,11 +4,11 @@ internal import Glibc
 internal import NIOCore
 internal import YAML
 
-/// `hokmd upgrade`: makes a balancer of this machine hand its players to a new process.
+/// `hokmd upgrade`: makes a balancer of this machine hand its ports to a new process.
 struct UpgradeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "upgrade",
-        abstract: "Restarts a balancer of this machine without closing its players' sockets.",
+        abstract: "Restarts a balancer of this machine while its players play on.",
         discussion: """
             The balancer starts its program file again, which reads the configuration and takes over. \
             If that fails, the old process goes on and the exit code is 1. It is 69 if no balancer \

@@ -115,10 +115,15 @@ struct Daemon: Sendable {
                     await upgrader?.stop()
                     services.supervisor?.stopping()
                     if signal == .sigint { services.scaler?.endServersToo() }
-                    // Other servers start to take over the rooms now, while the players are
-                    // still being told to reconnect.
+                    // Other servers start to take over the rooms now, while the players move.
                     start.gossip.update { $0.state = .draining }
-                    await group.triggerGracefulShutdown()
+                    let moves = services.game.parts?.players?.moves
+                    moves?.begin(ifPossibleIn: start.gossip.snapshot)
+                    // A second signal must not wait for the players.
+                    Task {
+                        await moves?.finish()
+                        await group.triggerGracefulShutdown()
+                    }
                 }
             }
             tasks.addTask { try await group.run() }
@@ -206,6 +211,9 @@ struct Daemon: Sendable {
         if predecessor != nil { await parts.game.store?.open() }
         guard let upgrader else { return }
         await upgrader.run()
+        let moves = await parts.players().moves
+        moves.begin()
+        await moves.finish()
         await group.triggerGracefulShutdown()
     }
 

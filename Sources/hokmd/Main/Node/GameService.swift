@@ -1,10 +1,9 @@
-import Admin
+import Gateway
 import Gossip
 import Keys
 import Link
 import Logging
 import Monitoring
-import NIOPosix
 import PlayerProtocol
 import Rooms
 import ServiceLifecycle
@@ -74,14 +73,13 @@ struct GameService: Service {
                 await store?.attach(rooms.service)
             }
             players = try await startPlayers(rooms, tokens)
-            let redirect = try await startRedirect(to: players)
+            try await openRedirect(of: players)
             let parts = RunningGame.Parts(
                 rooms: rooms?.service, players: players, store: store, importer: importer)
             game.phase = .running(parts)
             // It throws if the task is cancelled, which the stop below considers.
             try? await gracefulShutdown()
             game.phase = .stopping(parts)
-            await redirect?.stop()
             // The task is cancelled if the node has failed, for example because it is fenced. No
             // view would take its rooms, and it must not go on serving them.
             await stop(players, rooms, store, isOrderly: !Task.isCancelled)
@@ -122,7 +120,8 @@ struct GameService: Service {
     ) async {
         let hasStore = gossip.snapshot.view?.store != nil
         let timeMax = hasStore ? settings.replicaStopTimeMax : settings.stopTimeMax
-        let end = ContinuousClock.now + timeMax - Self.leavingTime
+        let spent = players?.moves.hasBegun == true ? settings.playersSpread : .zero
+        let end = ContinuousClock.now + timeMax - spent - Self.leavingTime
         var timeLeft: Duration { max(Self.closingMin, end - .now) }
         rooms?.service.hurry(after: settings.roomsRampTime)
         let isReplaced = succession.isReplaced
@@ -145,19 +144,12 @@ struct GameService: Service {
         await store?.stop(within: isOrderly ? timeLeft : Self.closingMin)
     }
 
-    private func startRedirect(to players: PlayersRuntime?) async throws -> RedirectServer? {
-        guard let address = settings.redirectAddress, let players else { return nil }
-        let isTLS = settings.playersTLS && settings.tlsCertificate != nil
-        let challenges = ACMEChallenges(queries)
-        // The loop is not shut down, because a challenge's answer may still arrive there.
-        let server = try await RedirectServer(
-            host: address.host, port: address.port, isShared: inheritance != nil,
-            target: RedirectTarget(port: players.address.port, isTLS: isTLS),
-            group: MultiThreadedEventLoopGroup(numberOfThreads: 1), log: log
-        ) { await challenges.answer(to: $0) }
-        let bound = HostPort(host: address.host, port: server.port)
+    private func openRedirect(of players: PlayersRuntime?) async throws {
+        guard let address = settings.redirectAddress, let players else { return }
+        let port = try await players.listener.openRedirect(
+            host: address.host, port: address.port, isShared: inheritance != nil)
+        let bound = HostPort(host: address.host, port: port)
         log.info("listening", metadata: ["redirect": "\(bound.text)"])
-        return server
     }
 
     private func startPlayers(
@@ -167,7 +159,8 @@ struct GameService: Service {
         let needs = PlayersRuntime.Needs(
             settings: settings, gossip: gossip, keyring: keyring, tokens: tokens, reports: reports,
             instruments: instruments, certificates: certificates, revocations: revocations,
-            rooms: rooms?.service, inheritance: inheritance, log: log)
+            challenges: ACMEChallenges(queries), rooms: rooms?.service, inheritance: inheritance,
+            log: log)
         return try await PlayersRuntime.start(at: address, needs)
     }
 }

@@ -58,10 +58,8 @@ extension Settings {
     /// How this node identifies itself on links, with its current instance number.
     func linkIdentity(_ purpose: LinkPurpose, of gossip: GossipService) -> LinkIdentity {
         let own = gossip.snapshot.own
-        var identity = LinkIdentity(
+        return LinkIdentity(
             name: own.name, cluster: cluster.text, instance: own.instance, purpose: purpose)
-        identity.usesOwnRecords = tlsOwnRecords
-        return identity
     }
 
     var gossipAddress: HostPort { listening(on: gossip, defaultPort: 7946) }

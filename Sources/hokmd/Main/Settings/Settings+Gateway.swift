@@ -56,8 +56,8 @@ extension Settings {
             requiresToken: site.auth == .required)
     }
 
-    /// How long a stop takes to close the players' sockets, one after the other. In mode `all` a
-    /// node must stop within 5 s altogether.
+    /// How long a stop takes to close the players' sockets if they can't move. In mode `all` a node must then
+    /// stop within 5 s altogether.
     var playersSpread: Duration { mode == .all ? min(drainSpread, .seconds(1)) : drainSpread }
 
     /// How long a stopping server waits until other servers have taken over its rooms.

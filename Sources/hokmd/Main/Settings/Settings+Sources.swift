@@ -1,6 +1,9 @@
 import YAML
 
 extension Settings {
+    /// An option of earlier releases, which is ignored.
+    private static let formerOption = "tls-own-records"
+
     /// Reads the settings from flags, variables and the configuration file. A flag takes precedence
     /// over a variable, a variable over the file, and the file over what a scaler passes on.
     ///
@@ -11,6 +14,7 @@ extension Settings {
         variable: (String) -> String?,
         read: (String) throws(SettingsError) -> [UInt8]
     ) throws(SettingsError) {
+        let arguments = arguments.filter { !$0.hasPrefix("--" + Self.formerOption) }
         let flags = try FlagParser(arguments, table: Self.table + Self.testTable)
         // Applies flags and variables twice. The first pass finds the file's name, and reports
         // errors on the command line before errors in the file. The second pass overrides the
@@ -78,7 +82,8 @@ extension Settings {
     private mutating func apply(_ root: YAMLNode?) throws(YAMLError) {
         guard let root, !root.isNull else { return }
         let known = Self.table.filter(\.inFile)
-        for entry in try root.mapping(allowedKeys: known.map(\.name)) {
+        let former = root[Self.formerOption] == nil ? [] : [Self.formerOption]
+        for entry in try root.mapping(allowedKeys: known.map(\.name) + former) {
             guard let setting = known.first(where: { $0.name == entry.key }) else { continue }
             var values: [(text: String, mark: Mark)] = []
             for node in try setting.nodes(of: entry.value) {

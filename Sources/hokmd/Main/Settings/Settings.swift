@@ -31,7 +31,6 @@ struct Settings: Sendable {
     var redirect: HostPort?
     var acmeWebroot: FolderPath?
     var playersTLS = true
-    var tlsOwnRecords = true
     var admin = HostPort(host: "127.0.0.1", port: 7801)
     var adminTokenFile: FilePath?
     var auditLog: FilePath?
@@ -190,19 +189,15 @@ struct Settings: Sendable {
             "The private key of `tls-cert`, as PEM."),
         Setting(
             "redirect", optional: \.redirect, absent: "none", inherited: .never,
-            "A balancer's plain HTTP address, which redirects to `players` and answers ACME challenges."
+            "A balancer's plain HTTP address, which redirects to `players`. It has the same limits and proxies."
         ),
         Setting(
             "acme-webroot", optional: \.acmeWebroot, absent: "none", inherited: .never,
-            "The folder into which an ACME client, such as certbot, writes its challenges. Every `redirect` port of the cluster serves them."
+            "The folder into which an ACME client, such as certbot, writes its challenges. Every balancer serves them, on `redirect` and on `players`."
         ),
         Setting(
             "players-tls", \.playersTLS, inherited: .never,
             "Whether the player port uses `tls-cert`. With `--players-tls=false` only the admin port does: for a node behind a proxy that ends TLS."
-        ),
-        Setting(
-            "tls-own-records", \.tlsOwnRecords, inherited: .always,
-            "Whether hokmd takes the TLS 1.3 connections of players and links over from OpenSSL after the handshake. That saves memory and time, and lets players stay connected through `hokmd upgrade`. With `--tls-own-records=false` OpenSSL keeps them."
         ),
         Setting(
             "loops", \.loops, in: 0...256, inherited: .always,
@@ -275,7 +270,7 @@ struct Settings: Sendable {
         ),
         Setting(
             "drain-spread", \.drainSpread, in: .zero...(.seconds(600)), inherited: .never,
-            "The time over which a stopping node closes the players' sockets, so that they do not all reconnect at once. At most 1s in mode `all`."
+            "The time within which a node that stops or drains moves its players, so that they do not all connect at once. Without another balancer it closes their sockets, in mode `all` within 1s."
         ),
         Setting(
             "bots", \.rooms.botStrength, inherited: .always,

@@ -4,6 +4,7 @@
 
 import { BLOCKED, BLOCKED_AGAIN, OVERLOADED, TOO_MANY, backoff } from "./backoff.js";
 import { LinkWatch } from "./linkwatch.js";
+import { Move } from "./move.js";
 import { Reach } from "./reach.js";
 
 // In milliseconds. This is so much shorter than the shortest turn that the player can try again and still play.
@@ -51,6 +52,10 @@ export class Connection {
   #joined = false;
   // A watcher who gets a seat receives its cards only with a complete state.
   #needsState = false;
+  #isPaused = false;
+  #move = null;
+  // The token of the latest `move` frame.
+  #ticket = null;
 
   /// `first` is the message that requests a seat: create, join, quick or watch. To resume a seat
   /// instead, pass null with a `token` and the last `version` seen, or 0 for none. The fields of `client`
@@ -100,7 +105,7 @@ export class Connection {
   send(message, until = null) {
     return new Promise((resolve) => {
       const question = { message, until, resolve };
-      if (this.#joined && this.#socket.readyState === WebSocket.OPEN) this.#ask(question);
+      if (this.#joined && this.#socket.readyState === WebSocket.OPEN && !this.#move?.holdsMessages) this.#ask(question);
       else if (this.#over || this.#unsent.length >= UNSENT_MOST) resolve(UNANSWERED);
       else this.#unsent.push(question);
     });
@@ -137,14 +142,24 @@ export class Connection {
     this.#hasFrame = false;
     const last = this.#socket;
     const socket = new WebSocket(this.url, "hokm.v1");
-    this.#socket = socket;
+    this.#use(socket);
     last?.close();
     this.#deadline = setTimeout(() => this.#lose(), OPEN_WITHIN);
+  }
+
+  #use(socket) {
+    this.#socket = socket;
     socket.onopen = () => this.#socket === socket && this.#opened();
     socket.onmessage = ({ data }) => this.#socket === socket && this.#received(data);
     // Node's library `ws` throws an error that has no listener. A close follows it.
     socket.onerror = () => {};
-    socket.onclose = ({ code }) => this.#socket === socket && this.#closed(code);
+    // During a move, the second socket may have taken the seat. If that fails, it counts as a lost connection.
+    socket.onclose = ({ code }) => {
+      if (this.#socket !== socket) return;
+      if (code === RESTART) this.#move?.resume();
+      if (this.#move?.hasAsked) this.#watch.stop();
+      else this.#closed(code);
+    };
   }
 
   #opened() {
@@ -159,10 +174,16 @@ export class Connection {
   #received(data) {
     let frame;
     try { frame = JSON.parse(data); } catch { return; }
+    this.#handle(frame);
+  }
+
+  #handle(frame) {
     this.#hasFrame = true;
     this.#blocks = 0;
     this.#reach?.reset();
     if (!this.#over) this.#watch.received(frame.re);
+    if (frame.type === "move") return this.#beginMove(frame.move_token);
+    if (["waiting", "running", "joined"].includes(frame.type)) this.#isPaused = frame.type === "waiting";
     if (this.#isReturning && frame.type === "error" && frame.re === this.#greeting && frame.code in PASSING) {
       this.#lose(PASSING[frame.code]);
       return;
@@ -182,6 +203,40 @@ export class Connection {
     asked?.resolve(frame);
     if (frame.type !== "pong") this.onFrame(frame, Boolean(asked));
     if (frame.type === "joined") this.#catchUp(frame.state);
+    this.#move?.advance();
+  }
+
+  #beginMove(ticket) {
+    this.#ticket = ticket;
+    if (this.#over) return;
+    this.#move ??= new Move(this.url, {
+      awaitsReply: () => this.#waiting.size > 0,
+      resume: () => ({
+        type: "resume", token: this.#token ?? this.#ticket, version: this.#needsState ? 0 : this.#version,
+        id: this.#nextId++, ...WHOLE_PROTOCOL, ...this.#client,
+      }),
+      succeeded: (socket, reply) => this.#moved(socket, reply),
+      failed: (mayHaveSeat) => {
+        this.#move = null;
+        if (mayHaveSeat || this.#socket?.readyState !== WebSocket.OPEN) this.#lose(RESTART);
+        else if (this.#joined) this.#catchUp(null);
+      },
+    });
+  }
+
+  // The caller learns only what has changed: usually just the token.
+  #moved(socket, reply) {
+    const former = this.#socket;
+    this.#move = null;
+    this.#use(socket);
+    former.close(1000);
+    this.#watch.stop();
+    this.#keepUnanswered();
+    if (!reply.resumed) return this.#handle(reply);
+    this.#watch.received(null);
+    if (reply.token) this.#handle({ type: "seat", seat: reply.seat, token: reply.token });
+    if (this.#isPaused) this.#handle({ type: "running" });
+    this.#catchUp(null);
   }
 
   #take(frame) {
@@ -214,13 +269,7 @@ export class Connection {
     this.#silence();
     this.#joined = false;
     if (this.#over) return;
-    const kept = [];
-    for (const question of this.#waiting.values()) {
-      if (RESUMABLE.has(question.message.type)) kept.push(question);
-      else question.resolve(UNANSWERED);
-    }
-    this.#waiting.clear();
-    this.#unsent.unshift(...kept);
+    this.#keepUnanswered();
     if (code === TAKEN) {
       this.#over = true;
       for (const question of this.#unsent.splice(0)) question.resolve(UNANSWERED);
@@ -235,6 +284,16 @@ export class Connection {
     this.#retry(code);
     this.onStatus({ kind: "reconnecting", code, cause: this.#cause });
     if (code === BROKEN && !this.#hasFrame) this.#explainFailure();
+  }
+
+  #keepUnanswered() {
+    const kept = [];
+    for (const question of this.#waiting.values()) {
+      if (RESUMABLE.has(question.message.type)) kept.push(question);
+      else question.resolve(UNANSWERED);
+    }
+    this.#waiting.clear();
+    this.#unsent.unshift(...kept);
   }
 
   async #explainFailure() {
@@ -295,5 +354,7 @@ export class Connection {
     clearTimeout(this.#deadline);
     this.#timer = null;
     this.#watch.stop();
+    this.#move?.cancel();
+    this.#move = null;
   }
 }

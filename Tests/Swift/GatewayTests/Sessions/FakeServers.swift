@@ -187,7 +187,7 @@ struct FakeServers {
             guard rooms[code] != nil else {
                 return sendToGateway(.refused(session, .noSuchRoom), on: node)
             }
-        case .rejoin:
+        case .rejoin, .replace:
             return sendToGateway(.refused(session, .badToken), on: node)
         }
         commit(code, on: node)

@@ -2,13 +2,14 @@ import Core
 import Game
 import Link
 import PlayerProtocol
+import RoomMessages
 import Testing
 
 @testable import Gateway
 
 /// The optional fields of `quick` and `watch`.
 @Suite struct PreferenceTests {
-    @Test func `the lobby gets the preferences, also after a handover`() throws {
+    @Test func `the lobby gets the preferences, also after a move`() throws {
         var bench = TableBench()
         let lobby = try #require(bench.table.router.routeToLobby.node)
         let sent = QuickPreferences(acceptsRunning: true, isShort: true)
@@ -17,8 +18,10 @@ import Testing
                 .to(lobby, .seek(bench.id, id: nil, name: "Ana", preferences: sent))
             ])
         _ = bench.server(lobby, .queued(bench.id, id: nil, position: 1))
-        let again = try bench.handOver().last
-        #expect(again == .to(lobby, .seek(bench.id, id: nil, name: "Ana", preferences: sent)))
+        let (former, again) = try bench.move()
+        let seek = GatewayFrame.seek(
+            bench.id, id: 9, name: "Ana", preferences: sent, replaces: former)
+        #expect(again == [.to(lobby, seek)])
     }
 
     @Test(arguments: [(#"" Ana""#, "Ana"), (#"" ""#, nil)])

@@ -59,10 +59,10 @@ struct TableBench {
     static let tokens = SeatTokens(key: [UInt8](repeating: 9, count: 32))
 
     /// - Parameter isReady: whether there is a view of both servers, and links to them.
-    init(isReady: Bool = true, authenticator: Authenticator = .off) {
+    init(isReady: Bool = true, firstID: UInt64 = .max, authenticator: Authenticator = .off) {
         self.authenticator = authenticator
         table = SessionTable(
-            firstID: .max, tokens: Self.tokens, hold: Self.hold, authenticator: authenticator)
+            firstID: firstID, tokens: Self.tokens, hold: Self.hold, authenticator: authenticator)
         room = Self.code(of: anna)
         id = table.newID()
         table.open(id, now: now)
@@ -130,17 +130,22 @@ struct TableBench {
         return events { $0.table.tick($0.id, now: $0.now) }
     }
 
-    /// Replaces the bench by a new one, and returns what the old and the new one have sent.
-    mutating func handOver() throws -> [Event] {
-        var writer = WireWriter()
-        try #require(table.saved(id)).encode(into: &writer)
-        let bytes = writer.bytes
-        var reader = WireReader(bytes.span.bytes)
-        let saved = try SavedSession(from: &reader)
-        let last = events { $0.table.suspend($0.id) }
-        #expect(table.count == 0)
-        self = TableBench(authenticator: authenticator)
-        return last + events { $0.table.restore(saved, now: $0.now) }
+    /// The token with which the player is asked to move; nil if the player is not asked.
+    mutating func moveToken() -> String? {
+        let sent = events { $0.table.askToMove($0.id, wallClock: 1_234) }
+        guard case .player(.send(let message))? = sent.first else { return nil }
+        return String(decoding: message, as: UTF8.self).split(separator: "\"").dropLast().last
+            .map(String.init)
+    }
+
+    /// Continues on another balancer, where the session has another ID.
+    ///
+    /// - Returns: the former ID, and what the new balancer has sent.
+    mutating func move() throws -> (former: SessionID, sent: [Event]) {
+        let (former, token) = (id, moveToken())
+        self = TableBench(firstID: id.rawValue &+ 100, authenticator: authenticator)
+        let resume = #"{"type":"resume","id":9,"token":"\#(try #require(token))","version":5}"#
+        return (former, player(resume))
     }
 
     // MARK: Shorthands

@@ -120,13 +120,12 @@ import Testing
             ])
     }
 
-    @Test mutating func `a spectator sits under the token's name, also after a handover`() throws {
+    @Test mutating func `a spectator sits under the token's name, also after a move`() throws {
         _ = ask("watch", token)
         _ = bench.server(anna, .attached(bench.id, bench.attached(5, seat: 4), message: nil))
-        #expect(
-            try bench.handOver() == [
-                rejoin(.spectator, as: SignedUser(id: "u1")), .player(.watchPresence),
-            ])
+        _ = try bench.move()
+        _ = bench.server(anna, .attached(bench.id, bench.attached(5, seat: 4), message: nil))
+        #expect(bench.up(anna) == [rejoin(.spectator, as: SignedUser(id: "u1"))])
         let sit = RoomInput.table(.sit(nil, name: "Ana", picture: 0))
         #expect(bench.player(#"{"type":"sit","name":"Eve"}"#) == [bench.input(anna, 1, sit)])
         #expect(bench.player(#"{"type":"sit"}"#) == [bench.input(anna, 2, sit)])
@@ -144,7 +143,7 @@ import Testing
     }
 
     @Test
-    mutating func `a user's list goes to the lobby again after a handover`()
+    mutating func `a user's list goes to the lobby again after a move`()
         throws
     {
         let lobby = try #require(bench.table.router.routeToLobby.node)
@@ -154,8 +153,9 @@ import Testing
         _ = bench.server(lobby, .queued(bench.id, id: 1, position: 1))
         var user = SignedUser(id: "u1", pool: "")
         user.avoided = [Revocations.digest(of: "u2")]
-        let seek = GatewayFrame.seek(bench.id, id: nil, name: "Ana", user: user)
-        #expect(try bench.handOver().last == .to(lobby, seek))
+        let (former, sent) = try bench.move()
+        #expect(
+            sent == [.to(lobby, .seek(bench.id, id: 9, name: "Ana", user: user, replaces: former))])
     }
 
     @Test mutating func `a user who is removed from the queue gets the same notice as at a table`()

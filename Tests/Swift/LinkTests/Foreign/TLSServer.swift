@@ -63,7 +63,7 @@ final class TLSServer: Sendable {
         let eventLoop = group.next()
         let loop = try await eventLoop.submit {
             NIOLoopBound(
-                TLSLoop(eventLoop: eventLoop, usesOwnRecords: true, logger: quiet),
+                TLSLoop(eventLoop: eventLoop, logger: quiet),
                 eventLoop: eventLoop)
         }.get()
         let box = Mutex<TLSServer?>(nil)

@@ -15,8 +15,7 @@ final class OpenSSLClient {
     private(set) var keyUpdates = 0
 
     init(
-        _ context: TLSContext, usesOwnRecords: Bool = true,
-        prepare: (OpaquePointer) -> Void = { _ in }
+        _ context: TLSContext, prepare: (OpaquePointer) -> Void = { _ in }
     ) throws {
         let shared = SSL_CTX_new(TLS_method())
         defer { SSL_CTX_free(shared) }
@@ -24,7 +23,7 @@ final class OpenSSLClient {
         handler = try TLSHandler(
             context,
             loop: TLSLoop(
-                eventLoop: server.eventLoop, usesOwnRecords: usesOwnRecords, logger: quiet))
+                eventLoop: server.eventLoop, logger: quiet))
         SSL_set_bio(ssl, BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()))
         SSL_set_ex_data(ssl, 0, Unmanaged.passUnretained(self).toOpaque())
         SSL_set_msg_callback(ssl) { isSent, _, type, message, _, ssl, _ in

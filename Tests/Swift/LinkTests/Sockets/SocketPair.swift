@@ -1,5 +1,5 @@
 import Glibc
-import Logging
+import Keys
 import NIOCore
 import Testing
 
@@ -14,7 +14,7 @@ final class SocketEnd: StreamReader, @unchecked Sendable {
         case closed(String)
     }
 
-    var socket: StreamSocket { didSet { socket.reader = self } }
+    let socket: StreamSocket
     let loop: SocketLoop
     private let events = AsyncStream.makeStream(of: Event.self)
 
@@ -57,25 +57,11 @@ final class SocketEnd: StreamReader, @unchecked Sendable {
         }
         return (all, nil)
     }
-
-    /// Continues the connection with a new socket and descriptor, as another process would.
-    func move(_ change: @escaping @Sendable (inout SocketState) -> Void = { _ in }) async throws {
-        try await onLoop { old in
-            var state = try #require(old.suspend())
-            state.descriptor = dup(state.descriptor)
-            change(&state)
-            old.abandon()
-            let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
-            self.socket = try StreamSocket(
-                adopting: state, on: old.loop, tls: TLSLoop(eventLoop: old.loop, logger: logger))
-            self.socket.resume()
-        }
-    }
 }
 
-/// Runs `body` with both ends of a connection, which has TLS records if there is a suite.
+/// Runs `body` with both ends of a connection.
 func withSocketPair(
-    suite: RecordSuite? = nil, _ body: (SocketEnd, SocketEnd) async throws -> Void
+    isSecure: Bool = false, _ body: (SocketEnd, SocketEnd) async throws -> Void
 ) async throws {
     let loop = SocketLoop()
     defer { loop.shutdownGracefully { _ in } }
@@ -85,16 +71,24 @@ func withSocketPair(
         try #require(socketpair(AF_UNIX, CInt(type), 0, &descriptors) == 0)
         return try descriptors.map { SocketEnd(try StreamSocket($0, on: loop)) }
     }.get()
-    for (index, end) in ends.enumerated() {
-        guard let suite else { break }
-        let keys = try [index, 1 - index].map { side in
-            try [UInt8](repeating: UInt8(side), count: suite.secretBytes).withUnsafeBytes {
-                try TrafficKeys(suite: suite, secret: $0)
+    if isSecure {
+        let keys = LinkKeys(keyring: Keyring(primary: key(1)))
+        let contexts = [try TLSContext.accepting(keys), try TLSContext.dialling(keys)]
+        let handshakes = zip(ends, contexts).map { end, context in
+            loop.flatSubmit {
+                let done = loop.makePromise(of: Void.self)
+                let peer = try! SocketAddress(ipAddress: "127.0.0.1", port: 1)
+                TLSOpening.start(
+                    try! TLSHandler(context, loop: TLSLoop(eventLoop: loop, logger: quiet)),
+                    on: OpeningChannel(end.socket, peer: peer), for: end
+                ) { socket, _ in
+                    socket.reader = end
+                    done.succeed()
+                }
+                return done.futureResult
             }
         }
-        let layer = RecordLayer(cipher: RecordCipher(), reading: keys[0], writing: keys[1])
-        let records = try #require(layer.encode())
-        try await end.move { $0.records = records }
+        for handshake in handshakes { try await handshake.get() }
     }
     try await body(ends[0], ends[1])
 }

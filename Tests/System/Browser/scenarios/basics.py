@@ -86,10 +86,13 @@ def units(server, driver, draw):
     count = 0
     harness = (HERE / "units" / "harness.js").read_text()
     for file in sorted((HERE / "units").glob("*.js")):
-        if file.name == "harness.js":
+        if file.name in ("harness.js", "sockets.js"):
             continue
+        body = file.read_text()
+        if "withSockets" in body:
+            body = (HERE / "units" / "sockets.js").read_text() + body
         results = driver.execute_async_script(
-            "const done = arguments[0]; (async () => {" + harness + file.read_text()
+            "const done = arguments[0]; (async () => {" + harness + body
             + "\nreturn run(); })().then(done, (e) => done([{ name: 'loading', error: String(e) }]))")
         wrong = [f"{file.name}: {one['name']}: {one['error']}" for one in results if one["error"]]
         expect(results and not wrong, "\n".join(wrong) or f"{file.name} holds no test")

@@ -125,7 +125,7 @@ package enum AdminStartError: Error, Equatable, CustomStringConvertible {
 }
 
 extension ChannelPipeline.SynchronousOperations {
-    func addHTTPHandlers() throws {
+    fileprivate func addHTTPHandlers() throws {
         var limits = NIOHTTPDecoderLimitConfiguration()
         limits.maxHeaderFieldSize = AdminLimits.headBytesMax
         limits.maxHeaderListSize = AdminLimits.headBytesMax

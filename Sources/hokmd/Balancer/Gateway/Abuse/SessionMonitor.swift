@@ -6,8 +6,7 @@ internal import Synchronization
 ///
 /// The quotas are those of the signed user if there is one, and else those of the address.
 struct SessionMonitor {
-    /// The raw values are part of the handover format.
-    enum Request: UInt8 {
+    private enum Request {
         /// `create` or `quick`, which has used the address's quota of rooms.
         case newRoom
         case byCode
@@ -16,7 +15,7 @@ struct SessionMonitor {
         case byLink
     }
 
-    enum Phase {
+    private enum Phase {
         case outside
         case asking(Request, since: Instant)
         case inRoom(Request, since: Instant)
@@ -28,10 +27,10 @@ struct SessionMonitor {
     private let moderation: Moderation
     private let counters: GatewayCounters
     private let refusals: RefusalLog
-    var phase = Phase.outside
+    private var phase = Phase.outside
     /// Whether the client asked for a seat in another's room and has not left it. If abandoned, that
     /// seat keeps the room open after its creator has left, so it then counts as a room.
-    var isInOthersRoom = false
+    private var isInOthersRoom = false
 
     /// A resume counts as failed if its client gives up after waiting this long.
     private static let resumeWaitMax = Duration.seconds(3)
@@ -112,8 +111,6 @@ struct SessionMonitor {
         return nil
     }
 
-    mutating func setUser(_ user: SignedUser?) { self.user = user.map(Admission.Origin.init) }
-
     /// Counts a refused token as a wrong code of the address.
     ///
     /// An address beyond its quota still has its tokens checked, since other users may share it.
@@ -167,7 +164,7 @@ struct SessionMonitor {
     private mutating func begin(_ request: Request, of user: SignedUser?, now: Instant)
         -> ErrorCode?
     {
-        setUser(user)
+        self.user = user.map(Admission.Origin.init)
         if request == .newRoom, withQuotas({ $0.rooms.take($1, now: now) }) == false {
             report(.rooms, .refusedRoomLimit, now: now)
             return .tooManyRooms

@@ -40,6 +40,8 @@ final class HTTPHandler<Source: SessionSource>: ChannelDuplexHandler, RemovableC
         case awaitingHead
         /// The head is complete. The response follows at the end of the request, which has no body.
         case awaitingEnd(HTTPRequestHead)
+        /// Other nodes are asked for the last response. Further bytes are ignored.
+        case answering
         /// The last response was sent. Further bytes are ignored until the client closes its side.
         case draining
         case upgraded
@@ -67,7 +69,10 @@ final class HTTPHandler<Source: SessionSource>: ChannelDuplexHandler, RemovableC
 
     /// The deadline for a head that may begin now.
     private var headDeadline: Instant {
-        min(loop.now.advanced(by: loop.limits.requestHeadTimeMax), departure)
+        // With the PROXY protocol, a new connection belongs to one client.
+        let isPooled = client.isProxy && (answers > 0 || loop.limits.proxyProtocol == .never)
+        let time = isPooled ? loop.limits.proxyIdleMax : loop.limits.requestHeadTimeMax
+        return min(loop.now + time, departure)
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
@@ -155,9 +160,13 @@ extension HTTPHandler {
     /// - Returns: whether the decoder gets the bytes.
     func willDecode(_ bytes: Int) -> Bool {
         switch state {
-        case .awaitingHead: headBytes += bytes
+        case .awaitingHead:
+            if headBytes == 0 {
+                loop.noLaterThan(loop.now + loop.limits.requestHeadTimeMax, of: self)
+            }
+            headBytes += bytes
         case .awaitingEnd, .upgraded: break
-        case .draining, .gone: return false
+        case .answering, .draining, .gone: return false
         }
         return true
     }
@@ -171,18 +180,29 @@ extension HTTPHandler {
         if hasReadHead { overhead.spend(.pipelinedRequest, now: loop.now) }
         hasReadHead = true
         guard head.bytes <= loop.limits.requestHeadBytesMax else { return refuseHead() }
-        guard client.decision == .admitted || loop.limits.admitsReturns else {
-            return refuseConnection(head)
-        }
+        guard !isRefused(head) else { return refuseConnection(head) }
         // No route accepts a body. Respond without reading it and close the connection.
         guard !head.hasBody else { return answer(head, last: true) }
         state = .awaitingEnd(head)
     }
 
+    /// A full node must fail the readiness check of a load balancer. It passes the liveness check, or an engine
+    /// would replace it. A returning user needs the page and a WebSocket.
+    private func isRefused(_ head: HTTPRequestHead) -> Bool {
+        guard client.decision != .admitted || client.isNodeFull else { return false }
+        switch routes.healthCheck(head) {
+        case .liveness: return false
+        case .readiness where client.isNodeFull: return true
+        case .readiness, nil:
+            guard loop.limits.admitsReturns else { return client.decision != .admitted }
+            return client.decision == .refused(.connections)
+                && !head.headers.contains(name: "upgrade")
+        }
+    }
+
     private func answer(_ head: HTTPRequestHead, last: Bool = false) {
         switch routes.answer(head, isFromProxy: client.isProxy, isSecured: isSecured) {
-        // A returning user needs the page, but a full node must fail the health checks of a load balancer.
-        case .respond where client.decision == .refused(.connections): refuseConnection(head)
+        case .challenge(let token): answer(challenge: token)
         case .respond(var response):
             if overhead.isExhausted { log(.pipelining) }
             // The decoder stops after a request with an `Upgrade` header, such as an offer of
@@ -191,6 +211,7 @@ extension HTTPHandler {
             response.closes =
                 response.closes || last || !head.isKeepAlive || overhead.isExhausted
                 || head.headers.contains(name: "upgrade") || client.decision != .admitted
+                || departure != .never
             response.announcesKeepAlive = head.version.minor == 0
             send(response, to: head)
         case .refuse(var response, let event):
@@ -204,12 +225,6 @@ extension HTTPHandler {
             send(
                 HTTPResponse(
                     .badRequest, text: "an upgrade request must not have a body", closes: true))
-        case .upgrade where departure != .never:
-            log(.stopping)
-            send(
-                HTTPResponse(
-                    .unavailable, text: "this gateway is shutting down",
-                    headers: [HTTPResponse.Header("Retry-After", "1")], closes: true))
         case .upgrade(let service, let response):
             // Before the upgrade, a proxy may have used this connection for several clients. From
             // now on it belongs to one.
@@ -219,6 +234,20 @@ extension HTTPHandler {
                 return refuseConnection(head)
             }
             upgrade(to: service, response)
+        }
+    }
+
+    private func answer(challenge token: String) {
+        state = .answering
+        loop.setDeadline(headDeadline, of: self)
+        let answer = loop.eventLoop.makeFutureWithTask { [routes] in
+            await routes.response(toChallenge: token)
+        }
+        answer.assumeIsolated().whenSuccess { response in
+            guard case .answering = self.state else { return }
+            var response = response
+            response.closes = true
+            self.send(response)
         }
     }
 
@@ -339,7 +368,7 @@ extension HTTPHandler {
         switch state {
         case .upgraded, .gone:
             break
-        case .awaitingHead, .awaitingEnd, .draining:
+        case .awaitingHead, .awaitingEnd, .answering, .draining:
             state = next
             loop.remove(self)
         }
@@ -356,24 +385,28 @@ extension HTTPHandler: LoopConnection {
             return loop.setDeadline(headDeadline, of: self)
         }
         switch state {
-        case .awaitingHead where departure <= now || answers > 0 && headBytes == 0:
+        case .awaitingHead where departure <= now || isIdle:
             // The connection is idle between two requests, or the gateway is stopping.
             drain()
         case .awaitingHead, .awaitingEnd:
             loop.counters.count(.headTimeouts)
             log(.headTimeout)
             send(HTTPResponse(.requestTimeout, text: "the request took too long", closes: true))
-        case .draining, .upgraded, .gone:
+        case .answering, .draining, .upgraded, .gone:
             context.close(mode: .all, promise: nil)
         }
     }
 
     var isPlayer: Bool { false }
 
-    func leave(_ code: WebSocketCloseCode, at time: Instant, now: Instant) {
-        departure = time
-        guard time > now else { return drain() }
-        loop.noLaterThan(time, of: self)
+    func leave(from start: Instant, until end: Instant) {
+        departure = min(departure, end)
+        if end <= start || isIdle { drain() } else { loop.noLaterThan(end, of: self) }
+    }
+
+    /// Whether the connection waits between two requests.
+    private var isIdle: Bool {
+        if case .awaitingHead = state { answers > 0 && headBytes == 0 } else { false }
     }
 
     /// Whether a response is being sent and the client has read some of it since the last check.

@@ -25,6 +25,7 @@ struct HTTPResponse: Equatable {
         case switchingProtocols = "101 Switching Protocols"
         case ok = "200 OK"
         case notModified = "304 Not Modified"
+        case temporaryRedirect = "307 Temporary Redirect"
         case permanentRedirect = "308 Permanent Redirect"
         case badRequest = "400 Bad Request"
         case forbidden = "403 Forbidden"

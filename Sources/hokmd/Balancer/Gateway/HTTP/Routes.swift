@@ -1,5 +1,6 @@
 internal import Game
 public import Link
+internal import NIOCore
 internal import NIOHTTP1
 
 /// Maps the requests of the player port to responses.
@@ -15,10 +16,16 @@ public struct Routes: Sendable {
     public var unhealthyReason: @Sendable () -> String? = { nil }
     /// Returns the recent load report of each server, for `/v1/lobby`. It MUST NOT block either.
     public var loads: @Sendable () -> [NodeReport.Load] = { [] }
+    /// Returns the answer to the ACME challenge with this token; nil if there is none.
+    public var challenges: @Sendable (_ token: String) async -> [UInt8]? = { _ in nil }
+    /// Set for the port `redirect`, which serves nothing else but challenges.
+    var redirect: RedirectTarget?
 
     public static let subprotocol = "hokm.v1"
     /// How many proxies in a row may each name a host. Parsing an international name is slow.
     private static let proxiesMax = 8
+    /// RFC 8555 section 8.3.
+    private static let challengePath = "/.well-known/acme-challenge/"
 
     /// - Parameter files: the files by path; `/` is the page.
     public init(
@@ -44,7 +51,12 @@ public struct Routes: Sendable {
         case upgrade(Service, HTTPResponse)
         /// A refused upgrade. It is a case of its own because it is counted.
         case refuse(HTTPResponse, GatewayCounters.Event)
+        /// Send the result of `response(toChallenge:)`.
+        case challenge(token: String)
     }
+
+    /// A request of a load balancer or an engine.
+    enum HealthCheck { case liveness, readiness }
 
     /// - Parameters:
     ///   - isFromProxy: whether a trusted proxy sent the request. Only then are `X-Forwarded-Host`
@@ -54,25 +66,28 @@ public struct Routes: Sendable {
         _ head: HTTPRequestHead, isFromProxy: Bool = false, isSecured: Bool = false
     ) -> Answer {
         let whole = Self.path(of: head.uri)
-        let isBelowBase = whole.utf8.starts(with: "\(site.basePath)/".utf8)
-        // Health checks also work at the root, where engines and load balancers send them.
-        let path =
-            isBelowBase ? String(Substring(whole.utf8.dropFirst(site.basePath.utf8.count))) : whole
+        if head.method == .GET, whole.hasPrefix(Self.challengePath) {
+            return .challenge(token: String(whole.dropFirst(Self.challengePath.count)))
+        }
+        if let redirect { return .respond(redirect.response(to: head)) }
+        let check = healthCheck(head)
         var hosts = head.headers["host"]
         // HAProxy's health check (`option httpchk`) sends `GET /readyz HTTP/1.1` without a `Host`
         // header.
-        let mayLackHost = head.version.minor == 0 || Self.isHealthCheck(path, head.method)
+        let mayLackHost = head.version.minor == 0 || check != nil
         guard hosts.count == 1 || hosts.isEmpty && mayLackHost else {
             return .refuse(
                 HTTPResponse(.badRequest, text: "needs one Host", closes: true), .badRequests)
         }
-        if Self.isHealthCheck(path, head.method) {
+        if let check {
             if let reason = unhealthyReason() {
                 return .respond(HTTPResponse(.unavailable, text: reason, headers: Self.noStore))
             }
-            return .respond(path == "/healthz" ? Self.health : readiness)
+            return .respond(check == .liveness ? Self.health : readiness)
         }
-        guard isBelowBase else { return .respond(outsideBase(whole, target: head.uri)) }
+        guard let path = belowBase(whole) else {
+            return .respond(outsideBase(whole, target: head.uri))
+        }
         if isFromProxy {
             hosts += head.headers[canonicalForm: "x-forwarded-host"].prefix(Self.proxiesMax).map(
                 String.init)
@@ -102,6 +117,18 @@ public struct Routes: Sendable {
         let request = FileRequest(
             head, hosts: hosts, isFromProxy: isFromProxy, isSecured: isSecured)
         return .respond(file.response(to: request))
+    }
+
+    func response(toChallenge token: String) async -> HTTPResponse {
+        guard let body = await challenges(token) else { return Self.notFound }
+        let type = HTTPResponse.Header("Content-Type", "text/plain")
+        return HTTPResponse(.ok, headers: [type] + Self.noStore, body: ByteBuffer(bytes: body))
+    }
+
+    /// The path without the base path; nil if it is outside.
+    private func belowBase(_ path: String) -> String? {
+        guard path.utf8.starts(with: "\(site.basePath)/".utf8) else { return nil }
+        return String(Substring(path.utf8.dropFirst(site.basePath.utf8.count)))
     }
 
     /// The page finds its socket and its files by relative URLs, so its path must end in a slash.
@@ -164,13 +191,15 @@ public struct Routes: Sendable {
             headers: [HTTPResponse.Header("Allow", methods)])
     }
 
-    /// Whether the request may be the health check of a load balancer. `OPTIONS /` is what HAProxy
-    /// sends if no path is configured.
-    private static func isHealthCheck(_ path: String, _ method: HTTPMethod) -> Bool {
-        switch path {
-        case "/healthz", "/readyz": method == .GET || method == .HEAD || method == .OPTIONS
-        case "/", "*": method == .OPTIONS
-        default: false
+    /// Health checks also work at the root, where engines and load balancers send them. `OPTIONS /` is what
+    /// HAProxy sends if no path is configured.
+    func healthCheck(_ head: HTTPRequestHead) -> HealthCheck? {
+        let whole = Self.path(of: head.uri)
+        return switch (belowBase(whole) ?? whole, head.method) {
+        case ("/healthz", .GET), ("/healthz", .HEAD), ("/healthz", .OPTIONS): .liveness
+        case ("/readyz", .GET), ("/readyz", .HEAD), ("/readyz", .OPTIONS): .readiness
+        case ("/", .OPTIONS), ("*", .OPTIONS): .readiness
+        default: nil
         }
     }
 

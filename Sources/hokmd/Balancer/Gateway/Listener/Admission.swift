@@ -64,7 +64,7 @@ final class Admission: Sendable {
         }
     }
 
-    /// Counts a connection even above the limits: that of another process, or of a returning user.
+    /// Counts the connection of a returning user, even above the limits.
     func adopt(_ origin: Origin?) -> Decision {
         state.withLock { state in
             count(1, for: origin, &state)

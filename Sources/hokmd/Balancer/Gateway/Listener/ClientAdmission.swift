@@ -15,6 +15,8 @@ final class ClientAdmission {
     private var origin: Admission.Origin?
     private(set) var address: Address?
     private(set) var decision: Admission.Decision
+    /// Whether `X-Forwarded-For` names a further client before this one, as Google's load balancer does.
+    private var mayBeProxy = false
     /// It calls `ended` before it goes away.
     private unowned let socket: StreamSocket
 
@@ -35,6 +37,8 @@ final class ClientAdmission {
 
     /// Whether the current address belongs to a trusted proxy, which may name the client.
     var isProxy: Bool { address.map { loop.limits.isProxy($0) } ?? false }
+
+    var isNodeFull: Bool { admission.connections >= loop.limits.connectionsMax }
 
     /// Whether the limits per address apply to the client.
     var isLimited: Bool { origin != nil }
@@ -58,6 +62,7 @@ final class ClientAdmission {
         guard isProxy,
             let client = ForwardedFor.client(headers, isTrusted: { loop.limits.isProxy($0) })
         else { return }
+        mayBeProxy = ForwardedFor.client(headers, isTrusted: { _ in true }) != client
         identify(as: client)
     }
 
@@ -81,7 +86,8 @@ final class ClientAdmission {
         case .admitted: return
         case .refused(.connections):
             report(.connections, .refusedConnectionLimit, limit: loop.limits.connectionsMax)
-        case .refused(.address): report(.address, .refusedAddressLimit, limit: perAddress)
+        case .refused(.address):
+            report(mayBeProxy ? .untrustedProxy : .address, .refusedAddressLimit, limit: perAddress)
         case .refused(.site):
             report(.site, .refusedAddressLimit, limit: perAddress * Admission.Origin.siteFactor)
         }

@@ -12,7 +12,7 @@ public final class ConnectionLoop {
     let refusals: RefusalLog
     let timeScale: TimeScale
 
-    private(set) var connections: [any LoopConnection] = []
+    private var connections: [any LoopConnection] = []
     /// The next deadline of each connection. They are stored apart from them, so that a check of
     /// 10,000 connections reads only 80 KB of memory.
     private var deadlines: [Instant] = []
@@ -22,11 +22,10 @@ public final class ConnectionLoop {
     private var hasSkippedTick = false
     /// The accepted channels that have not closed yet. A channel closes one tick after its entry
     /// was removed.
-    private(set) var channels = 0
+    private var channels = 0
     private var whenEmpty: [EventLoopPromise<Void>] = []
-    /// Set when the gateway begins to stop: the close code for the players, and the time until
-    /// which the gateway still answers HTTP requests.
-    private var departure: (code: WebSocketCloseCode, end: Instant)?
+    /// Set when the gateway begins to send its players away.
+    private var departure: PlayerDeparture?
 
     /// Each deadline may cause a write, and after a failover thousands pass at once.
     private static let deadlinesPerTurnMax = 128
@@ -57,11 +56,7 @@ extension ConnectionLoop {
         connections.append(connection)
         deadlines.append(deadline)
         startTimer()
-        if let departure {
-            let now = now
-            let time = connection.isPlayer ? now : max(now, departure.end)
-            connection.leave(departure.code, at: time, now: now)
-        }
+        departure?.apply(to: connection, at: now)
     }
 
     func setDeadline(_ deadline: Instant, of connection: some LoopConnection) {
@@ -144,21 +139,19 @@ extension ConnectionLoop {
         return index + 1
     }
 
-    /// Asks all connections to close, players evenly over `spread`, and completes the promise when
-    /// all have closed.
-    func leaveAll(_ code: WebSocketCloseCode, spread: Duration, promise: EventLoopPromise<Void>) {
-        let start = now
-        let players = connections.filter(\.isPlayer)
-        let others = connections.filter { !$0.isPlayer }
-        let end = players.isEmpty ? start : start.advanced(by: spread)
-        departure = (code, end)
+    /// Asks all connections to leave, and completes the promise when all have closed.
+    func leaveAll(_ departure: PlayerDeparture, promise: EventLoopPromise<Void>) {
+        self.departure = departure
         guard channels > 0 else { return promise.succeed() }
         whenEmpty.append(promise)
+        let start = now
+        let players = connections.filter(\.isPlayer)
         for (index, connection) in players.enumerated() {
-            let delay = spread * index / players.count
-            connection.leave(code, at: start.advanced(by: delay), now: start)
+            departure.apply(to: connection, at: start + departure.spread * index / players.count)
         }
-        for connection in others { connection.leave(code, at: end, now: start) }
+        for connection in connections where !connection.isPlayer {
+            departure.apply(to: connection, at: start)
+        }
         reachDeadlines(now: start)
     }
 }
@@ -167,12 +160,11 @@ extension ConnectionLoop {
 protocol LoopConnection: AnyObject {
     /// The connection's index in the loop's lists, or -1 if it is in none. Only the loop writes it.
     var loopIndex: Int { get set }
-    /// Whether this is a player's WebSocket. When the gateway stops, players are disconnected one
-    /// after another, and all other connections at the end.
+    /// Whether this is a player's WebSocket. When the gateway stops, players leave one after another.
     var isPlayer: Bool { get }
     /// Called when the deadline has passed. It MUST call `setDeadline` or leave the loop.
     func deadlineReached(now: Instant)
-    /// Called when the gateway stops: close the connection at `time`. A later call replaces an
-    /// earlier one.
-    func leave(_ code: WebSocketCloseCode, at time: Instant, now: Instant)
+    /// Called when the gateway stops. The connection prepares its end from `start` on, and closes at `end`. Of
+    /// several calls, the earliest times count.
+    func leave(from start: Instant, until end: Instant)
 }

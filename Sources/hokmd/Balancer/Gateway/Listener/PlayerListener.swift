@@ -13,9 +13,8 @@ public final class PlayerListener: Sendable {
     /// The address that players connect to. If port 0 was requested, it contains the port that the
     /// kernel chose.
     public let address: SocketAddress
-    let ports: [Port]
+    private let ports: [Port]
     private let admission: Admission
-    private let timeScale: TimeScale
 
     public typealias Secure = @Sendable (any Channel) throws -> [any ChannelHandler]
 
@@ -26,15 +25,19 @@ public final class PlayerListener: Sendable {
         var eventLoop: SocketLoop
         var loop: NIOLoopBound<ConnectionLoop>
         var counters: GatewayCounters
-        /// `nil` unless the sessions are those of players.
-        var transfer: NIOLoopBound<PlayerTransfer>?
+        var redirect: NIOLoopBound<Redirect>
     }
 
-    private init(
-        address: SocketAddress, ports: [Port], admission: Admission, timeScale: TimeScale
-    ) {
+    /// The port `redirect` of one event loop.
+    final class Redirect {
+        let listen: (BoundSocket) throws -> SocketListener
+        var listener: SocketListener?
+
+        init(listen: @escaping (BoundSocket) throws -> SocketListener) { self.listen = listen }
+    }
+
+    private init(address: SocketAddress, ports: [Port], admission: Admission) {
         self.address = address
-        self.timeScale = timeScale
         self.ports = ports
         self.admission = admission
     }
@@ -85,8 +88,25 @@ public final class PlayerListener: Sendable {
             guard let error = error as? IOError else { throw error }
             throw ListenError(error.errnoCode, address)
         }
-        return PlayerListener(
-            address: address, ports: ports, admission: admission, timeScale: timeScale)
+        return PlayerListener(address: address, ports: ports, admission: admission)
+    }
+
+    /// Also listens for plain HTTP, which it redirects to the player port. The first event loop serves it.
+    ///
+    /// - Parameter isShared: whether the process that this one replaces still has the port.
+    /// - Returns: the port's number.
+    /// - Throws: `ListenError`.
+    public func openRedirect(host: String, port: Int, isShared: Bool) async throws -> Int {
+        guard let address = SocketAddress.listening(on: host, port: port) else {
+            throw ListenError.unknownHost(host)
+        }
+        do {
+            return try await ports[0].eventLoop.submit { [redirect = ports[0].redirect] in
+                let socket = try BoundSocket(address, port: isShared ? .further : .first)
+                redirect.value.listener = try redirect.value.listen(socket)
+                return redirect.value.listener?.address?.port ?? port
+            }.get()
+        } catch let error as IOError { throw ListenError(error.errnoCode, address) }
     }
 
     /// The counters of each event loop.
@@ -103,30 +123,29 @@ public final class PlayerListener: Sendable {
     /// The number of open connections, which `GatewayLimits.connectionsMax` limits.
     public var connections: Int { admission.connections }
 
+    /// The listening sockets, until `stopAccepting`.
+    package var descriptors: [CInt] { ports.map(\.descriptor) }
+
+    /// Begins to accept connections on inherited sockets.
+    package func startAccepting() {
+        for port in ports { port.eventLoop.execute { port.listener.value.resume() } }
+    }
+
     /// Stops accepting connections.
     public func stopAccepting() async {
         for port in ports { await port.close() }
     }
 
-    /// Disconnects all players, evenly over `spread`, and returns when the last one has gone: at
-    /// most twice `GatewayLimits.closeTimeMax` after the spread.
-    ///
-    /// Until the spread ends, the port still accepts connections, so that health checks get an
-    /// answer. New players are refused.
-    public func closeAll(_ code: WebSocketCloseCode, spread: Duration) async {
+    /// Closes the port and sends all players away. Returns when the last one has gone: at most twice
+    /// `GatewayLimits.closeTimeMax` after the times of the departure.
+    public func closeAll(_ departure: PlayerDeparture) async {
+        await stopAccepting()
         let departures = ports.map { port in
-            let eventLoop = port.eventLoop
-            let promise = eventLoop.makePromise(of: Void.self)
-            eventLoop.execute {
-                port.loop.value.leaveAll(code, spread: spread, promise: promise)
-            }
-            eventLoop.scheduleTask(in: timeScale.amount(spread)) {
-                port.listener.value.close()
-            }
+            let promise = port.eventLoop.makePromise(of: Void.self)
+            port.eventLoop.execute { port.loop.value.leaveAll(departure, promise: promise) }
             return promise.futureResult
         }
         for departure in departures { try? await departure.get() }
-        await stopAccepting()
     }
 }
 
@@ -143,38 +162,43 @@ extension PlayerListener.Port {
                 eventLoop: eventLoop, limits: limits, counters: GatewayCounters(),
                 refusals: refusals, timeScale: timeScale)
             let source = try makeSource(loop)
-            let listener = try SocketListener(
-                adopting: socket.descriptor, on: eventLoop, unsentBytesMax: limits.unsentBytesMax,
-                log: refusals.logger
-            ) { socket, peer in
-                do {
-                    try accept(
-                        socket, from: peer, loop: loop, source: source, routes: routes,
-                        admission: admission, secure: secure)
-                } catch { socket.close() }
+            func listen(on socket: BoundSocket, _ routes: Routes, _ secure: PlayerListener.Secure?)
+                throws -> SocketListener
+            {
+                try SocketListener(
+                    adopting: socket.descriptor, on: eventLoop,
+                    unsentBytesMax: limits.unsentBytesMax, log: refusals.logger
+                ) { socket, peer in
+                    do {
+                        try accept(
+                            socket, from: peer, loop: loop, source: source, routes: routes,
+                            admission: admission, secure: secure)
+                    } catch { socket.close() }
+                }
             }
+            let listener = try listen(on: socket, routes, secure)
+            var plain = routes
+            plain.redirect = RedirectTarget(port: listener.address?.port ?? 0, isTLS: secure != nil)
+            let redirect = PlayerListener.Redirect { [plain] in try listen(on: $0, plain, nil) }
             if isPaused { listener.pause() }
-            let players = source as? PlayerSessions
-            if let players {
+            if let players = source as? PlayerSessions {
                 listener.join(listeners) { players.attractsPlayers ? eventLoop.pacer.players : nil }
-            }
-            let transfer = players.map {
-                NIOLoopBound(
-                    PlayerTransfer(loop: loop, sessions: $0, admission: admission),
-                    eventLoop: eventLoop)
             }
             return Self(
                 descriptor: socket.descriptor,
                 listener: NIOLoopBound(listener, eventLoop: eventLoop), address: listener.address,
                 eventLoop: eventLoop,
                 loop: NIOLoopBound(loop, eventLoop: eventLoop), counters: loop.counters,
-                transfer: transfer)
+                redirect: NIOLoopBound(redirect, eventLoop: eventLoop))
         }.get()
     }
 
     fileprivate func close() async {
         // A future could not complete if the loop has ended, which closes the socket too.
-        await eventLoop.runUnlessEnded { listener.value.close() }
+        await eventLoop.runUnlessEnded {
+            listener.value.close()
+            redirect.value.listener?.close()
+        }
     }
 
     private static func accept(
@@ -206,35 +230,5 @@ extension PlayerListener.Port {
             limitConfiguration: limits)
         handlers += [RequestMeter(http), ByteToMessageHandler(decoder), http]
         try channel.pipeline.syncOperations.addHandlers(handlers)
-    }
-}
-
-/// Passes received bytes to the HTTP decoder in slices, as long as the HTTP handler accepts them.
-///
-/// So the handler can limit the size of a request's head, of which the decoder only limits the
-/// parts. And the decoder neither parses nor stores what follows the last request.
-final class RequestMeter<Source: SessionSource>: ChannelInboundHandler {
-    typealias InboundIn = ByteBuffer
-    typealias InboundOut = ByteBuffer
-
-    private let handler: HTTPHandler<Source>
-
-    /// A browser's request without cookies fits into one slice.
-    private static var sliceBytes: Int { 1024 }
-
-    init(_ handler: HTTPHandler<Source>) {
-        self.handler = handler
-    }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        var bytes = unwrapInboundIn(data)
-        handler.readBegan()
-        while bytes.readableBytes > 0,
-            let slice = bytes.readSlice(length: min(bytes.readableBytes, Self.sliceBytes)),
-            handler.willDecode(slice.readableBytes)
-        {
-            context.fireChannelRead(wrapInboundOut(slice))
-            handler.didDecode()
-        }
     }
 }

@@ -23,17 +23,19 @@ final class RefusalLog: Sendable {
             "request refused: this node is overloaded; add a balancer, or give it more CPU"
         case address =
             "connection refused: too many connections from one address; raise connections-per-address-max, or name the proxy in proxy-protocol-from"
+        case untrustedProxy =
+            "connection refused: too many connections from one address, which X-Forwarded-For shows to forward for others; if it is your load balancer's, add it to proxy-protocol-from"
         case site =
             "connection refused: too many connections from one IPv6 /48; raise connections-per-address-max"
-        case rooms = "request refused: too many rooms from one address; see rooms-per-address-max"
+        case rooms =
+            "request refused: too many rooms from one address; see rooms-per-address-max, or if it is a proxy's, proxy-protocol-from"
         case wrongCodes =
-            "request refused: too many wrong codes from one address; see wrong-codes-per-address-max"
+            "request refused: too many wrong codes from one address; see wrong-codes-per-address-max, or if it is a proxy's, proxy-protocol-from"
         case headTooLarge = "request refused: its headers are too large, probably the cookies"
 
         case headTimeout = "request refused: it did not arrive in time"
         case badRequest = "request refused: it is not valid HTTP/1.1"
         case badUpgrade = "request refused: it is no valid WebSocket handshake"
-        case stopping = "connection refused: this node is stopping"
         case reports = "request refused: too many reports from one address"
         case word = "request refused: the word filter lists a word of the name or text"
         case pipelining = "connection closed: too many pipelined requests"
@@ -47,10 +49,11 @@ final class RefusalLog: Sendable {
         var level: Logger.Level {
             switch self {
             case .origin, .noUpgrade, .untrustedProxyHeader, .unwantedProxyHeader, .noProxyHeader,
-                .badProxyHeader, .connections, .address, .site, .rooms, .wrongCodes, .headTooLarge,
+                .badProxyHeader, .connections, .address, .untrustedProxy, .site, .rooms,
+                .wrongCodes, .headTooLarge,
                 .overload:
                 .warning
-            case .headTimeout, .badRequest, .badUpgrade, .stopping, .reports, .word, .pipelining,
+            case .headTimeout, .badRequest, .badUpgrade, .reports, .word, .pipelining,
                 .messages, .frames, .badFrame, .slowReader, .idle:
                 .info
             }

@@ -84,6 +84,8 @@ public final class PlayerSession: WebSocketSession {
         }
     }
 
+    public func askToMove() { sessions.askToMove(id) }
+
     public func closed(_ ending: WebSocketMachine.Ending, now: Instant) {
         connection = nil
         answers?.closed(nil, now: now)

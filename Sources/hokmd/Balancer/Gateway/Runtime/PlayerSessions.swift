@@ -53,14 +53,11 @@ public final class PlayerSessions: SessionSource, Flushable {
     }
 
     public func session(for address: SocketAddress?, now: Instant) -> PlayerSession {
-        session(gateway.sessions.newID(), for: address.flatMap { Address($0) })
-    }
-
-    func session(_ id: SessionID, for address: Address?) -> PlayerSession {
         let monitor = SessionMonitor(
-            address: address, moderation: moderation, counters: loop.counters,
+            address: address.flatMap { Address($0) }, moderation: moderation,
+            counters: loop.counters,
             refusals: loop.refusals)
-        return PlayerSession(id: id, sessions: self, monitor: monitor)
+        return PlayerSession(id: gateway.sessions.newID(), sessions: self, monitor: monitor)
     }
 
     public func echo(_ room: RoomCode, now: Instant) -> RoomEchoSession {
@@ -131,32 +128,14 @@ extension PlayerSessions {
         performEffects()
     }
 
+    func askToMove(_ id: SessionID) {
+        gateway.sessions.askToMove(id, wallClock: SystemClock.milliseconds)
+        performEffects()
+    }
+
     func closed(_ id: SessionID) {
         gateway.sessions.closed(id)
-        removeSocket(id)
-        performEffects()
-    }
-
-    private func removeSocket(_ id: SessionID) {
         if sockets.removeValue(forKey: id) is PlayerSession { loop.eventLoop.pacer.players -= 1 }
-    }
-}
-
-// MARK: - Handing over
-
-extension PlayerSessions {
-    var reachableServers: Set<NodeID> { gateway.sessions.router.reachable }
-
-    func saved(_ id: SessionID) -> SavedSession? { gateway.sessions.saved(id) }
-
-    func suspend(_ id: SessionID) {
-        removeSocket(id)
-        gateway.sessions.suspend(id)
-        performEffects()
-    }
-
-    func restore(_ saved: SavedSession) {
-        gateway.sessions.restore(saved, now: loop.now)
         performEffects()
     }
 }
@@ -164,6 +143,7 @@ extension PlayerSessions {
 // MARK: - From servers
 
 extension PlayerSessions {
+    var reachableServers: Set<NodeID> { gateway.sessions.router.reachable }
     var viewNumber: UInt64 { gateway.viewNumber }
     var reportReceiver: NodeID? { gateway.reportReceiver }
 

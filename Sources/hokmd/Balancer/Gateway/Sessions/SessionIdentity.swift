@@ -4,7 +4,7 @@ internal import RoomMessages
 
 /// Who the player of a session is. It applies a site's token to the player's messages. The token is
 /// checked once, with the request for a place, so its expiry ends no match.
-struct SessionIdentity {
+struct SessionIdentity: Equatable {
     let session: SessionID
     /// What the client sent about itself with its latest request for a place.
     var profile = ClientProfile()

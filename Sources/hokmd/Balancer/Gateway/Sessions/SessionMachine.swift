@@ -208,6 +208,13 @@ public struct SessionMachine {
         case .create, .join, .quick, .resume, .watch:
             message.profile.mayOnlyReturn = identity.profile.mayOnlyReturn
             identity.profile = message.profile
+            if case .resume(let token, let version) = message.body,
+                let ticket = MoveTicket.open(token, with: tokens, wallClock: wallClock)
+            {
+                return redeem(
+                    ticket, id: message.id, version: version, now: now, router: router,
+                    effects: &effects)
+            }
             requestSeat(message, now: now, router: &router, using: &generator, effects: &effects)
         }
     }
@@ -476,6 +483,7 @@ public struct SessionMachine {
                 .send(ServerMessage.queued(re: queued.reply.id, position: position)))
             effects.append(.measure(.queued))
             queued.reply = .given
+            queued.replaces = nil
             queued.position = position
         case .refused(_, .removed) where queued.reply == .given:
             effects.append(.send(Revocations.notice))
@@ -521,14 +529,15 @@ public struct SessionMachine {
     ///   - wasFull: whether that happened because the server had no free seat.
     private mutating func seek(
         _ name: String, _ reply: SessionState.Reply, position: Int? = nil, wasFull: Bool = false,
-        now: Instant, router: Router, effects: inout [SessionEffect]
+        replacing former: SessionID? = nil, now: Instant, router: Router,
+        effects: inout [SessionEffect]
     ) {
         state = .queued(
             LobbyRequest(
                 name: name,
                 user: identity.profile.user?.hasPreferences == true ? identity.profile.user : nil,
                 preferences: identity.profile.preferences, reply: reply, position: position,
-                wasFull: wasFull,
+                wasFull: wasFull, replaces: former,
                 attempt: ConnectAttempt(since: now)))
         rerouted(router, now: now, effects: &effects)
     }
@@ -589,7 +598,7 @@ public struct SessionMachine {
             attaching.attach = .quick(name: name, isNew: false)
         case .matched where hasNewOwner:
             return refused(.roomFull, attaching, now: now, router: router, effects: &effects)
-        case .create, .quick, .matched, .join, .watch, .resume, .rejoin: break
+        case .create, .quick, .matched, .join, .watch, .resume, .replace, .rejoin: break
         }
         if node != nil, attaching.attach.isFromLobby,
             let former = attaching.attempt.mayHaveBeenAppliedBy, !router.handsRoomsOver(former)
@@ -697,48 +706,41 @@ public struct SessionMachine {
         close(.tryLater, effects: &effects)
     }
 
-    // MARK: Moving to another process, which the room sees as a rejoin on another link
+    // MARK: Moving to another balancer
 
-    /// The session for another process; nil while a request for a place is unanswered. That request
-    /// could reach the server after the new process's own, and tie the session to the old link.
-    var saved: SavedSession? {
-        let place: SavedSession.Place
+    /// Asks the client to continue on a new connection, unless it has no place yet.
+    public func askToMove(wallClock: Int64, effects: inout [SessionEffect]) {
+        let place: MoveTicket.Place
         switch state {
-        case .fresh: place = .outside
-        case .queued(let queued):
-            guard queued.reply == .given, let position = queued.position else { return nil }
-            place = .queued(name: queued.name, position: position)
-        case .joined(let joined): place = .room(joined.membership)
-        case .rejoining(let rejoining) where rejoining.attempt.asked == nil:
-            place = .room(rejoining.membership)
-        case .attaching, .rejoining, .closed: return nil
+        case .joined(let joined): place = .room(joined.membership.room)
+        case .rejoining(let rejoining): place = .room(rejoining.membership.room)
+        case .queued(let queued) where queued.reply == .given: place = .queue(name: queued.name)
+        case .fresh, .attaching, .queued, .closed: return
         }
-        if case .room(let membership) = place, membership.hasLeft { return nil }
-        return SavedSession(
-            id: id, profile: identity.profile, signedName: identity.signedName, place: place)
+        let ticket = MoveTicket(identity: identity, place: place, issuedAt: wallClock)
+        effects.append(.send(ServerMessage.move(token: ticket.token(sealedBy: tokens))))
     }
 
-    /// Ends a saved session here without telling its room. The lobby is told, because it would
-    /// otherwise queue the player twice.
-    mutating func suspend(effects: inout [SessionEffect]) {
-        if case .queued = state { ended(effects: &effects) }
-        state = .closed
-    }
-
-    /// Continues a saved session in a new machine.
-    mutating func restore(
-        _ saved: SavedSession, now: Instant, router: Router, effects: inout [SessionEffect]
+    /// Asks for the place that the client's former session has as a spectator, or in the lobby's queue.
+    private mutating func redeem(
+        _ ticket: MoveTicket, id: Int64?, version: UInt64, now: Instant, router: Router,
+        effects: inout [SessionEffect]
     ) {
-        identity.profile = saved.profile
-        identity.signedName = saved.signedName
-        switch saved.place {
-        case .outside: break
-        case .queued(let name, let position):
-            seek(name, .given, position: position, now: now, router: router, effects: &effects)
-        case .room(let membership):
-            effects.append(.watchPresence)
-            if membership.pending.isFull { reading.pause(effects: &effects) }
-            rejoin(membership, ConnectAttempt(since: now), router, now: now, effects: &effects)
+        guard !identity.profile.mayOnlyReturn else {
+            return refusePlace(id, .overloaded, now: now, effects: &effects)
+        }
+        identity.profile = ticket.identity.profile
+        identity.signedName = ticket.identity.signedName
+        effects.append(.measure(.placeAsked))
+        let former = ticket.identity.session
+        switch ticket.place {
+        case .room(let room):
+            attach(
+                to: room, .replace(former, version: version), .owed(id: id), now: now,
+                router: router, effects: &effects)
+        case .queue(let name):
+            seek(
+                name, .owed(id: id), replacing: former, now: now, router: router, effects: &effects)
         }
     }
 }

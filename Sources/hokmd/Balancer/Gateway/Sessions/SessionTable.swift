@@ -155,6 +155,11 @@ extension SessionTable {
         finish(id)
     }
 
+    public mutating func askToMove(_ id: SessionID, wallClock: Int64) {
+        sessions[id]?.machine.askToMove(wallClock: wallClock, effects: &sessionEffects)
+        finish(id)
+    }
+
     /// Handles a socket that has closed or is closing.
     public mutating func closed(_ id: SessionID) {
         sessions[id]?.machine.ended(effects: &sessionEffects)
@@ -274,24 +279,5 @@ extension SessionTable {
             echoes[id]?.machine.rerouted(router, now: now, effects: &sessionEffects)
             finish(id)
         }
-    }
-}
-
-// MARK: - Handing over
-
-extension SessionTable {
-    func saved(_ id: SessionID) -> SavedSession? { sessions[id]?.machine.saved }
-
-    /// Removes a saved session without telling its room.
-    mutating func suspend(_ id: SessionID) {
-        sessions[id]?.machine.suspend(effects: &sessionEffects)
-        closed(id)
-    }
-
-    /// Continues a saved session, which was just opened with its old ID.
-    mutating func restore(_ saved: SavedSession, now: Instant) {
-        sessions[saved.id]?.machine.restore(
-            saved, now: now, router: router, effects: &sessionEffects)
-        finish(saved.id)
     }
 }

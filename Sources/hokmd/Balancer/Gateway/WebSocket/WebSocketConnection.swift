@@ -24,16 +24,16 @@ public final class WebSocketConnection {
     private var machine: WebSocketMachine
     private let slowReaderPolicy: SlowReaderPolicy
     /// These two are set while the socket is open.
-    private(set) var owner: (any WebSocketConnectionOwner)?
+    private var owner: (any WebSocketConnectionOwner)?
     private var socket: StreamSocket?
     private var outbound = ByteBuffer()
     private var willFlush = false
     private var isPaused = false
     private var overhead = OverheadBudget()
-    /// Set once it is known that no other process can continue this connection.
-    var isBoundToProcess = false
     private var wakeAt = Instant.never
-    private var departure: (code: WebSocketCloseCode, at: Instant)?
+    /// When the client is next asked to move, and when the connection closes because the gateway stops.
+    private var moveAt = Instant.never
+    private var closeAt = Instant.never
     var loopIndex = -1
     /// Advanced by the session, whose `tick` is called at its deadline.
     var presence: PresenceProbe?
@@ -45,6 +45,8 @@ public final class WebSocketConnection {
     /// The size of the outbound buffer that a connection keeps from one burst to the next, in
     /// bytes. The frames of a move fit; those of a deal are too rare to keep memory for.
     private static let retainedBytesMax = 512
+    /// The request to move is repeated, so a client needs no timer for a failed attempt.
+    private static let moveInterval = Duration.milliseconds(300)
 
     init(loop: ConnectionLoop, peer: Peer, slowReaderPolicy: SlowReaderPolicy, now: Instant) {
         self.loop = loop
@@ -62,6 +64,7 @@ public final class WebSocketConnection {
 /// The WebSocket handler, as used by its connection.
 protocol WebSocketConnectionOwner: AnyObject {
     func wakeSession(now: Instant)
+    func askToMove()
     /// Tells the session that the connection has ended, unless it was told before.
     func reportEnd(_ ending: WebSocketMachine.Ending, now: Instant)
 }
@@ -264,38 +267,13 @@ extension WebSocketConnection: Flushable {
     }
 }
 
-// MARK: - Handing over
-
-extension WebSocketConnection {
-    var nextPing: Instant {
-        get { machine.nextPing }
-        set { machine.nextPing = newValue }
-    }
-
-    /// Gives up the socket without telling the session or the client.
-    ///
-    /// - Returns: `nil` if the connection must stay in this process.
-    func suspend() -> (StreamSocket, SocketState)? {
-        if willFlush { flush() }
-        guard machine.isOpen, let socket, let state = socket.suspend() else {
-            isBoundToProcess = true
-            return nil
-        }
-        self.socket = nil
-        socket.reader = nil
-        owner = nil
-        loop.remove(self)
-        return (socket, state)
-    }
-}
-
 // MARK: - Deadlines
 
 extension WebSocketConnection: LoopConnection {
     var isPlayer: Bool { true }
 
     private var deadline: Instant {
-        min(machine.deadline, sessionDeadline, departure?.at ?? .never)
+        min(machine.deadline, sessionDeadline, moveAt, closeAt)
     }
     private var sessionDeadline: Instant {
         min(wakeAt, machine.isOpen ? min(presence?.deadline ?? .never, answerDeadline) : .never)
@@ -306,9 +284,13 @@ extension WebSocketConnection: LoopConnection {
         let effect = machine.tick(now: now)
         if case .drop = effect, machine.ending == .silent { loop.counters.count(.silent) }
         perform(effect, payload: RawSpan())
-        if let departure, departure.at <= now {
-            self.departure = nil
-            close(departure.code)
+        if closeAt <= now {
+            closeAt = .never
+            moveAt = .never
+            close(.serviceRestart)
+        } else if moveAt <= now {
+            moveAt = now + Self.moveInterval
+            owner?.askToMove()
         }
         if sessionDeadline <= now {
             wakeAt = .never
@@ -319,8 +301,9 @@ extension WebSocketConnection: LoopConnection {
         loop.setDeadline(deadline, of: self)
     }
 
-    func leave(_ code: WebSocketCloseCode, at time: Instant, now: Instant) {
-        departure = (code, time)
-        loop.noLaterThan(time, of: self)
+    func leave(from start: Instant, until end: Instant) {
+        moveAt = min(moveAt, start)
+        closeAt = min(closeAt, end)
+        loop.noLaterThan(start, of: self)
     }
 }

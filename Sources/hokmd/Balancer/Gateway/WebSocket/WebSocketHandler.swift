@@ -3,7 +3,7 @@ internal import Sockets
 
 /// Reads a player's socket after the upgrade: parses frames and forwards messages to the session.
 final class WebSocketHandler<Session: WebSocketSession>: StreamReader {
-    let session: Session
+    private let session: Session
     private let connection: WebSocketConnection
     private let counters: GatewayCounters
     private var parser: FrameParser
@@ -25,24 +25,6 @@ final class WebSocketHandler<Session: WebSocketSession>: StreamReader {
         socket.reader = self
         connection.attach(socket, owner: self)
         session.opened(connection, now: connection.loop.now)
-    }
-
-    /// Stops the socket and ends this handler, if another process can continue the connection.
-    func suspend() -> (StreamSocket, SavedPlayer)? {
-        guard let (socket, state) = connection.suspend() else { return nil }
-        let player = SavedPlayer(
-            socket: state, address: connection.peer.limitedAddress,
-            nextPing: connection.nextPing, unfinishedFrames: parser.unfinishedFrames())
-        return (socket, player)
-    }
-
-    /// Continues a suspended socket with this new handler.
-    func resume(_ socket: StreamSocket, as player: SavedPlayer) {
-        connection.nextPing = player.nextPing
-        attach(socket)
-        player.unfinishedFrames.withUnsafeBytes { received($0) }
-        socket.resume()
-        connection.updateReading()
     }
 
     func received(_ buffer: UnsafeRawBufferPointer) {
@@ -84,6 +66,8 @@ extension WebSocketHandler: WebSocketConnectionOwner {
     func wakeSession(now: Instant) {
         session.tick(now: now)
     }
+
+    func askToMove() { session.askToMove() }
 
     func reportEnd(_ ending: WebSocketMachine.Ending, now: Instant) {
         guard !hasReportedEnd else { return }

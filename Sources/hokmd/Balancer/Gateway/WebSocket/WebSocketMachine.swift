@@ -97,14 +97,6 @@ public struct WebSocketMachine: Equatable {
         if case .open(_, let lastActivity) = state { lastActivity } else { nil }
     }
 
-    /// When the next Ping is due.
-    var nextPing: Instant {
-        get { if case .open(let nextPing, _) = state { nextPing } else { .never } }
-        set {
-            if let lastActivity { state = .open(nextPing: newValue, lastActivity: lastActivity) }
-        }
-    }
-
     /// Records that bytes arrived, whatever they contain.
     public mutating func recordActivity(now: Instant) {
         guard case .open(let nextPing, _) = state else { return }
@@ -158,13 +150,14 @@ public struct WebSocketMachine: Equatable {
     /// Returns a Ping that is almost due, for a caller that writes anyway. It saves a packet.
     public mutating func pingEarly(now: Instant) -> Effect {
         let interval = timing.pingInterval.nanoseconds
+        guard case .open(let nextPing, _) = state else { return .nothing }
         return nextPing.nanoseconds <= now.nanoseconds + interval / 3 ? ping(now: now) : .nothing
     }
 
     /// Returns a Ping, which takes the place of the next regular one.
     mutating func ping(now: Instant) -> Effect {
-        guard isOpen else { return .nothing }
-        nextPing = now.advanced(by: timing.pingInterval)
+        guard let lastActivity else { return .nothing }
+        state = .open(nextPing: now.advanced(by: timing.pingInterval), lastActivity: lastActivity)
         return .ping
     }
 

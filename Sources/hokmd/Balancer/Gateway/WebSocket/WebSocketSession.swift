@@ -26,8 +26,16 @@ public protocol WebSocketSession: AnyObject, SendableMetatype {
     /// Called at the time that was passed to `WebSocketConnection.wake`.
     func tick(now: Instant)
 
+    /// Called repeatedly before the connection closes, if the client can continue on another one.
+    func askToMove()
+
     /// Called when no more messages will arrive. Messages sent from now on are dropped.
     func closed(_ ending: WebSocketMachine.Ending, now: Instant)
+}
+
+extension WebSocketSession {
+    /// An echo has no place to keep.
+    public func askToMove() {}
 }
 
 /// What to do with a client that does not read its messages fast enough.

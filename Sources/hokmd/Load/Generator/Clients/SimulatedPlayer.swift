@@ -13,6 +13,10 @@ final class SimulatedPlayer: CustomStringConvertible {
     private var endpoint: Endpoint?
     /// The number of the current connection. Events of earlier ones are ignored.
     private var connection = 0
+    /// The connection to which the player moves, until it is open and no reply is pending.
+    private var second: (socket: PlayerSocket, endpoint: Endpoint, isOpen: Bool)?
+    /// The connection from which the player has moved, until the new one has the seat.
+    private var former: PlayerSocket?
     private var tries = 0
     /// How many connections have failed since the last `joined`.
     private var failures = 0
@@ -83,27 +87,70 @@ final class SimulatedPlayer: CustomStringConvertible {
 
     func connect() {
         let fallbacks = table.pool.options.fallbacks
-        let sources = table.pool.options.sources
         let endpoints = failures % 2 == 1 && !fallbacks.isEmpty ? fallbacks : table.pool.endpoints
         guard !endpoints.isEmpty, !table.isEnded else { return retry() }
-        // Players of one table use different balancers, and each try uses another one.
-        let endpoint = endpoints[(table.index + viewer + tries) % endpoints.count]
-        self.endpoint = endpoint
-        tries += 1
         connection += 1
         nextID = 1
         unanswered = []
         began = .now()
-        let present = connection
+        (socket, endpoint) = dial(endpoints, as: connection)
+    }
+
+    private func dial(_ endpoints: [Endpoint], as number: Int) -> (PlayerSocket, Endpoint) {
+        // Players of one table use different balancers, and each try uses another one.
+        let endpoint = endpoints[(table.index + viewer + tries) % endpoints.count]
+        tries += 1
+        let sources = table.pool.options.sources
         let source = sources.isEmpty ? nil : sources[table.index / endpoints.count % sources.count]
-        socket = PlayerSocket.connect(
+        let socket = PlayerSocket.connect(
             to: endpoint, from: source, within: table.pool.options.connectTimeMax,
             on: table.pool.loop, queue: table.pool.handshakes
         ) { [weak self] incoming in
-            guard let self, self.connection == present else { return }
-            self.handle(incoming)
+            guard let self else { return }
+            if number == connection { handle(incoming) }
+            if number == connection + 1, second != nil { handleSecond(incoming) }
         }
+        return (socket, endpoint)
     }
+
+    // MARK: Moving to another balancer
+
+    private func beginMove() {
+        let endpoints = table.pool.endpoints + table.pool.options.fallbacks
+        guard second == nil, isJoined, !endpoints.isEmpty else { return }
+        let (socket, endpoint) = dial(endpoints, as: connection + 1)
+        second = (socket, endpoint, isOpen: false)
+    }
+
+    private func handleSecond(_ incoming: PlayerSocket.Incoming) {
+        switch incoming {
+        case .open: second?.isOpen = true
+        // The balancer repeats its request.
+        case .closed, .refused: second = nil
+        case .message: break
+        }
+        continueMove()
+        table.scheduleMove(of: self)
+    }
+
+    private func continueMove() {
+        guard let next = second, next.isOpen, unanswered.isEmpty else { return }
+        second = nil
+        former = exchange(&socket, with: next.socket)
+        endpoint = next.endpoint
+        connection += 1
+        isJoined = false
+        lostAt = .now()
+        table.referee.disconnected(viewer)
+        joinOrResume()
+    }
+
+    private func abandonMove() {
+        second.take()?.socket.drop()
+        former.take()?.drop()
+    }
+
+    // MARK: Playing
 
     /// Drops the connection and resumes on a new one with the whole state.
     func rejoin() {
@@ -121,6 +168,7 @@ final class SimulatedPlayer: CustomStringConvertible {
 
     /// Closes the connection without a close frame.
     func drop() {
+        abandonMove()
         socket?.drop()
         socket = nil
         connection += 1
@@ -216,6 +264,7 @@ final class SimulatedPlayer: CustomStringConvertible {
         switch message["type"]?.string {
         case "joined":
             if !hasJoined { table.pool.statistics.latencies.join.record(.now() - began) }
+            former.take()?.drop()
             isJoined = true
             hasJoined = true
             failures = 0
@@ -234,6 +283,7 @@ final class SimulatedPlayer: CustomStringConvertible {
         case "ok": acknowledged(message)
         case "error": refused(message)
         case "events": check(message["events"]?.array ?? [])
+        case "move": beginMove()
         case "waiting": table.pool.statistics.waitingNotices += 1
         // Other notices are announcements of the operators.
         case "notice" where message["code"]?.string == "room_lost":
@@ -241,6 +291,7 @@ final class SimulatedPlayer: CustomStringConvertible {
         // The protocol tells clients to ignore the frames that they don't need.
         default: break
         }
+        continueMove()
         table.scheduleMove(of: self)
     }
 
@@ -299,6 +350,7 @@ final class SimulatedPlayer: CustomStringConvertible {
 
     private func closed(_ code: Int?, retryAfter: TimeAmount? = nil) {
         let wasJoined = isJoined
+        abandonMove()
         socket = nil
         isJoined = false
         move = nil

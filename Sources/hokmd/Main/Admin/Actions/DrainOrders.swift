@@ -3,7 +3,7 @@ internal import Gossip
 
 /// The drains that operators ordered on this node within the last seconds. Until gossip reports
 /// that a server is draining, the other nodes still count on it. This list prevents several quick
-/// orders from draining all servers.
+/// orders from draining all servers, or all balancers.
 struct DrainOrders {
     enum Answer: Equatable {
         case ordered
@@ -11,6 +11,7 @@ struct DrainOrders {
         case noMajority
         /// No other server remains to take over the rooms.
         case noOtherServer
+        case noOtherBalancer
     }
 
     private struct Order {
@@ -29,13 +30,18 @@ struct DrainOrders {
     ) -> Answer {
         guard snapshot.seesMajority else { return .noMajority }
         orders = orders.filter { now - $0.value.time < Self.noticeTimeMax }
-        let hasOtherServer = snapshot.view?.servers.contains { other in
-            guard other.id != server.id, other.state == .serving, let member = snapshot[other.id]
-            else { return false }
-            return member.status.isPresent && member.instance == other.instance
-                && member.state != .draining && orders[other.id]?.instance != other.instance
+        let staying = snapshot.participants.filter {
+            $0.id != server.id && $0.state != .draining && orders[$0.id]?.instance != $0.instance
         }
-        guard hasOtherServer ?? false else { return .noOtherServer }
+        if server.modes.contains(.server) {
+            let hasOther = snapshot.view?.servers.contains { other in
+                other.state == .serving
+                    && staying.contains { $0.id == other.id && $0.instance == other.instance }
+            }
+            guard hasOther == true else { return .noOtherServer }
+        } else if !staying.contains(where: \.takesPlayers) {
+            return .noOtherBalancer
+        }
         orders[server.id] = Order(instance: server.instance, time: now)
         return .ordered
     }

@@ -101,8 +101,9 @@ final class OperatorActions: Sendable {
             guard let member = snapshot[id], member.status.isPresent else {
                 throw AdminRefusal(.conflict, "\(name) is \(snapshot[id]?.status ?? .failed)")
             }
-            guard member.modes.contains(.server) else {
-                throw AdminRefusal(.unsupported, "\(name) hosts no rooms: stop it with SIGTERM")
+            guard member.modes.contains(.server) || member.modes.contains(.balancer) else {
+                throw AdminRefusal(
+                    .unsupported, "\(name) has neither rooms nor players: stop it with SIGTERM")
             }
             return member
         }
@@ -112,8 +113,11 @@ final class OperatorActions: Sendable {
             drains = orders
         }
         for server in servers { gossip.drain(server.id) }
-        return servers.map { "\($0.name) drains; its rooms go to other servers" }
-            .joined(separator: "; ")
+        return servers.map {
+            $0.modes.contains(.server)
+                ? "\($0.name) drains; its rooms go to other servers"
+                : "\($0.name) drains; its players go to other balancers"
+        }.joined(separator: "; ")
     }
 
     private func order(
@@ -128,6 +132,11 @@ final class OperatorActions: Sendable {
             throw AdminRefusal(
                 .conflict,
                 "\(server.name) is the only server that stays, so its rooms have nowhere to go; "
+                    + "SIGTERM stops it")
+        case .noOtherBalancer:
+            throw AdminRefusal(
+                .conflict,
+                "\(server.name) is the only balancer that stays, so its players have nowhere to go; "
                     + "SIGTERM stops it")
         }
     }

@@ -2,14 +2,14 @@ import Admin
 import ArgumentParser
 import Logging
 
-/// `hokmd drain`: moves all rooms away from a server.
+/// `hokmd drain`: moves all rooms and players away from a node.
 struct DrainCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "drain",
-        abstract: "Moves a server's rooms to the other servers, so that it can be stopped.",
+        abstract: "Moves a node's rooms and players to other nodes, so that it can be stopped.",
         discussion: "Returns once the drain has begun; `hokmd status` shows its progress.")
 
-    @Argument(help: "The servers to drain; by default the one at --admin.")
+    @Argument(help: "The nodes to drain; by default the one at --admin.")
     var node: [String] = []
     @OptionGroup var options: OperatorOptions
 

@@ -23,11 +23,9 @@ final class Certificates: Sendable {
     /// That of the certificate in use; nil without TLS.
     var validity: CertificateValidity? { loaded.withLock { $0.last }?.validity }
 
-    func load(_ files: CertificateFiles, usesOwnRecords: Bool = false) throws(Failure) -> PlayerTLS
-    {
+    func load(_ files: CertificateFiles) throws(Failure) -> PlayerTLS {
         let tls = try PlayerTLS(
-            files, keyring: keyring, timeScale: timeScale, usesOwnRecords: usesOwnRecords,
-            counted: counted, log: log)
+            files, keyring: keyring, timeScale: timeScale, counted: counted, log: log)
         loaded.withLock { $0.append(tls) }
         return tls
     }

@@ -23,15 +23,13 @@ final class PlayerTLS: Sendable {
     private let tickets: TicketKeys
     private let state: Mutex<State>
     private let limits: TLSLimits
-    private let usesOwnRecords: Bool
     private let counted: NodeMetrics
     private let log: Logger
 
     /// - Throws: a `Failure` with the file and the reason if the certificate is invalid.
     init(
-        _ files: CertificateFiles, keyring: Keyring, timeScale: TimeScale,
-        usesOwnRecords: Bool = false,
-        counted: NodeMetrics, log: Logger
+        _ files: CertificateFiles, keyring: Keyring, timeScale: TimeScale, counted: NodeMetrics,
+        log: Logger
     ) throws(Failure) {
         let day = Self.today
         tickets = TicketKeys(keyring: keyring, day: day)
@@ -42,7 +40,6 @@ final class PlayerTLS: Sendable {
         var limits = TLSLimits()
         limits.handshakeTimeMax = timeScale.duration(limits.handshakeTimeMax)
         self.limits = limits
-        self.usesOwnRecords = usesOwnRecords
         self.counted = counted
         self.log = log
         exportExpiry()
@@ -71,8 +68,7 @@ final class PlayerTLS: Sendable {
             limits.yieldsToPlayers = true
             let loop = NIOLoopBound(
                 TLSLoop(
-                    eventLoop: eventLoop, limits: limits, usesOwnRecords: usesOwnRecords,
-                    logger: log
+                    eventLoop: eventLoop, limits: limits, logger: log
                 ) { [counted] in
                     counted.tlsFailures.add()
                 }, eventLoop: eventLoop)

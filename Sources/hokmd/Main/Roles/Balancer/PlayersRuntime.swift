@@ -30,6 +30,7 @@ struct PlayersRuntime {
     private let rooms: RoomsService?
     private let numbers = GatewayNumbers()
     private let generation: UInt8
+    let moves: PlayerMoves
 
     /// How often refusals are logged.
     private static let reportInterval = TimeAmount.seconds(60)
@@ -44,6 +45,7 @@ struct PlayersRuntime {
         let instruments: Instruments
         let certificates: Certificates
         let revocations: RevocationFollower
+        let challenges: ACMEChallenges
         /// The rooms of this process; nil if it runs none.
         let rooms: RoomsService?
         let inheritance: NodeInheritance.Players?
@@ -63,7 +65,7 @@ struct PlayersRuntime {
         let settings = needs.settings
         let gossip = needs.gossip
         let tls = try (settings.playersTLS ? settings.certificate() : nil).map {
-            try needs.certificates.load($0, usesOwnRecords: settings.tlsOwnRecords)
+            try needs.certificates.load($0)
         }
         let files = try await SiteFiles(
             settings, alarms: needs.instruments.alarms, revocations: needs.revocations,
@@ -78,6 +80,7 @@ struct PlayersRuntime {
             notReadyReason: { gossip.snapshot.notReadyReason })
         routes.site = files.site
         routes.unhealthyReason = { needs.instruments.loops.hangReason }
+        routes.challenges = { await needs.challenges.answer(to: $0) }
         routes.loads = { needs.reports.loads(within: RoomServer.reportInterval * 3) }
         listener = try await PlayerListener.start(
             host: players.host, port: players.port, inherited: needs.inheritance?.listeners,
@@ -105,6 +108,7 @@ struct PlayersRuntime {
         acmeWebroot = settings.acmeWebroot?.text
         rooms = needs.rooms
         generation = needs.inheritance?.generation ?? 0
+        moves = PlayerMoves(listener, within: settings.drainSpread, gossip: gossip, log: needs.log)
     }
 
     /// Creates the sessions of one event loop, with their links to the servers.
@@ -152,13 +156,14 @@ struct PlayersRuntime {
         _ = await links.map { $0.stopReporting() }
     }
 
-    /// Tells all players to reconnect, evenly spread over `spread`, and returns when all
+    /// Tells the remaining players to reconnect, evenly spread over `spread`, and returns when all
     /// connections are closed.
     func stop(spread: Duration) async {
         reporting.cancel()
         moderating.cancel()
         refreshing?.cancel()
-        await listener.closeAll(.serviceRestart, spread: spread)
+        moves.close()
+        await listener.closeAll(.closing(within: spread))
         report.log()
         await links.stop()
         await rooms?.unregister(numbers.all)

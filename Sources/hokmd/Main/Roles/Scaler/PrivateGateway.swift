@@ -46,7 +46,7 @@ final class PrivateGateway: Sendable {
     }
 
     func stop() async {
-        await listener.withLock { $0.take() }?.closeAll(.serviceRestart, spread: .zero)
+        await listener.withLock { $0.take() }?.closeAll(.closing(within: .zero))
         if let links = links.withLock({ $0.take() }) {
             try? await links.eventLoop.flatSubmit { links.value.stop() }.get()
         }

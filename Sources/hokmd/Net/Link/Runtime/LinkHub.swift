@@ -69,8 +69,7 @@ public final class LinkHub {
         tls = try LinkTLS(
             eventLoop: eventLoop, keyring: keyring,
             handshakeTimeMax: timeScale.duration(timing.handshakeMax),
-            incomingHandshakesMax: limits.handshakesMax, usesOwnRecords: identity.usesOwnRecords,
-            logger: logger)
+            incomingHandshakesMax: limits.handshakesMax, logger: logger)
     }
 
     /// The established links.

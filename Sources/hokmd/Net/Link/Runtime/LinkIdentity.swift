@@ -8,8 +8,6 @@ public struct LinkIdentity: Equatable, Sendable {
     /// The number of the event loop that the hub runs on.
     public var loop: UInt16
     public var protocols: ProtocolRange
-    /// Whether a `RecordLayer` continues the links after their handshakes. Peers cannot tell.
-    public var usesOwnRecords = true
 
     public init(
         name: String, cluster: String, instance: UInt64, purpose: LinkPurpose = .node,

@@ -18,7 +18,7 @@ struct LinkTLS {
 
     init(
         eventLoop: any EventLoop, keyring: Keyring, handshakeTimeMax: Duration,
-        incomingHandshakesMax: Int, usesOwnRecords: Bool, logger: Logger
+        incomingHandshakesMax: Int, logger: Logger
     ) throws(TLSError) {
         keys = LinkKeys(keyring: keyring)
         acceptingContext = try TLSContext.accepting(keys)
@@ -27,9 +27,7 @@ struct LinkTLS {
         handshakes.handshakeTimeMax = handshakeTimeMax
         handshakes.handshakeBytesMax = 8 << 10
         func loop(with limits: TLSLimits) -> TLSLoop {
-            TLSLoop(
-                eventLoop: eventLoop, limits: limits, usesOwnRecords: usesOwnRecords, logger: logger
-            )
+            TLSLoop(eventLoop: eventLoop, limits: limits, logger: logger)
         }
         dialling = loop(with: handshakes)
         handshakes.handshakeTimeMax *= LinkTiming.patience

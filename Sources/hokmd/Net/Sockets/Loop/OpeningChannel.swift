@@ -39,7 +39,7 @@ package final class OpeningChannel: Channel, @unchecked Sendable {
         socket.isReading = true
         attach(socket)
         leftovers.take()?.withUnsafeReadableBytes { socket.reader?.received($0) }
-        socket.tls?.decrypt(UnsafeMutableRawBufferPointer(start: nil, count: 0), for: socket)
+        socket.tls?.decrypt(UnsafeRawBufferPointer(start: nil, count: 0), for: socket)
     }
 
     private func dismantle() {

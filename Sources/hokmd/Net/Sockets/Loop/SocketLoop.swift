@@ -164,7 +164,7 @@ extension SocketLoop {
 final class SocketBuffers {
     static let bytesMax = 64 << 10
 
-    /// Takes one read. TLS records are decrypted in it.
+    /// Takes one read.
     let received = UnsafeMutableRawBufferPointer.allocate(byteCount: bytesMax, alignment: 64)
     /// Takes the TLS records of one write.
     var ciphertext = ByteBuffer()

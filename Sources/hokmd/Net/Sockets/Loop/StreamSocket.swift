@@ -17,8 +17,6 @@ package final class StreamSocket: DescriptorOwner {
         case open
         /// When all bytes are sent, the sending side ends or the socket closes.
         case ending(closes: Bool)
-        /// Another process may continue the connection. Holds the plaintext written since.
-        case suspended(ByteBuffer)
         case closed
     }
 
@@ -80,15 +78,15 @@ package final class StreamSocket: DescriptorOwner {
         // A client's backlog delays only that client, and must not keep other players out.
         if count == size, loop.poller.isServedInEveryTurn(descriptor) { loop.recordBacklog() }
         loop.meter.countReceived(count)
-        process(UnsafeMutableRawBufferPointer(start: buffer.baseAddress, count: count))
+        process(UnsafeRawBufferPointer(start: buffer.baseAddress, count: count))
     }
 
-    /// Handles the bytes of one read, and overwrites them.
-    package func process(_ bytes: UnsafeMutableRawBufferPointer) {
+    /// Handles the bytes of one read.
+    package func process(_ bytes: UnsafeRawBufferPointer) {
         if let tls {
             tls.decrypt(bytes, for: self)
         } else {
-            reader?.received(UnsafeRawBufferPointer(bytes))
+            reader?.received(bytes)
         }
     }
 
@@ -103,15 +101,9 @@ package final class StreamSocket: DescriptorOwner {
 extension StreamSocket {
     /// Sends at once what the kernel accepts, and the rest later. The caller limits `unsentBytes`.
     package func write(_ buffer: ByteBuffer) {
-        switch state {
-        case .open:
-            buffer.withUnsafeReadableBytes { bytes in
-                if let tls { tls.encrypt(bytes, for: self) } else { transmit(bytes) }
-            }
-        case .suspended(var held):
-            held.writeImmutableBuffer(buffer)
-            state = .suspended(held)
-        case .ending, .closed: return
+        guard case .open = state else { return }
+        buffer.withUnsafeReadableBytes { bytes in
+            if let tls { tls.encrypt(bytes, for: self) } else { transmit(bytes) }
         }
     }
 
@@ -196,58 +188,6 @@ extension StreamSocket {
         loop.assumeIsolated().execute {
             self.reader.take()?.closed(error)
             self.onClose.take()?()
-        }
-    }
-}
-
-// MARK: - Passing the connection to another process
-
-extension StreamSocket {
-    /// Stops all I/O until `resume` or `abandon`. Not to be called from within `received`.
-    ///
-    /// - Returns: `nil`, without stopping, if the socket is closing or its TLS state cannot be
-    ///   exported.
-    package func suspend() -> SocketState? {
-        // Empty records mean "no TLS": the other process would send plaintext.
-        guard case .open = state, let records = tls == nil ? [] : tls?.exportRecords() else {
-            return nil
-        }
-        state = .suspended(ByteBuffer())
-        loop.poller.remove(descriptor)
-        return SocketState(
-            descriptor: descriptor, records: records,
-            unread: tls?.unreadBytes ?? [], unsent: unsent.map { Array(buffer: $0) } ?? [])
-    }
-
-    /// Continues a suspended socket. No other process may have used its state.
-    package func resume() {
-        guard case .suspended(let held) = state else { return }
-        state = .open
-        do {
-            try loop.poller.add(descriptor, for: interest, owner: self, takesTurns: true)
-        } catch { return end(error) }
-        write(held)
-    }
-
-    /// Wipes the keys and closes this process's descriptor. Neither the peer nor the reader notices.
-    package func abandon() {
-        reader = nil
-        end(nil)
-    }
-
-    /// Takes a connection that another process has suspended. It stays suspended until `resume`.
-    ///
-    /// - Parameter tls: counts and logs TLS errors.
-    package convenience init(adopting old: SocketState, on loop: SocketLoop, tls: TLSLoop) throws {
-        try self.init(old.descriptor, on: loop)
-        _ = suspend()
-        if !old.unsent.isEmpty { unsent = ByteBuffer(bytes: old.unsent) }
-        if old.records.isEmpty, old.unread.isEmpty { return }
-        do {
-            self.tls = try StreamTLS(records: old.records, unread: old.unread, loop: tls)
-        } catch {
-            abandon()
-            throw error
         }
     }
 }

@@ -3,8 +3,7 @@ internal import Core
 /// Limits the TLS records that cost the server time but carry little or no data: empty, tiny and
 /// padded ones, alerts and key updates. The limits of messages do not see them.
 ///
-/// Each received byte adds to a debt. Decrypted data and the passing time reduce it. Only bytes are
-/// counted, so the limit is the same for OpenSSL's records and for those of a `RecordLayer`.
+/// Each received byte adds to a debt. Decrypted data and the passing time reduce it.
 struct RecordAllowance {
     private let debtBytesMax: Int64
     /// The change of the debt since the last `settle`.

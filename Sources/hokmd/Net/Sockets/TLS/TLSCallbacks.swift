@@ -47,12 +47,6 @@ enum TLSCallbacks {
             TLSCallbacks.machine(of: ssl)?.allowance?.countControl()
         }
 
-    static let keyLog: @convention(c) (OpaquePointer?, UnsafePointer<CChar>?) -> Void = {
-        ssl, line in
-        guard let ssl, let line else { return }
-        TLSCallbacks.machine(of: ssl)?.secrets?.read(line, of: ssl)
-    }
-
     /// Selects HTTP/1.1 if the client offers it. If the client offers only other protocols, the
     /// handshake fails with an alert (RFC 7301, section 3.2).
     static let applicationProtocol:

@@ -75,7 +75,6 @@ public final class TLSContext: @unchecked Sendable {
             SSL_CTX_set_tlsext_ticket_key_evp_cb(context.pointer, TLSCallbacks.ticket) == 1)
         SSL_CTX_set_cert_cb(context.pointer, TLSCallbacks.versionChosen, nil)
         SSL_CTX_set_alpn_select_cb(context.pointer, TLSCallbacks.applicationProtocol, nil)
-        SSL_CTX_set_keylog_callback(context.pointer, TLSCallbacks.keyLog)
         for pair in certificates { try CertificateChain(pair).load(into: context.pointer) }
         return context
     }
@@ -116,7 +115,6 @@ public final class TLSContext: @unchecked Sendable {
         try context.require(SSL_CTX_set_ciphersuites(context.pointer, linkSuite) == 1)
         SSL_CTX_set_options(context.pointer, hokmd_SSL_OP_NO_TICKET())
         try context.require(SSL_CTX_set_num_tickets(context.pointer, 0) == 1)
-        SSL_CTX_set_keylog_callback(context.pointer, TLSCallbacks.keyLog)
         return context
     }
 
@@ -145,9 +143,9 @@ public final class TLSContext: @unchecked Sendable {
         hokmd_SSL_CTX_set_mode(
             pointer, Int(SSL_MODE_RELEASE_BUFFERS) | Int(SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER))
         hokmd_SSL_CTX_set_session_cache_off(pointer)
-        // Disable 0-RTT, because its data can be replayed.
+        // Disable 0-RTT, because its data can be replayed. A client may still send some with another server's
+        // ticket, and OpenSSL then skips up to 16 KiB (RFC 8446, section 4.2.10).
         try require(SSL_CTX_set_max_early_data(pointer, 0) == 1)
-        try require(SSL_CTX_set_recv_max_early_data(pointer, 0) == 1)
     }
 
     deinit { SSL_CTX_free(pointer) }

@@ -56,13 +56,9 @@ public final class TLSHandler: ChannelDuplexHandler {
         serverName: String? = nil
     ) throws(TLSError) {
         machine = try TLSMachine(context, serverName: serverName)
-        machine.secrets = loop.cipher.map(HandshakeSecrets.init)
         self.loop = loop
         self.keepsHalfClosed = keepsHalfClosed
     }
-
-    /// Whether a `RecordLayer` has taken the connection over from OpenSSL.
-    package var usesOwnRecords: Bool { machine.records != nil }
 }
 
 // MARK: - Opening and closing

@@ -13,9 +13,6 @@ public final class TLSLoop {
     /// The size of a record's plaintext in bytes (RFC 8446, section 5.1).
     static let recordBytesMax = 16_384
 
-    /// `nil` if OpenSSL keeps the connections after their handshakes.
-    let cipher: RecordCipher?
-
     private let socketLoop: SocketLoop?
     private let logger: Logger
     /// Called for each failed handshake, whatever the reason.
@@ -33,14 +30,12 @@ public final class TLSLoop {
     private var timerAt = Instant.never
 
     public init(
-        eventLoop: any EventLoop, limits: TLSLimits = TLSLimits(), usesOwnRecords: Bool = false,
-        logger: Logger,
+        eventLoop: any EventLoop, limits: TLSLimits = TLSLimits(), logger: Logger,
         failed: @escaping @Sendable () -> Void = {}
     ) {
         self.eventLoop = eventLoop
         socketLoop = eventLoop as? SocketLoop
         self.limits = limits
-        cipher = usesOwnRecords ? RecordCipher() : nil
         self.logger = logger
         self.failed = failed
     }

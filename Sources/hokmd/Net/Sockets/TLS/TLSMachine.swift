@@ -13,15 +13,13 @@ final class TLSMachine {
     /// The ID of the cluster key that the handshake named. Valid only after the handshake.
     var keyID: UInt32?
 
-    /// Set before the handshake if a `RecordLayer` may continue the connection.
-    var secrets: HandshakeSecrets?
     /// Set by `limitRecords`. The caller settles it when `read` wants input.
     var allowance: RecordAllowance?
 
-    /// `nil` once `records` has taken over.
-    private var ssl: OpaquePointer?
-    private(set) var records: RecordLayer?
-    private(set) var input = ByteBuffer()
+    private let ssl: OpaquePointer
+    private var input = ByteBuffer()
+    /// The received bytes after `input`, during a call of `lend`.
+    private var lent = UnsafeRawBufferPointer(start: nil, count: 0)
     private var isInputEnded = false
     private var identity: UnsafeMutableBufferPointer<UInt8>?
 
@@ -79,6 +77,14 @@ final class TLSMachine {
         }
     }
 
+    /// Adds received bytes without a copy. `body` must read until the machine wants input, or the connection ends.
+    func lend(_ bytes: UnsafeRawBufferPointer, during body: () -> Void) {
+        allowance?.countReceived(bytes: bytes.count)
+        lent = bytes
+        body()
+        lent = UnsafeRawBufferPointer(start: nil, count: 0)
+    }
+
     /// Marks the end of the peer's data.
     func endInput() { isInputEnded = true }
 
@@ -103,22 +109,10 @@ final class TLSMachine {
             // so it is not a node of this cluster.
             guard isResumed, keyID != nil else { return .failed(.unauthenticated) }
         }
-        defer { leaveOpenSSL() }
         return .done(
             TLSHandshakeDone(
                 version: SSL_version(ssl) == TLS1_2_VERSION ? .tls12 : .tls13,
                 isResumed: isResumed && keyID == nil, keyID: keyID))
-    }
-
-    private func leaveOpenSSL() {
-        guard let ssl, let secrets = secrets.take() else { return }
-        records =
-            context.role.keys == nil
-            ? secrets.recordLayer(after: ssl, tickets: output)
-            : secrets.linkRecordLayer(after: ssl, output: output)
-        guard records != nil else { return }
-        SSL_free(ssl)
-        self.ssl = nil
     }
 
     /// Starts the `allowance` after the handshake, if the peer is a client. Nodes are trusted, and
@@ -126,7 +120,7 @@ final class TLSMachine {
     func limitRecords(_ limits: TLSLimits) {
         guard case .players = context.role else { return }
         allowance = RecordAllowance(debtBytesMax: limits.recordDebtBytesMax)
-        if let ssl { SSL_set_msg_callback(ssl, TLSCallbacks.message) }
+        SSL_set_msg_callback(ssl, TLSCallbacks.message)
     }
 
     /// Decrypts one record, or as much of it as fits into `buffer`.
@@ -140,15 +134,9 @@ final class TLSMachine {
     }
 
     private func decrypt(into buffer: inout ByteBuffer) -> TLSReading {
-        if let reading = records?.read(&input, into: &buffer, output: &output) {
-            guard reading == .wantsInput else { return reading }
-            // Keep only the start of the next record, not the channel's buffer around it.
-            if input.readerIndex > 0 {
-                input =
-                    input.readableBytes == 0
-                    ? ByteBuffer() : ByteBuffer(bytes: input.readableBytesView)
-            }
-            return isInputEnded ? .ended : .wantsInput
+        // A call that can only ask for input would allocate OpenSSL's buffer for nothing.
+        guard inputBytes > 0 || isInputEnded || SSL_has_pending(ssl) == 1 else {
+            return .wantsInput
         }
         var code = SSL_ERROR_NONE
         let outputBytes = output.readableBytes
@@ -176,12 +164,6 @@ final class TLSMachine {
     /// Encrypts all bytes into `output`, in records of at most 16 KiB.
     func write(_ bytes: UnsafeRawBufferPointer) -> TLSError? {
         guard bytes.count > 0 else { return nil }
-        guard let ssl else {
-            do throws(RecordAlert) {
-                try records?.write(bytes, output: &output)
-                return nil
-            } catch { return .connection(error.reason) }
-        }
         ErrorQueue.clear()
         let result = SSL_write(ssl, bytes.baseAddress, Int32(clamping: bytes.count))
         let code = result > 0 ? SSL_ERROR_NONE : SSL_get_error(ssl, result)
@@ -193,8 +175,6 @@ final class TLSMachine {
     /// Sends close_notify, after which this side sends nothing more. Call it only after a completed
     /// handshake, and not after an error.
     func shutDown() {
-        records?.end(with: .closeNotify, output: &output)
-        guard let ssl else { return }
         ErrorQueue.clear()
         _ = SSL_shutdown(ssl)
         ErrorQueue.clear()
@@ -217,6 +197,12 @@ extension TLSMachine {
     ///
     /// - Returns: the number of bytes; 0 at the end of the data, -1 if more may arrive.
     fileprivate func copyInput(_ count: Int, into target: UnsafeMutableRawPointer) -> Int {
+        if input.readableBytes == 0, let start = lent.baseAddress, !lent.isEmpty {
+            let available = min(count, lent.count)
+            target.copyMemory(from: start, byteCount: available)
+            lent = UnsafeRawBufferPointer(rebasing: lent[available...])
+            return available
+        }
         let available = min(count, input.readableBytes)
         guard available > 0 else { return isInputEnded ? 0 : -1 }
         input.readWithUnsafeReadableBytes { source in
@@ -230,9 +216,9 @@ extension TLSMachine {
         return available
     }
 
-    fileprivate var isAtEnd: Bool { isInputEnded && input.readableBytes == 0 }
+    fileprivate var isAtEnd: Bool { isInputEnded && inputBytes == 0 }
 
-    fileprivate var inputBytes: Int { input.readableBytes }
+    fileprivate var inputBytes: Int { input.readableBytes + lent.count }
 }
 
 /// An OpenSSL BIO that uses the buffers of a `TLSMachine`. OpenSSL's memory BIO would keep copies

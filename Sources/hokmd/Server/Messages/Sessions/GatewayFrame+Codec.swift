@@ -7,11 +7,13 @@ extension GatewayFrame: BatchedFrame {
     private enum Kind: UInt8 {
         case attach, input, detach, seek, abandon, echo, withdraw, seekAsUser, seekWithPreferences
         case seekAvoiding, attachExtended
+        /// Stands before a `seek`, and has the session that this replaces.
+        case replacement
 
         var flags: UInt8 {
             switch self {
             case .input: FrameHead.first
-            case .detach, .abandon, .withdraw: 0
+            case .detach, .abandon, .withdraw, .replacement: 0
             case .attach, .attachExtended, .seek, .seekAsUser, .seekWithPreferences,
                 .seekAvoiding, .echo:
                 FrameHead.first | FrameHead.second
@@ -49,7 +51,12 @@ extension GatewayFrame: BatchedFrame {
             writer.byte(FrameHead(Kind.withdraw.rawValue).byte)
             writer.session(session)
             writer.room(room)
-        case .seek(let session, let id, let name, let wasFull, let user, let preferences):
+        case .seek(
+            let session, let id, let name, let wasFull, let user, let preferences, let former):
+            if let former {
+                writer.byte(FrameHead(Kind.replacement.rawValue).byte)
+                writer.session(former)
+            }
             let guestKind = preferences == QuickPreferences() ? Kind.seek : .seekWithPreferences
             let kind =
                 user.map { $0.avoided.isEmpty ? Kind.seekAsUser : .seekAvoiding } ?? guestKind
@@ -74,11 +81,20 @@ extension GatewayFrame: BatchedFrame {
 
     @_lifetime(reader: copy reader)
     public init(from reader: inout WireReader) throws(WireError) {
+        try self.init(from: &reader, replacing: nil)
+    }
+
+    @_lifetime(reader: copy reader)
+    private init(from reader: inout WireReader, replacing former: SessionID?) throws(WireError) {
         let byte = try reader.byte()
         guard let kind = Kind(rawValue: byte & 0x0F) else { throw .badValue }
         let head = try FrameHead(byte: byte, flags: kind.flags)
         let session = try reader.session()
         switch kind {
+        case .replacement:
+            guard former == nil else { throw .badValue }
+            self = try GatewayFrame(from: &reader, replacing: session)
+            guard case .seek = self else { throw .badValue }
         case .attach, .attachExtended:
             let id = try reader.id(if: head.hasFirst)
             let room = try reader.room()
@@ -108,7 +124,8 @@ extension GatewayFrame: BatchedFrame {
                 try user?.readAvoided(from: &reader)
                 guard user?.avoided != [] else { throw .badValue }
             }
-            self = .seek(session, id: id, name: name, wasFull: head.hasSecond, user: user)
+            self = .seek(
+                session, id: id, name: name, wasFull: head.hasSecond, user: user, replaces: former)
         case .seekWithPreferences:
             let id = try reader.id(if: head.hasFirst)
             let name = try reader.name()
@@ -116,7 +133,8 @@ extension GatewayFrame: BatchedFrame {
             guard flags[0] || flags[1] else { throw .badValue }
             self = .seek(
                 session, id: id, name: name, wasFull: head.hasSecond,
-                preferences: QuickPreferences(acceptsRunning: flags[0], isShort: flags[1]))
+                preferences: QuickPreferences(acceptsRunning: flags[0], isShort: flags[1]),
+                replaces: former)
         case .abandon:
             self = .abandon(session)
         case .echo:
@@ -132,7 +150,7 @@ extension Attach {
         case create, join, quick, resume, watch, rejoin, quickNew
         /// `create` with options that the short form has no room for.
         case createExtended
-        case matched
+        case matched, replace
     }
 
     /// - Parameter room: the room of the frame. A claim to a seat is for the same room, so its code
@@ -165,6 +183,10 @@ extension Attach {
             writer.varint(version)
         case .watch:
             writer.byte(Kind.watch.rawValue)
+        case .replace(let former, let version):
+            writer.byte(Kind.replace.rawValue)
+            writer.session(former)
+            writer.varint(version)
         case .rejoin(let rejoin):
             writer.byte(Kind.rejoin.rawValue)
             writer.viewer(rejoin.viewer)
@@ -192,6 +214,7 @@ extension Attach {
         case .resume:
             self = .resume(try reader.claim(room: room), version: try reader.varint())
         case .watch: self = .watch
+        case .replace: self = .replace(try reader.session(), version: try reader.varint())
         case .rejoin:
             self = .rejoin(
                 Rejoin(

@@ -40,9 +40,10 @@ public enum GatewayFrame: Equatable, Sendable {
     /// - Parameters:
     ///   - wasFull: whether the server to which the lobby had sent the player had no free seat.
     ///   - user: set if the player waits for the matchmaker, which takes no `preferences`.
+    ///   - replaces: the client's former session, whose place in the queue this one takes.
     case seek(
         SessionID, id: Int64?, name: String, wasFull: Bool = false, user: SignedUser? = nil,
-        preferences: QuickPreferences = QuickPreferences())
+        preferences: QuickPreferences = QuickPreferences(), replaces: SessionID? = nil)
     /// The player no longer waits for a seat.
     case abandon(SessionID)
     /// A message that is returned unchanged by the owner of the room's code or, without a code, by
@@ -52,10 +53,23 @@ public enum GatewayFrame: Equatable, Sendable {
     public var session: SessionID {
         switch self {
         case .attach(let session, _, _, _, _), .input(let session, _, _, _, _),
-            .detach(let session, _), .withdraw(let session, _), .seek(let session, _, _, _, _, _),
+            .detach(let session, _), .withdraw(let session, _),
+            .seek(let session, _, _, _, _, _, _),
             .abandon(let session),
             .echo(let session, _, _, _):
             session
+        }
+    }
+
+    /// The frame for a server without the capability `moves`. The session then gets a new place.
+    package var withoutMove: GatewayFrame {
+        switch self {
+        case .attach(let session, let id, let room, .replace, let profile):
+            .attach(session, id: id, room, .watch, profile)
+        case .seek(let session, let id, let name, let wasFull, let user, let preferences, _):
+            .seek(
+                session, id: id, name: name, wasFull: wasFull, user: user, preferences: preferences)
+        case .attach, .input, .detach, .withdraw, .abandon, .echo: self
         }
     }
 }
@@ -74,6 +88,8 @@ public enum Attach: Equatable, Sendable {
     /// - Parameter version: the latest version that the client has seen.
     case resume(SeatClaim, version: UInt64)
     case watch
+    /// The session takes the place that the client's former session has as a spectator.
+    case replace(SessionID, version: UInt64)
     /// The session was in the room but lost its server. The room sends what the session missed. The
     /// inputs without an acknowledgement follow this frame.
     case rejoin(Rejoin)
@@ -82,7 +98,7 @@ public enum Attach: Equatable, Sendable {
     public var isFromLobby: Bool {
         switch self {
         case .quick, .matched: true
-        case .create, .join, .resume, .watch, .rejoin: false
+        case .create, .join, .resume, .watch, .replace, .rejoin: false
         }
     }
 }

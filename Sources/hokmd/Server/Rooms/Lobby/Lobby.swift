@@ -128,6 +128,23 @@ public struct Lobby {
         return assignSeats(using: &generator)
     }
 
+    /// Gives a place in the queue to the client's new session, and closes the former one.
+    mutating func replace(
+        _ former: SessionID, by session: SessionID, of gateway: GatewayID, id: Int64?,
+        region: String
+    ) -> [LobbyEffect] {
+        guard let place = waiting.firstIndex(where: { $0.session == former }) else {
+            return [LobbyEffect(gateway, .refused(session, .badToken))]
+        }
+        let old = waiting[place]
+        waiting[place] = WaitingPlayer(
+            gateway: gateway, region: region, session: session, preferences: old.preferences,
+            id: id, ticket: old.ticket)
+        var effects = [LobbyEffect(old.gateway, .close(former, .takenOver))]
+        announcePositions(&effects)
+        return effects
+    }
+
     /// Handles a player who has taken or given up his reserved seat. The room's report of its free
     /// seats came before.
     public mutating func arrived(_ session: SessionID) {

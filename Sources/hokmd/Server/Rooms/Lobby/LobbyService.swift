@@ -71,12 +71,18 @@ struct LobbyService {
         now: Instant
     ) -> [LobbyEffect] {
         lobby.record(load, of: node)
-        guard case .seek(let session, let id, _, let wasFull, let user, let preferences) = frame
+        guard
+            case .seek(let session, let id, _, let wasFull, let user, let preferences, let former) =
+                frame
         else {
             matchmaker.abandon(frame.session, of: gateway)
             return lobby.abandon(frame.session, of: gateway, using: &generator)
         }
         guard isHere else { return [LobbyEffect(gateway, .moved(session))] }
+        // The former session may be on its way to a table. The client then moves with the seat's token.
+        if let former, !matchmaker.has(former) {
+            return lobby.replace(former, by: session, of: gateway, id: id, region: region)
+        }
         if let user {
             return matchmaker.seek(
                 session, of: gateway, as: user, id: id, wasFull: wasFull, region: region, now: now)

@@ -112,7 +112,9 @@ struct Matchmaker {
         sessions[Array(user.id.utf8)] = session
         nextDeadline = nextDeadline ?? now + Self.interval
         // Users are not seated in order, so the position is not updated.
-        return effects + [LobbyEffect(gateway, .queued(session, id: id, position: waiting.count))]
+        let isLast = seeker.ticket == lastTicket
+        let position = isLast ? waiting.count : waiting.values.count { $0.ticket <= seeker.ticket }
+        return effects + [LobbyEffect(gateway, .queued(session, id: id, position: position))]
     }
 
     /// Takes the users whom their site has removed out of the queue.
@@ -125,10 +127,13 @@ struct Matchmaker {
         return removed.map { LobbyEffect($0.gateway, .refused($0.session, .removed)) }
     }
 
+    /// Whether the session waits.
+    func has(_ session: SessionID) -> Bool { waiting[session] != nil }
+
     /// Handles a user who has taken or given up his assigned seat.
     mutating func arrived(_ session: SessionID) { assignments[session] = nil }
 
-    /// Handles a user who stops waiting. After a handover, his session may wait on another link.
+    /// Handles a user who stops waiting. His session may wait on a newer link by now.
     mutating func abandon(_ session: SessionID, of gateway: GatewayID) {
         if waiting[session]?.gateway == gateway { remove(session) }
         if assignments[session]?.seeker.gateway == gateway { arrived(session) }

@@ -61,7 +61,7 @@ struct Reception {
         case .create, .join, .quick, .matched:
             // Only after a player got a seat, so that a refused request ends no room.
             if turn.counters.heldSeats > settings.capacity { rooms.endLongestAbandoned(in: &turn) }
-        case .resume, .watch, .rejoin: break
+        case .resume, .watch, .replace, .rejoin: break
         }
         // The lobby learns of the room's free seats first. A refused player asks the lobby again.
         if attach.isFromLobby { turn.effects.append(.arrived(arrival.session)) }
@@ -129,7 +129,7 @@ struct Reception {
                 throw .noSuchRoom
             }
             if case .join = attach, !isExpected { try requireCapacity(for: arrival, in: turn) }
-        case .resume:
+        case .resume, .replace:
             guard options != nil else { throw .badToken }
         case .rejoin(let rejoin):
             guard rooms[code]?.room.state.instance != rejoin.roomInstance else { break }
@@ -228,7 +228,7 @@ extension Attach {
     /// Whether the player gets a final refusal if the room does not exist.
     var needsRoom: Bool {
         switch self {
-        case .join, .resume, .watch: true
+        case .join, .resume, .watch, .replace: true
         case .create, .quick, .matched, .rejoin: false
         }
     }
@@ -238,7 +238,7 @@ extension Attach {
         switch self {
         case .create: true
         case .quick(_, let isNew): isNew
-        case .matched, .join, .resume, .watch, .rejoin: false
+        case .matched, .join, .resume, .watch, .replace, .rejoin: false
         }
     }
 }

@@ -56,7 +56,7 @@ struct Room {
     mutating func handle(_ attach: Attach, of arrival: Arrival) throws(ErrorCode) {
         var arrival = arrival
         switch attach {
-        case .resume, .rejoin: break
+        case .resume, .replace, .rejoin: break
         case .create, .join, .quick, .matched, .watch:
             guard state.site?.closing == nil else { throw .matchOver }
             if let user = arrival.profile.user {
@@ -79,6 +79,8 @@ struct Room {
             try Arrivals.join(arrival, name: name, seat: seat, isAssigned: true, in: &state)
         case .resume(let claim, let version):
             try Arrivals.resume(arrival, with: claim, from: version, in: &state)
+        case .replace(let former, let version):
+            try Arrivals.replace(former, by: arrival, from: version, in: &state)
         case .rejoin(let rejoin): try Arrivals.rejoin(arrival, rejoin, in: &state)
         case .watch: try Arrivals.watch(arrival, in: &state)
         }

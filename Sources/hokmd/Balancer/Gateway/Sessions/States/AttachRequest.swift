@@ -23,7 +23,7 @@ struct AttachRequest {
     var nameInLobby: String? {
         switch attach {
         case .quick(let name, _), .matched(let name, _, _): name
-        case .create, .join, .resume, .watch, .rejoin: nil
+        case .create, .join, .resume, .watch, .replace, .rejoin: nil
         }
     }
 
@@ -38,7 +38,7 @@ struct AttachRequest {
             if asked != nil || attempt.mayHaveBeenApplied || attach.isFromLobby {
                 effects.append(.withdraw(room))
             }
-        case .resume, .watch, .rejoin:
+        case .resume, .watch, .replace, .rejoin:
             if let asked { effects.append(.toServer(asked, .detach(session, room))) }
         }
     }

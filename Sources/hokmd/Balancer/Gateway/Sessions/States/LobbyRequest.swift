@@ -13,6 +13,8 @@ struct LobbyRequest {
     var position: Int?
     /// Whether the server that the lobby had assigned before had no free seat.
     var wasFull = false
+    /// The client's former session, until the lobby has given its place to this one.
+    var replaces: SessionID?
     var attempt: ConnectAttempt
 
     /// Sends the request for a seat to the owner of the lobby, if it is reachable and was not asked
@@ -38,6 +40,6 @@ struct LobbyRequest {
                 node,
                 .seek(
                     session, id: reply.id, name: name, wasFull: wasFull, user: user,
-                    preferences: preferences)))
+                    preferences: preferences, replaces: replaces)))
     }
 }

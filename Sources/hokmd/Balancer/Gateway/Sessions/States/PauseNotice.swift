@@ -6,17 +6,12 @@ internal import PlayerProtocol
 /// first begins and one when both have ended.
 struct PauseNotice: Equatable {
     /// The room reported that it is paused.
-    private(set) var byRoom = false
+    private var byRoom = false
     /// The room's server has been unreachable for a while.
     private(set) var byRoute = false
 
     private static let roomReason = "this room waits for a second server to keep a copy of it"
     private static let routeReason = "the server of this room is out of reach"
-
-    init(byRoom: Bool = false, byRoute: Bool = false) {
-        self.byRoom = byRoom
-        self.byRoute = byRoute
-    }
 
     /// - Returns: the message to send to the player, if any.
     mutating func roomChanged(isPaused: Bool) -> [UInt8]? {

@@ -12,21 +12,15 @@ struct PendingInputs {
         var input: RoomInput
     }
 
-    private(set) var inputs: [Input]
-    private var bytes: Int
-    private(set) var nextIndex: UInt64
+    private(set) var inputs: [Input] = []
+    private var bytes = 0
+    private var nextIndex: UInt64 = 1
 
     /// The limits for one session. Once one is reached, the gateway stops reading the player's
     /// socket. Messages that were already read are still added: at most four receive buffers, and
     /// no more than `RateLimit` allows.
     static let countMax = 64
     static let bytesMax = 32 << 10
-
-    init(_ inputs: [Input] = [], nextIndex: UInt64 = 1) {
-        self.inputs = inputs
-        self.nextIndex = nextIndex
-        bytes = inputs.reduce(0) { $0 + $1.input.cost }
-    }
 
     var isFull: Bool { inputs.count >= Self.countMax || bytes >= Self.bytesMax }
     /// Whether the gateway may read the socket again. This takes half of the limits, so that

@@ -14,12 +14,8 @@ struct HandoverAttempt: Sendable {
     private let players: PlayersRuntime
     private let timeout: TimeAmount
     private var version = ""
-    private var moved = 0
-    /// The longest time for which sockets were suspended.
-    private var pause = TimeAmount.zero
 
-    /// How long players wait at most for a new process that hangs while it receives them. Also how
-    /// long connections that are still being set up have, to be handed over too.
+    /// How long a killed process has to end, and the store to close.
     private var stepTime: TimeAmount { .nanoseconds(timeout.nanoseconds / 4) }
 
     /// Starts the program file of this process again.
@@ -60,8 +56,10 @@ struct HandoverAttempt: Sendable {
             let port = await parts.admin.suspend()
             try await channel.send(HandoverMessage(.admin, descriptors: [port]), by: deadline)
             try await channel.receive(.ready, by: deadline)
-            step = "players"
-            try await transferPlayers(by: min(deadline, .now() + stepTime))
+            step = "commit"
+            try await channel.send(HandoverMessage(.offer), by: deadline)
+            try await channel.receive(.accept, by: deadline)
+            try await channel.send(HandoverMessage(.commit), by: deadline)
             suspension.retire()
         } catch {
             newProcess.end(with: SIGKILL)
@@ -74,11 +72,11 @@ struct HandoverAttempt: Sendable {
         }
     }
 
-    /// Gives up the ports after `commit`, and passes on the players who were still connecting.
+    /// Gives up the ports after `commit`. The players stay until the caller asks them to move.
     ///
     /// - Returns: a line for the operator.
     /// - Throws: if the new process has ended, or does not confirm that it runs.
-    mutating func finish() async throws -> String {
+    func finish() async throws -> String {
         defer { channel.end() }
         await players.retire()
         await parts.admin.close()
@@ -87,47 +85,13 @@ struct HandoverAttempt: Sendable {
         await parts.supervisor?.resign(for: newProcess.pid)
         try await channel.send(HandoverMessage(.promote), by: .now() + timeout)
         try await channel.receive(.running, by: .now() + timeout)
-        let end = NIODeadline.now() + stepTime
-        while .now() < end, await players.listener.mayHandOverMore() {
-            await HandoverThread.pause()
-            guard (try? await transferPlayers(by: .now() + stepTime)) != nil else { break }
-        }
-        guard channel.isOpen || !newProcess.hasEnded else {
-            throw Failure(.failed, "the new process has ended")
-        }
-        let left = await players.listener.dismissAllButPlayers()
-        let milliseconds = pause.nanoseconds / 1_000_000
+        let count = players.listener.connections
         parts.log.notice(
             "handed over",
             metadata: [
-                "pid": "\(newProcess.pid)", "version": "\(version)", "players": "\(moved)",
-                "reconnecting": "\(left)", "milliseconds": "\(milliseconds)",
+                "pid": "\(newProcess.pid)", "version": "\(version)", "connections": "\(count)",
             ])
         return "\(parts.gossip.snapshot.own.name) runs \(version) as process \(newProcess.pid): "
-            + "\(Quantities.counted(moved, "player")) handed over in \(milliseconds) ms, \(left) to reconnect"
-    }
-
-    /// The new process writes to a socket only after `commit`, and this one only if it has not sent
-    /// `commit`. So no TLS nonce is used twice.
-    private mutating func transferPlayers(by deadline: NIODeadline) async throws {
-        let start = NIODeadline.now()
-        let saved = await players.listener.suspendPlayers()
-        do {
-            for first in stride(from: 0, to: saved.count, by: HandoverChannel.descriptorsMax) {
-                let message = HandoverMessage(
-                    players: saved[first...].prefix(HandoverChannel.descriptorsMax))
-                defer { message.wipe() }
-                try await channel.send(message, by: deadline)
-            }
-            try await channel.send(HandoverMessage(.offer), by: deadline)
-            try await channel.receive(.accept, by: deadline)
-            try await channel.send(HandoverMessage(.commit), by: deadline)
-        } catch {
-            await players.listener.resumePlayers()
-            throw error
-        }
-        moved += saved.count
-        pause = max(pause, .now() - start)
-        await players.listener.abandonPlayers()
+            + "\(Quantities.counted(count, "connection")) to move"
     }
 }

@@ -11,9 +11,9 @@ final class HandoverChannel: Sendable {
     /// The other end, as errors name it.
     private let peer: String
 
-    static let descriptorsMax = Int(HOKMD_DESCRIPTORS_MAX)
+    private static let descriptorsMax = Int(HOKMD_DESCRIPTORS_MAX)
     static let socketType = CInt(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
-    /// Enough for `descriptorsMax` players whose buffers are all full.
+    /// Enough for the longest `players` of release 0.5.0.
     private static let payloadBytesMax = 1 << 30
 
     init(_ descriptor: CInt, peer: String) {

@@ -1,13 +1,14 @@
 internal import Core
-internal import Gateway
-internal import Glibc
 
 /// A message between a balancer's old and new process, or between `hokmd upgrade` and the old one.
 /// docs/decisions/network.md#handover shows their order.
 struct HandoverMessage: Equatable, Sendable {
     enum Kind: UInt8, Sendable {
         case hello = 1
-        case node, linked, admin, ready, players, offer, accept, commit, promote, running
+        case node, linked, admin, ready
+        /// Sockets of players, which only release 0.5.0 sends.
+        case players
+        case offer, accept, commit, promote, running
         /// The reason why the sender gives up, as text.
         case failed
         case request, done
@@ -51,35 +52,5 @@ struct HandoverMessage: Equatable, Sendable {
             try reader.finish()
             return value
         } catch { throw Failure(.failed, "the message '\(kind)' is malformed: \(error)") }
-    }
-
-    /// Overwrites a payload that contains keys, in all copies of this value.
-    func wipe() {
-        payload.withUnsafeBytes { bytes in
-            if let start = UnsafeMutableRawPointer(mutating: bytes.baseAddress) {
-                explicit_bzero(start, bytes.count)
-            }
-        }
-    }
-}
-
-extension HandoverMessage {
-    init(players: ArraySlice<SavedPlayer>) {
-        self.init(.players, descriptors: players.map(\.descriptor)) { writer in
-            // A growing array would leave copies of the keys in freed memory.
-            writer = WireWriter(reserving: players.reduce(0) { $0 + $1.encodedBytesMax })
-            for player in players { player.encode(into: &writer) }
-        }
-    }
-
-    func players() throws(Failure) -> [SavedPlayer] {
-        try decode { reader in
-            var players: [SavedPlayer] = []
-            for descriptor in descriptors {
-                players.append(
-                    try SavedPlayer(from: &reader, descriptor: descriptor))
-            }
-            return players
-        }
     }
 }

@@ -11,7 +11,7 @@ struct NodeInheritance: Equatable, Sendable {
         var linkInstance: UInt64
         /// Counts the handovers. It tells the links of the two processes apart.
         var generation: UInt8
-        /// The servers that the new process must reach before it gets players.
+        /// The servers that the new process must reach before it accepts players.
         var servers: Set<NodeID>
     }
 

@@ -32,7 +32,7 @@ struct Predecessor: Sendable {
         channel.sendLast(HandoverMessage(.failed, text: Failure.reason(of: error)))
     }
 
-    /// Takes over the admin port and the players. If it throws, this process is not the node.
+    /// Takes over the admin port and the player port. If it throws, this process is not the node.
     func takeOver(_ parts: BalancerParts, with inherited: NodeInheritance) async throws {
         let servers = inherited.players.servers
         let players = await parts.players()
@@ -45,7 +45,12 @@ struct Predecessor: Sendable {
         try await channel.send(HandoverMessage(.linked))
         try await parts.admin.open(adopting: channel.receive(.admin).descriptors.first)
         try await channel.send(HandoverMessage(.ready))
-        var count = try await receivePlayers(players.listener, log: parts.log)
+        // Their players connect again when the old process has closed them too.
+        while case let sent = try await channel.receive(.players, .offer), sent.kind == .players {
+            for descriptor in sent.descriptors { close(descriptor) }
+        }
+        try await channel.send(HandoverMessage(.accept))
+        try await channel.receive(.commit)
         parts.gossip.beginVoting()
         players.listener.startAccepting()
         // This process is the node now, whatever becomes of the old one.
@@ -53,33 +58,7 @@ struct Predecessor: Sendable {
         await parts.game.store?.open(within: .zero)
         parts.supervisor?.becomeMain()
         try? await channel.send(HandoverMessage(.running))
-        while let more = try? await receivePlayers(players.listener, log: parts.log) {
-            count += more
-        }
         channel.end()
-        parts.log.notice("took over", metadata: ["pid": "\(getpid())", "players": "\(count)"])
-    }
-
-    /// Receives players, and touches their sockets only after the old process has given them up.
-    private func receivePlayers(_ listener: PlayerListener, log: Logger)
-        async throws -> Int
-    {
-        var count = 0
-        do {
-            while true {
-                let message = try await channel.receive(.players, .offer)
-                guard message.kind == .players else { break }
-                defer { message.wipe() }
-                try await listener.adopt(message.players(), log: log)
-                count += message.descriptors.count
-            }
-            try await channel.send(HandoverMessage(.accept))
-            try await channel.receive(.commit)
-        } catch {
-            await listener.abandonPlayers()
-            throw error
-        }
-        await listener.resumePlayers()
-        return count
+        parts.log.notice("took over", metadata: ["pid": "\(getpid())"])
     }
 }

@@ -19,20 +19,15 @@ struct Arrival {
     }
 }
 
-/// The four ways into a room: a new player, a new spectator, a player with a token, and a session
-/// whose link to the room was interrupted.
+/// The ways into a room: a new player, a new spectator, a player with a token, a spectator on a new
+/// connection, and a session whose link to the room was interrupted.
 enum Arrivals {
     /// - Parameter isAssigned: whether the matchmaker chose the seat.
     static func join(
         _ arrival: Arrival, name: String, seat wanted: Seat?, isAssigned: Bool = false,
         in room: inout RoomState
     ) throws(ErrorCode) {
-        if let seat = room.players.seat(of: arrival.session) {
-            // The session has its seat already, but the answer was lost.
-            room.audience.remove(arrival.session)
-            room.setOnline(true, seat)
-            return welcome(arrival, to: seat, in: &room)
-        }
+        if repeatWelcome(arrival, in: &room) { return }
         if let seat = room.seat(ofUser: arrival.key) {
             // The user continues on another device.
             try connect(arrival.session, to: seat, tokenSerial: nil, in: &room)
@@ -48,6 +43,17 @@ enum Arrivals {
             player, arrival.session, name: name, picture: arrival.profile.picture ?? 0, on: seat)
         Hosts.update(in: &room)
         welcome(arrival, to: seat, in: &room)
+    }
+
+    /// Answers a session that has its seat already, because the first answer was lost.
+    ///
+    /// - Returns: false if it has none.
+    private static func repeatWelcome(_ arrival: Arrival, in room: inout RoomState) -> Bool {
+        guard let seat = room.players.seat(of: arrival.session) else { return false }
+        room.audience.remove(arrival.session)
+        room.setOnline(true, seat)
+        welcome(arrival, to: seat, in: &room)
+        return true
     }
 
     private static func seat(for player: Player, wanted: Seat?, in room: borrowing RoomState)
@@ -91,6 +97,22 @@ enum Arrivals {
         room.spectators.wasWatched = true
     }
 
+    /// Gives a spectator's place, also that in line, to the client's new session, and closes the former one.
+    ///
+    /// - Throws: `badToken` if the former session has gone, or has got a seat with a token of its own.
+    static func replace(
+        _ former: SessionID, by arrival: Arrival, from version: UInt64, in room: inout RoomState
+    ) throws(ErrorCode) {
+        if repeatWelcome(arrival, in: &room) { return }
+        room.spectators.replace(former, by: arrival.session)
+        guard room.spectators[arrival.session] != nil else { throw .badToken }
+        room.audience.markChanged()
+        room.audience.replace(where: { $0.session == former }, by: arrival.session)
+        room.audience.remove(arrival.session)
+        let wasReached = version > 0 && version <= room.table.version
+        try resume(arrival, on: nil, from: version, wasReached: wasReached, in: &room)
+    }
+
     /// Gives a player the seat back, and closes the player's other session.
     ///
     /// - Parameter version: the latest one that the client has seen.
@@ -104,14 +126,16 @@ enum Arrivals {
     }
 
     private static func resume(
-        _ arrival: Arrival, on seat: Seat, from version: UInt64, wasReached: Bool,
+        _ arrival: Arrival, on seat: Seat?, from version: UInt64, wasReached: Bool,
         in room: inout RoomState
     ) throws(ErrorCode) {
-        Restarts.endHold(in: &room)
         defer { Restarts.explain(to: arrival.connection(to: seat), from: version, in: &room) }
-        room.setOnline(true, seat)
+        if let seat {
+            Restarts.endHold(in: &room)
+            room.setOnline(true, seat)
+        }
         // A client whose seat or match has changed starts from the present state.
-        let number = room.position.number(on: seat)
+        let number = number(of: arrival.connection(to: seat), in: room)
         guard wasReached, !room.restoration.isForked(version, on: seat),
             let missed = room.table.commits(after: version),
             !missed.contains(where: { $0.isRematch || $0.changesSeat(of: number) })
@@ -154,11 +178,7 @@ enum Arrivals {
         let previous = room.players.places[seat.index].inputs?.session
         let serial = tokenSerial ?? room.players.places[seat.index].tokens.serial
         guard room.players.connect(session, to: seat, tokenSerial: serial) else { throw .badToken }
-        for other in room.audience.connections where other.seat == seat {
-            room.audience.remove(other.session)
-            guard other.session != session else { continue }
-            room.audience.put(.close(other.session, .takenOver), to: other.gateway)
-        }
+        room.audience.replace(where: { $0.seat == seat }, by: session)
         if let previous { room.audience.stopAwaiting(previous) }
         room.audience.markChanged()
         // An older record would refuse the token that the player gets now.
@@ -245,14 +265,20 @@ enum Arrivals {
         room.arePeopleOutdated = true
     }
 
+    /// The player that a session is, or was until a latecomer took the seat.
+    private static func number(of connection: Connection, in room: borrowing RoomState)
+        -> PlayerNumber?
+    {
+        if let seat = connection.seat { return room.position.number(on: seat) }
+        return room.spectators[connection.session]?.formerPlayer
+    }
+
     /// Sends the events that a session missed, with one frame for each version.
     private static func send(
         _ missed: [PastCommit], to connection: Connection, in room: inout RoomState
     ) {
         let running = RunningTurn(room.table, at: room.now.tableTime)
-        let number =
-            connection.seat.flatMap { room.position.number(on: $0) }
-            ?? room.spectators[connection.session]?.formerPlayer
+        let number = number(of: connection, in: room)
         for each in missed {
             // A player sees the private events of the seat that the player had at that time.
             let seat = number == nil ? connection.seat : each.seating.after.seat(of: number)

@@ -52,6 +52,16 @@ struct Audience {
         stopAwaiting(session)
     }
 
+    /// Removes the connections whose place a session takes, and closes those of other sessions.
+    mutating func replace(where isReplaced: (Connection) -> Bool, by session: SessionID) {
+        for other in connections.filter(isReplaced) {
+            remove(other.session)
+            if other.session != session {
+                put(.close(other.session, .takenOver), to: other.gateway)
+            }
+        }
+    }
+
     mutating func setSeat(_ seat: Seat?, of session: SessionID) {
         for index in connections.indices where connections[index].session == session {
             connections[index].seat = seat

@@ -82,6 +82,12 @@ struct Spectators {
         wasWatched = true
     }
 
+    mutating func replace(_ former: SessionID, by session: SessionID) {
+        guard self[session] == nil, let place = all.firstIndex(where: { $0.session == former })
+        else { return }
+        all[place].inputs = InputLog(session: session)
+    }
+
     mutating func show(_ session: SessionID, as appearance: (name: String, picture: UInt8)) {
         guard let place = all.firstIndex(where: { $0.session == session }) else { return }
         all[place].appearance = appearance

@@ -4,8 +4,8 @@ import Link
 import Sockets
 import Testing
 
-/// The own record layer against OpenSSL's.
-@Suite struct RecordInteropTests {
+/// The player port's TLS against OpenSSL's client.
+@Suite struct OpenSSLClientTests {
     private let context: TLSContext
 
     init() async throws {
@@ -38,7 +38,6 @@ import Testing
             SSL_set_block_padding($0, 64)
         }
         try exchange("with the handshake", client)
-        #expect(client.handler.usesOwnRecords)
         for number in 0..<300 { try exchange("\(number)", client) }
         SSL_key_update(client.ssl, SSL_KEY_UPDATE_NOT_REQUESTED)
         try exchange("byte by byte", client, inPiecesOf: 1)
@@ -54,20 +53,20 @@ import Testing
     }
 
     @Test(arguments: [
-        ("TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256", RecordSuite.aes128),
-        ("TLS_CHACHA20_POLY1305_SHA256:TLS_AES_256_GCM_SHA384", RecordSuite.chacha20),
+        ("TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256"),
+        ("TLS_CHACHA20_POLY1305_SHA256:TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256"),
     ])
-    func `a client gets AES-128 unless it prefers ChaCha20`(preferred: String, suite: RecordSuite)
+    func `a client gets AES-128 unless it prefers ChaCha20`(preferred: String, suite: String)
         throws
     {
         let client = try OpenSSLClient(context) {
             SSL_set_ciphersuites($0, preferred + ":TLS_AES_128_GCM_SHA256")
         }
         try exchange("hello", client)
-        #expect(SSL_CIPHER_get_protocol_id(SSL_get_current_cipher(client.ssl)) == suite.rawValue)
+        #expect(String(cString: SSL_CIPHER_get_name(SSL_get_current_cipher(client.ssl))) == suite)
     }
 
-    @Test func `a resumed session and a repeated hello are taken over too`() throws {
+    @Test func `a resumed session and a repeated hello carry data`() throws {
         let first = try OpenSSLClient(context) { ssl in
             _ = "X448:P-256".withCString {
                 SSL_ctrl(ssl, SSL_CTRL_SET_GROUPS_LIST, 0, UnsafeMutableRawPointer(mutating: $0))
@@ -77,7 +76,22 @@ import Testing
         let second = try OpenSSLClient(context) { SSL_set_session($0, SSL_get_session(first.ssl)) }
         try exchange("second", second)
         #expect(second.serverLog.done?.isResumed == true)
-        #expect(first.handler.usesOwnRecords && second.handler.usesOwnRecords)
+    }
+
+    @Test func `early data with another server's ticket is skipped`() throws {
+        let first = try OpenSSLClient(context)
+        try exchange("first", first)
+        let session = SSL_get_session(first.ssl)
+        SSL_SESSION_set_max_early_data(session, 16_384)
+        let second = try OpenSSLClient(context) { ssl in
+            SSL_set_session(ssl, session)
+            SSL_set_connect_state(ssl)
+            var count = 0
+            #expect(SSL_write_early_data(ssl, "early", 5, &count) == 1)
+        }
+        #expect(SSL_get_early_data_status(second.ssl) == SSL_EARLY_DATA_REJECTED)
+        try exchange("second", second)
+        #expect(second.serverLog.text == "second")
     }
 
     @Test func `a client gets the library's best group, a post-quantum one from OpenSSL 3.5`()
@@ -96,16 +110,14 @@ import Testing
         #expect(name == (isNew ? "X25519MLKEM768" : "X25519"))
     }
 
-    @Test func `OpenSSL keeps TLS 1.2, short records, and everything on request`() throws {
+    @Test func `TLS 1.2 and short records carry data`() throws {
         for client in [
             try OpenSSLClient(context) {
                 SSL_ctrl($0, SSL_CTRL_SET_MAX_PROTO_VERSION, Int(TLS1_2_VERSION), nil)
             },
             try OpenSSLClient(context) { SSL_set_tlsext_max_fragment_length($0, 1) },
-            try OpenSSLClient(context, usesOwnRecords: false),
         ] {
             try exchange(String(repeating: "x", count: 2_000), client)
-            #expect(!client.handler.usesOwnRecords)
         }
     }
 }

@@ -26,10 +26,11 @@ class Players:
         self.process.wait()
 
     def finish(self, may_close: bool = False) -> dict[str, Any]:
-        """Returns the report. The generator's referee must have found nothing wrong, except sockets that `may_close`."""
+        """Returns the report. The generator's referee must have found nothing wrong."""
         self.process.send_signal(signal.SIGINT)
         report = json.loads(self.process.communicate(timeout=PATIENCE)[0])
-        is_excused = may_close and not any(report[name] for name in ("lost_moves", "ended_rooms", "faults", "strange", "unseated"))
+        others = ("lost_moves", "ended_rooms", "faults", "strange", "unseated")
+        is_excused = may_close and not any(report[name] for name in others)
         assert self.process.returncode == 0 or is_excused, json.dumps(report, indent=1)[:4000]
         return report
 

@@ -87,7 +87,8 @@ def moved(server: Server, driver: WebDriver, draw: Random) -> None:
             version = player.see("s.version")
             for page in pages:
                 page.to_front().until(f"s.version >= {version}")
-                expect(page.see("[sockets, [...signs]]") == [count, []], f"{page.name}: {page.see('[sockets, ...signs]')}")
+                sockets, *signs = page.see("[sockets, ...signs]")
+                expect(sockets == count and not signs, f"{page.name} has opened {sockets} sockets, and shows {signs}")
         expect(second.metric("hokmd_gateway_messages_total") > 0, "no page has reached the second balancer")
         player.to_front().shot("moved-en-phone")
         for page in pages:

@@ -1,3 +1,5 @@
+/* global withSockets, CARD, RETRY */
+
 const MOVE = { type: "move", move_token: "ticket" };
 const types = (frames) => frames.map(({ type }) => type);
 const resumed = (socket, fields = { seat: 1, token: "t2" }) =>

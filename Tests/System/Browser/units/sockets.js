@@ -1,4 +1,5 @@
 // A connection on sockets and a clock that the test controls. The files that test a connection get this first.
+/* exported withSockets, CARD, SOON, RETRY */
 
 const { Connection } = await import("/js/connection.js");
 

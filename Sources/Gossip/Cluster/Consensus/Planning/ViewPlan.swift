@@ -99,7 +99,8 @@ struct ViewPlan {
             var next = server
             let member = evidence.member(server.id)
             if let member, member.incarnation.instance == server.instance {
-                switch member.metadata.state {
+                // A server that held nothing may have left before any voter saw it drain. It must get no rooms.
+                switch member.status == .left ? .draining : member.metadata.state {
                 case .draining: next.state = .draining
                 case .ready: if !isStopping(server) { next.state = .serving }
                 case .warming: if server.state == .serving { next.state = .draining }

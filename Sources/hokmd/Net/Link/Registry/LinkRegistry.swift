@@ -145,12 +145,13 @@ package struct LinkRegistry: Sendable {
         return dialDuePeers(now: now) + report()
     }
 
-    /// Paths that break at about the same time are reported together. Otherwise the first report of
-    /// a node that has lost all its links would blame one server.
+    /// Paths that break at about the same time are reported together, and those that work again heal together.
+    /// Otherwise the first or the last report of a node that has lost all its links would blame one server.
     private mutating func updateHealth(now: Instant) {
         let isEarly = peers.values.contains { $0.health.fault == nil && $0.health.deadline <= now }
+        let heals = peers.values.contains { $0.health.fault != nil && $0.health.deadline <= now }
         for index in peers.values.indices {
-            peers.values[index].health.update(now: now, isEarly: isEarly)
+            peers.values[index].health.update(now: now, isEarly: isEarly, heals: heals)
         }
     }
 

@@ -81,10 +81,12 @@ struct PathHealth: Sendable {
         isUp || failures < 2 ? .never : since.advanced(by: max(.zero, limit - downtime))
     }
 
-    /// - Parameter isEarly: whether half of the usual time without a link suffices.
-    mutating func update(now: Instant, isEarly: Bool) {
+    /// - Parameters:
+    ///   - isEarly: whether half of the usual time without a link suffices.
+    ///   - heals: whether a link that is up suffices.
+    mutating func update(now: Instant, isEarly: Bool, heals: Bool) {
         if fault != nil {
-            if deadline <= now { fault = nil }
+            if heals, isUp { fault = nil }
         } else if timeOfBreaking(after: timing.brokenAfter / (isEarly ? 2 : 1)) <= now {
             fault = lastCause
         }

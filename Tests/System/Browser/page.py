@@ -231,7 +231,7 @@ class Page:
         and an icon is asked for by the bare script that a tab begins with. Chromium on Linux lacks web-share."""
         if not self.is_chromium:
             return self.run("return globalThis.errors?.splice(0) ?? []")
-        excused = ("WebSocket", "/healthz", "/v1/lobby", "ERR_CONNECTION_REFUSED", "/favicon.ico", "'web-share'")
+        excused = ("WebSocket", "/readyz", "/v1/lobby", "ERR_CONNECTION_REFUSED", "/favicon.ico", "'web-share'")
         return [entry["message"] for entry in self.driver.get_log("browser")
                 if entry["level"] in ("SEVERE", "WARNING") and not any(word in entry["message"] for word in excused)]
 

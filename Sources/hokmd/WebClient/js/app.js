@@ -168,7 +168,7 @@ export class App {
     this.#wasLost = false;
     this.token = way.token ?? null;
     this.#connection = new Connection({
-      ...way, client: this.#client, auth: () => this.account.token, url: `${location.origin}${base}v1/play`, healthURL: `${base}healthz`,
+      ...way, client: this.#client, auth: () => this.account.token, url: `${location.origin}${base}v1/play`, healthURL: `${base}readyz`,
       onFrame: (frame, asked) => this.#way === way && this.#receive(frame, asked),
       onStatus: (status) => this.#way === way && this.#status(status),
       onQuality: (quality) => this.#way === way && this.set({ quality }),

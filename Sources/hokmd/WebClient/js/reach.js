@@ -13,7 +13,7 @@ export class Reach {
   #round = 0;
   isBlocked = false;
 
-  /** @param {string} url of the server's health check */
+  /** @param {string} url of the server's readiness check, which a full balancer fails */
   constructor(url) { this.#url = url; }
 
   /**

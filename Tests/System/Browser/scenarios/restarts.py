@@ -94,7 +94,7 @@ def restarted(server: Server, driver: Chrome, draw: Random) -> str:
         watcher.shot("restarting-fa-wide")
         driver.refresh()
         expect_banner(watcher, "به میزتان وصل")
-        player.to_front().until("performance.getEntriesByName(`${location.origin}/healthz`).length")
+        player.to_front().until("performance.getEntriesByName(`${location.origin}/readyz`).length")
         expect(player.see(RING) == ring, "the countdown runs without a server")
         expect("restarting" in player.text(".banner"), "a refused connection changes the banner")
         after_stop = start_again(node, pages)

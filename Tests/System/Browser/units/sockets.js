@@ -1,5 +1,5 @@
 // A connection on sockets and a clock that the test controls. The files that test a connection get this first.
-/* exported withSockets, CARD, SOON, RETRY */
+/* eslint no-unused-vars: ["error", { "varsIgnorePattern": "^(withSockets|CARD|SOON|RETRY)$" }] */
 
 const { Connection } = await import("/js/connection.js");
 
@@ -61,7 +61,7 @@ const withSockets = async (body, options = {}) => {
   Date.now = performance.now = () => time;
   const frames = [], statuses = [];
   const connection = new Connection({
-    token: "t", version: 7, url: "ws://nowhere", healthURL: "/healthz", ...options,
+    token: "t", version: 7, url: "ws://nowhere", healthURL: "/readyz", ...options,
     onFrame: (frame) => frames.push(frame), onStatus: (status) => statuses.push(status),
   });
   try {

@@ -1,4 +1,4 @@
-"""What players notice when servers come and go. The runs have the form of those in scenarios.py."""
+"""What players notice when servers and balancers come and go. The runs have the form of those in scenarios.py."""
 
 import re
 import signal
@@ -10,13 +10,14 @@ from typing import Any
 from cluster.nodes import Cluster, Node
 from cluster.processes import Failure, Process, Workspace
 from crowd.groups import ServerGroups
-from crowd.players import CAPACITY, cores_used, declared_failed
+from crowd.players import CAPACITY, cores_used, declared_failed, start_cluster
 from crowd.scenarios import MEASURED_SECONDS, Figures
 from crowd.visitors import SECONDS_PER_MOVE, Visitors, start_site
 
 # A planned change takes up to 20 s, and a drained server reports its end within a few more.
 CHANGE_SECONDS = 24
 FIRST_PLAYERS = 2_000
+DRAINED_PLAYERS = 10_000
 ARRIVALS_PER_SECOND = 200
 
 
@@ -93,6 +94,28 @@ def busy(workspace: Workspace, program: Path, tool: Path, cores: float, usage: f
     if failed := declared_failed([node.text() for node in site.cluster.servers]) - {victim.name}:
         raise Failure(f"these nodes were declared failed: {failed}")
     return {f"{usage:.0%} of {cores} cores: {title}": value for title, value in figures.items()}
+
+
+def balancer_drain(workspace: Workspace, program: Path, tool: Path) -> Figures:
+    """Stops one of two balancers, and then moves all pages once more. Fails if a move is lost or a socket closes."""
+    cluster = start_cluster(workspace, program, 2, 2, "wss", ["--state-dir", "{name}", *start_site(workspace)])
+    visitors = Visitors(workspace, tool)
+    if not visitors.add(DRAINED_PLAYERS, cluster.balancers):
+        raise Failure(f"only {visitors.total('seated'):,} players got a seat")
+    time.sleep(MEASURED_SECONDS)
+    figures = {"slowest move when calm, ms": visitors.last(MEASURED_SECONDS).longest}
+    for balancer, other in cluster.balancers, cluster.balancers[::-1]:
+        count, start = balancer.metric("hokmd_gateway_connections "), time.monotonic()
+        balancer.stop()
+        time.sleep(SECONDS_PER_MOVE)
+        if problems := visitors.total("problems"):
+            raise Failure(f"the players have found {problems} problems")
+        title = f"{round(count, -3):,.0f} of them move"
+        figures[f"{title}: slowest move, ms"] = visitors.last(round(time.monotonic() - start)).longest
+        figures[f"{title}: memory of the other balancer, KB a page"] = other.process.memory() / DRAINED_PLAYERS / 1e3
+        balancer.start(program)
+        cluster.wait_until_ready()
+    return {f"{DRAINED_PLAYERS:,} pages, {title}": value for title, value in figures.items()}
 
 
 def mass_start(workspace: Workspace, program: Path, _tool: Path, servers: int = 40) -> Figures:

@@ -138,6 +138,10 @@ def test_rooms_wait_for_no_healed_path_when_their_last_server_stops(world: World
 def test_a_server_that_freezes_again_and_again_waits_for_its_rooms(world: World) -> None:
     first, _, third = three_machines(world, Network(world, "10.0.0.100/24"))
 
+    def dialled_links() -> int:
+        changes = re.findall(rf"link (up|down) direction=dialled .*node={third.name}\b", first.process.text())
+        return changes.count("up") - changes.count("down")
+
     def is_listed() -> bool:
         return third.name in first.get("/v1/status")["view"]["serving"]
 
@@ -149,8 +153,10 @@ def test_a_server_that_freezes_again_and_again_waits_for_its_rooms(world: World)
             wait("the server is taken for dead", lambda: not is_alive() and not is_listed())
         wait("the server is alive", is_alive)
 
+    links = dialled_links()
     freeze()
-    wait("the server returns", is_listed)
+    # Only a freeze that breaks a link counts.
+    wait("the server returns", lambda: is_listed() and dialled_links() >= links)
     start = len(first.process.text())
     for _ in range(2):
         freeze()

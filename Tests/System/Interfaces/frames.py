@@ -12,8 +12,9 @@ from support.paths import ROOT
 from support.player import Message, Player
 
 CLIENT, SERVER = "client-message.schema.json", "server-message.schema.json"
-# They need a failover, a certain deal, or a player's absence for ten seconds.
-NOT_IN_TOUR = {"WaitingMessage", "RunningMessage", "RedealEvent", "PausedEvent", "ClaimableMessage", "ClaimedMessage"}
+# They need a failover, a second balancer, a certain deal, or a player's absence for ten seconds.
+NOT_IN_TOUR = {"WaitingMessage", "RunningMessage", "MoveMessage", "RedealEvent", "PausedEvent", "ClaimableMessage",
+               "ClaimedMessage"}
 seen: dict[str, set[str]] = {CLIENT: set(), SERVER: set()}
 
 

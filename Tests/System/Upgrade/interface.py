@@ -13,7 +13,7 @@ from support.waiting import wait
 
 SCHEMA = ROOT / "config/policy.schema.json"
 # The changelog has the upgrade step for each of these.
-REMOVED = re.compile(r"^downgrade|^load .*--page-release")
+REMOVED = re.compile(r"^downgrade|^load .*--page-release|--tls-own-records")
 PROVISIONER = """#!/bin/sh
 cd FOLDER
 case $2 in

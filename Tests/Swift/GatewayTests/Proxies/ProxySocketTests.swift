@@ -44,6 +44,20 @@ import Testing
         }
     }
 
+    @Test func `the log names a load balancer that appends its own public address`() async throws {
+        let log = LogRecorder()
+        try await withListener(limits: limits(from: "127.0.0.0/8"), log: log) { listener in
+            let (first, one) = try await status(
+                listener, [], headers: ["X-Forwarded-For: 192.0.2.7, 203.0.113.1"])
+            let (_, other) = try await status(
+                listener, [], headers: ["X-Forwarded-For: 192.0.2.8, 203.0.113.1"])
+            #expect([one, other] == ["101", "503"])
+            let line = try #require(log.all.first { $0.contains("to forward for others") })
+            #expect(line.contains("peer=203.0.113.1") && line.contains("proxy-protocol-from"))
+            try await first.close()
+        }
+    }
+
     @Test func `the header may come in pieces, with the request behind it`() async throws {
         try await withListener(limits: limits(from: "127.0.0.1")) { listener in
             let client = try await RawClient.connect(to: listener.address)

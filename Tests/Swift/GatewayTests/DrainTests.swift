@@ -25,8 +25,7 @@ import Testing
             #expect(await idle.receiveHead().hasPrefix("HTTP/1.1 200"))
             let late = try await RawClient.connect(to: listener.address)
             while listener.connections < 2 { await Task.yield() }
-            // The time is far longer than the test.
-            let closing = Task { await listener.closeAll(.moving(2, within: .seconds(600))) }
+            let closing = Task { await listener.closeAll(.moving(2, patience: .seconds(600))) }
             #expect(await idle.receiveToEnd() == "")
             try await late.send(WebSocketUpgrade.request("/v1/play"))
             #expect(await late.receiveHead().hasPrefix("HTTP/1.1 101"))

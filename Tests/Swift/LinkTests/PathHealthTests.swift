@@ -12,7 +12,8 @@ import Testing
     }
 
     private mutating func fault(at milliseconds: Int) -> BrokenLink.Cause? {
-        health.update(now: at(milliseconds), isEarly: false)
+        health.update(
+            now: at(milliseconds), isEarly: false, heals: health.deadline <= at(milliseconds))
         return health.fault
     }
 

@@ -101,7 +101,7 @@ extension Settings {
 
         **SIGTERM and SIGINT** stop the node cleanly. Its players move to another balancer, or get the close
         code 1012, which makes them reconnect. Its rooms move to other servers, or are stored. That usually takes a few
-        seconds, and with players up to `drain-spread`. Allow every node 65 s beyond `drain-spread`, because a busy
+        seconds, and with thousands of players up to 45 s. Allow every node 65 s beyond `drain-spread`, because a busy
         server waits for its rooms to move, and a node with a `state-dir` until another disk has its data. A second
         signal ends the process at once.
 

@@ -18,6 +18,7 @@ from crowd.visitors import SECONDS_PER_MOVE, Visitors, start_site
 CHANGE_SECONDS = 24
 FIRST_PLAYERS = 2_000
 DRAINED_PLAYERS = 10_000
+STOP_SECONDS = 75
 ARRIVALS_PER_SECOND = 200
 
 
@@ -106,7 +107,8 @@ def balancer_drain(workspace: Workspace, program: Path, tool: Path) -> Figures:
     figures = {"slowest move when calm, ms": visitors.last(MEASURED_SECONDS).longest}
     for balancer, other in cluster.balancers, cluster.balancers[::-1]:
         count, start = balancer.metric("hokmd_gateway_connections "), time.monotonic()
-        balancer.stop()
+        balancer.process.send_signal(signal.SIGTERM)
+        balancer.process.wait(STOP_SECONDS)
         time.sleep(SECONDS_PER_MOVE)
         if problems := visitors.total("problems"):
             raise Failure(f"the players have found {problems} problems")

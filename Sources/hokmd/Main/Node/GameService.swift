@@ -120,8 +120,9 @@ struct GameService: Service {
     ) async {
         let hasStore = gossip.snapshot.view?.store != nil
         let timeMax = hasStore ? settings.replicaStopTimeMax : settings.stopTimeMax
-        let spent = players?.moves.hasBegun == true ? settings.playersSpread : .zero
-        let end = ContinuousClock.now + timeMax - spent - Self.leavingTime
+        // Other nodes began to take the rooms and the store over while the players moved.
+        let rest = max(settings.stopTimeMax, timeMax - (players?.moves.waitedFor ?? .zero))
+        let end = ContinuousClock.now + rest - Self.leavingTime
         var timeLeft: Duration { max(Self.closingMin, end - .now) }
         rooms?.service.hurry(after: settings.roomsRampTime)
         let isReplaced = succession.isReplaced

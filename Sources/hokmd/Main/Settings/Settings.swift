@@ -270,7 +270,7 @@ struct Settings: Sendable {
         ),
         Setting(
             "drain-spread", \.drainSpread, in: .zero...(.seconds(600)), inherited: .never,
-            "The time within which a node that stops or drains moves its players, so that they do not all connect at once. Without another balancer it closes their sockets, in mode `all` within 1s."
+            "The time over which a stopping node closes the sockets if no other balancer can take its players, so that they do not all reconnect at once. At most 1s in mode `all`. A player who can move has 4s for that, or this time if it is shorter."
         ),
         Setting(
             "bots", \.rooms.botStrength, inherited: .always,

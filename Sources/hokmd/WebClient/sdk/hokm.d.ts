@@ -170,7 +170,7 @@ export class Client {
 
 export interface ConnectionOptions {
   url: string | URL;
-  /** After several failed sockets, this URL is polled instead. It must have the page's origin. */
+  /** After several failed sockets, this URL is polled instead, usually `/readyz`. It must have the page's origin. */
   healthURL?: string;
   first?: SeatRequest | null;
   token?: string | null;

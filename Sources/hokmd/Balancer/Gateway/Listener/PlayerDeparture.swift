@@ -7,8 +7,12 @@ public struct PlayerDeparture: Equatable, Sendable {
     /// How long a player is asked to move before the socket closes with 1012.
     let moveTime: Duration
 
-    /// A hundred handshakes a second delay no game, so a few players need not wait for a long spread.
-    private static let intervalMax = Duration.milliseconds(10)
+    /// 250 TLS handshakes a second take a fifth of a slow core, which delays no game.
+    private static let interval = Duration.milliseconds(4)
+    /// More than 10,000 players move faster, so that the stop ends within the 65 s that a supervisor allows.
+    private static let spreadMax = Duration.seconds(40)
+    /// Enough for two attempts on a slow mobile network.
+    private static let moveTimeMax = Duration.seconds(4)
     /// The time for a request on a connection that was accepted just before.
     private static let requestTimeMax = Duration.seconds(1)
 
@@ -17,9 +21,10 @@ public struct PlayerDeparture: Equatable, Sendable {
         PlayerDeparture(spread: time, moveTime: .zero)
     }
 
-    /// Asks the players to move. Each has a third of the time for that.
-    public static func moving(_ players: Int, within time: Duration) -> PlayerDeparture {
-        PlayerDeparture(spread: min(time * 2 / 3, intervalMax * players), moveTime: time / 3)
+    /// Asks the players to move, and waits for each one at most `patience`.
+    public static func moving(_ players: Int, patience: Duration) -> PlayerDeparture {
+        PlayerDeparture(
+            spread: min(spreadMax, interval * players), moveTime: min(moveTimeMax, patience))
     }
 
     func apply(to connection: any LoopConnection, at start: Instant) {

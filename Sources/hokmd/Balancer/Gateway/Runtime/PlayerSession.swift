@@ -67,6 +67,10 @@ public final class PlayerSession: WebSocketSession {
 
     public func tick(now: Instant) {
         sessions.tick(id, now: now)
+        // After a handover this process gets no views, so it would never find a room that has moved.
+        if connection?.isLeaving == true, sessions.hasLostRoom(id) {
+            connection?.hurryMove(now: now)
+        }
         if let refusalTime, refusalTime > now {
             connection?.wake(at: refusalTime)
         } else if refusalTime.take() != nil {

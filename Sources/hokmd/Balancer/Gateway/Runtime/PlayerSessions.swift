@@ -128,6 +128,8 @@ extension PlayerSessions {
         performEffects()
     }
 
+    func hasLostRoom(_ id: SessionID) -> Bool { gateway.sessions.hasLostRoom(id) }
+
     func askToMove(_ id: SessionID) {
         gateway.sessions.askToMove(id, wallClock: SystemClock.milliseconds)
         performEffects()

@@ -155,6 +155,10 @@ extension SessionTable {
         finish(id)
     }
 
+    func hasLostRoom(_ id: SessionID) -> Bool {
+        if case .rejoining? = sessions[id]?.machine.state { true } else { false }
+    }
+
     public mutating func askToMove(_ id: SessionID, wallClock: Int64) {
         sessions[id]?.machine.askToMove(wallClock: wallClock, effects: &sessionEffects)
         finish(id)

@@ -46,7 +46,7 @@ public final class WebSocketConnection {
     /// bytes. The frames of a move fit; those of a deal are too rare to keep memory for.
     private static let retainedBytesMax = 512
     /// The request to move is repeated, so a client needs no timer for a failed attempt.
-    private static let moveInterval = Duration.milliseconds(300)
+    private static let moveInterval = Duration.milliseconds(500)
 
     init(loop: ConnectionLoop, peer: Peer, slowReaderPolicy: SlowReaderPolicy, now: Instant) {
         self.loop = loop
@@ -124,6 +124,15 @@ extension WebSocketConnection {
         guard time < wakeAt else { return }
         wakeAt = time
         loop.noLaterThan(time, of: self)
+    }
+
+    /// Whether the gateway has begun to send its players away.
+    var isLeaving: Bool { closeAt != .never }
+
+    /// Asks the client to move before its turn.
+    func hurryMove(now: Instant) {
+        moveAt = min(moveAt, now)
+        loop.noLaterThan(now, of: self)
     }
 
     /// Stops reading from the client until `resumeReading`. The session still receives what was

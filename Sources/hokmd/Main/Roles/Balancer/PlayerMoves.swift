@@ -13,13 +13,14 @@ final class PlayerMoves: Sendable {
     }
 
     private let listener: PlayerListener
-    private let time: Duration
+    private let patience: Duration
     private let log: Logger
     private let state = Mutex(State.serving(nil))
+    private let waited = Mutex(Duration.zero)
 
-    init(_ listener: PlayerListener, within time: Duration, gossip: GossipService, log: Logger) {
+    init(_ listener: PlayerListener, patience: Duration, gossip: GossipService, log: Logger) {
         self.listener = listener
-        self.time = time
+        self.patience = patience
         self.log = log
         let subscription = gossip.subscribe { [weak self] update in
             if update.snapshot.own.state == .draining { self?.begin(ifPossibleIn: update.snapshot) }
@@ -27,7 +28,8 @@ final class PlayerMoves: Sendable {
         state.withLock { if case .serving = $0 { $0 = .serving(subscription) } }
     }
 
-    var hasBegun: Bool { task != nil }
+    /// The part of the stop's time that `finish` has used.
+    var waitedFor: Duration { waited.withLock { $0 } }
 
     private var task: Task<Void, Never>? {
         state.withLock { if case .moving(let task) = $0 { task } else { nil } }
@@ -46,12 +48,15 @@ final class PlayerMoves: Sendable {
             subscription?.cancel()
             let count = listener.connections
             log.info("moving players", metadata: ["connections": "\(count)"])
-            state = .moving(Task { await listener.closeAll(.moving(count, within: time)) })
+            state = .moving(Task { await listener.closeAll(.moving(count, patience: patience)) })
         }
     }
 
     /// Returns when all players have gone, or at once if they were not asked to move.
-    func finish() async { await task?.value }
+    func finish() async {
+        let time = await ContinuousClock().measure { await task?.value }
+        waited.withLock { $0 = time }
+    }
 
     /// Prevents a later beginning, because the gateway ends.
     func close() { state.withLock { if case .serving = $0 { $0 = .closed } } }

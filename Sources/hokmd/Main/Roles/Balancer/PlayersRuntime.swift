@@ -108,7 +108,8 @@ struct PlayersRuntime {
         acmeWebroot = settings.acmeWebroot?.text
         rooms = needs.rooms
         generation = needs.inheritance?.generation ?? 0
-        moves = PlayerMoves(listener, within: settings.drainSpread, gossip: gossip, log: needs.log)
+        moves = PlayerMoves(
+            listener, patience: settings.drainSpread, gossip: gossip, log: needs.log)
     }
 
     /// Creates the sessions of one event loop, with their links to the servers.

@@ -245,9 +245,9 @@
 # --hold TIME, HOKMD_HOLD
 # hold: 30s
 
-# The time within which a node that stops or drains moves its players, so that they do not all
-# connect at once. Without another balancer it closes their sockets, in mode `all` within 1s. From 0
-# to 10m.
+# The time over which a stopping node closes the sockets if no other balancer can take its players,
+# so that they do not all reconnect at once. At most 1s in mode `all`. A player who can move has 4s
+# for that, or this time if it is shorter. From 0 to 10m.
 # --drain-spread TIME, HOKMD_DRAIN_SPREAD
 # drain-spread: 10s
 

@@ -139,9 +139,11 @@ public final class TLSContext: @unchecked Sendable {
             pointer,
             hokmd_SSL_OP_NO_COMPRESSION() | hokmd_SSL_OP_NO_RENEGOTIATION()
                 | hokmd_SSL_OP_IGNORE_UNEXPECTED_EOF())
-        // Idle connections release their buffers, which would be most of their memory.
-        hokmd_SSL_CTX_set_mode(
-            pointer, Int(SSL_MODE_RELEASE_BUFFERS) | Int(SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER))
+        hokmd_SSL_CTX_set_mode(pointer, Int(SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER))
+        // Idle connections release their buffers, which would be most of their memory. Links are few and busy.
+        if role.keys == nil { hokmd_SSL_CTX_set_mode(pointer, Int(SSL_MODE_RELEASE_BUFFERS)) }
+        // OpenSSL takes a record's header and body with one read.
+        SSL_CTX_ctrl(pointer, SSL_CTRL_SET_READ_AHEAD, 1, nil)
         hokmd_SSL_CTX_set_session_cache_off(pointer)
         // Disable 0-RTT, because its data can be replayed. A client may still send some with another server's
         // ticket, and OpenSSL then skips up to 16 KiB (RFC 8446, section 4.2.10).

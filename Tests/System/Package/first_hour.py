@@ -118,11 +118,6 @@ async def renew(machine, address, trust):
     process = machine.run(*main)
     machine.run("systemctl", "reload", "hokmd")
     if machine.run(*main) != process:
-        # The events on the first socket are dropped, so the second one must repeat them.
-        version = player.version
-        while not player.move_token:
-            await player.receive()
-        player.version = version
         assert (await player.move())["resumed"]
     await player.play(until=3)
     await player.socket.close()

@@ -116,8 +116,9 @@ async def played(machine):
     for _ in range(2):
         with handing_over(machine):
             machine.run("systemctl", "reload", "hokmd")
+        assert (await player.move())["resumed"]
         await player.play(until=player.plays + 1)
-    say("systemctl reload: a new process, the same socket")
+    say("systemctl reload: the player moves to a new process")
 
     unit = f"hokmd-server@{holder(machine, player.entered['room'])}"
     restarts = int(machine.show(unit, "NRestarts")["NRestarts"])
@@ -150,7 +151,7 @@ async def played(machine):
     say(f"systemctl stop {unit}: drained within {took:.1f} s")
     await player.play(until=10_000)
     assert player.winner is not None
-    say(f"the match is over after {player.plays} cards of ours, on one socket")
+    say(f"the match is over after {player.plays} cards of ours")
     await player.socket.close()
 
 

@@ -56,12 +56,14 @@ class Player:
 
     async def move(self, url: str | None = None) -> Message:
         """Waits until the balancer asks for it, and continues on a second socket. Returns the answer there."""
+        # The events on the first socket are dropped, so the second one must repeat them.
+        version = self.version
         while not self.move_token:
             await self.receive()
         token, self.move_token = self.token or self.move_token, ""
         first, self.url = self.socket, url or self.url
         await self.connect()
-        answer = await self.ask("resume", token=token, version=self.version)
+        answer = await self.ask("resume", token=token, version=version)
         await first.close()
         return answer
 

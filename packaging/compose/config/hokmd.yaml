@@ -9,4 +9,3 @@ tls-cert: /secrets/tls.pem
 tls-key: /secrets/tls.pem
 admin: 0.0.0.0:7801
 admin-token-file: /secrets/admin.token
-# Browsers return to the same address, so a long drain would only make them wait.

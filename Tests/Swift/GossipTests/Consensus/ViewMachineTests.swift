@@ -27,7 +27,7 @@ import Testing
     @Test(arguments: [3, 4, 5])
     func `a view number has one document despite losses, duplicates and crashes`(count: Int) {
         var reached: UInt64 = 0
-        for seed: UInt64 in 0..<Rounds.share(of: 120) {
+        for seed: UInt64 in 0..<UInt64(Rounds.sample(of: 120)) {
             let cluster = storm(count: count, seed: seed)
             #expect(cluster.faults.isEmpty, "seed \(seed): \(cluster.faults)")
             reached = max(reached, cluster.documents.keys.max() ?? 0)

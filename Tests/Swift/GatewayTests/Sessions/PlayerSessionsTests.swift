@@ -5,6 +5,7 @@ import NIOCore
 import PlayerProtocol
 import RoomMessages
 import Sockets
+import Synchronization
 import TestSupport
 import Testing
 
@@ -119,6 +120,37 @@ import Testing
         try await group.shutdownGracefully()
     }
 
+    @Test func `a leaving gateway asks players to move before their turn if their server is lost`()
+        async throws
+    {
+        let made = Mutex<NIOLoopBound<PlayerSessions>?>(nil)
+        try await withSessions(created: { sessions in made.withLock { $0 = sessions } }) {
+            listener in
+            var clients: [RawClient] = []
+            for _ in 0..<2 {
+                let client = try await upgraded(listener, "/v1/play")
+                try await client.send(textFrame(#"{"type":"join","room":"K7M2QX","name":"Ana"}"#))
+                _ = await client.receiveFrame()
+                clients.append(client)
+            }
+            let slow = PlayerDeparture(spread: .seconds(3_600), moveTime: .seconds(600))
+            let closing = Task { await listener.closeAll(slow) }
+            let sessions = try #require(made.withLock { $0 })
+            try await sessions.eventLoop.submit {
+                for node in [anna, berta] { sessions.value.linkDown(node) }
+            }.get()
+            for client in clients {
+                var text = ""
+                while !text.contains("move_token") {
+                    let frame = try #require(await client.receiveFrame())
+                    text = String(decoding: frame.payload, as: UTF8.self)
+                }
+                try await client.close()
+            }
+            await closing.value
+        }
+    }
+
     @Test func `the room learns of a client that answers no ping`() async throws {
         var limits = GatewayLimits.patient
         limits.presenceInterval = .milliseconds(10)
@@ -154,6 +186,7 @@ import Testing
 
     private func withSessions(
         loops: Int = 1, limits: GatewayLimits = .patient,
+        created: @escaping @Sendable (NIOLoopBound<PlayerSessions>) -> Void = { _ in },
         _ body: (PlayerListener) async throws -> Void
     ) async throws {
         let group = SocketLoopGroup(count: loops)
@@ -170,6 +203,7 @@ import Testing
                 sessions.install(view(1, [anna, berta]))
                 sessions.linkUp(anna)
                 sessions.linkUp(berta)
+                created(NIOLoopBound(sessions, eventLoop: loop.eventLoop))
                 return sessions
             }
             try await body(listener)

@@ -35,7 +35,7 @@ extension EndToEnd {
         @Test func `a server takes its seats and its limits from its task`() async throws {
             let task = #"{"Limits": {"CPU": 0.25, "Memory": 512}}"#
             try await withServerInTask(answering: task) { node in
-                #expect(node.hasLogged("capacity", "seats=25000", "limit=cpu"))
+                #expect(node.hasLogged("capacity", "seats=19000", "limit=memory"))
                 try await node.wait(forMetric: "hokmd_cpu_limit_cores", toBe: 0.25)
                 try await node.wait(forMetric: "hokmd_memory_limit_bytes", toBe: 536_870_912)
             }

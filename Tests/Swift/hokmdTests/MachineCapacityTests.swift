@@ -13,7 +13,7 @@ import Testing
     @Test func `the scarcest resource decides`() {
         #expect(capacity(cores: 8, megabytes: nil) == "100000 cpu")
         #expect(capacity(cores: 0.1, megabytes: 512) == "10000 cpu")
-        #expect(capacity(cores: 1, megabytes: 256) == "12000 memory")
+        #expect(capacity(cores: 1, megabytes: 256) == "8000 memory")
         #expect(capacity(cores: 1, megabytes: 50) == "100 memory")
     }
 

@@ -16,7 +16,7 @@ package struct MachineCapacity {
     /// The memory of a node without players, with the caches of its store.
     private static let idleBytes = 64e6
     /// A player's part of a room and of its copies, and in mode `all` a `wss` connection.
-    private static let playerBytes = 16e3
+    private static let playerBytes = 24e3
     /// A node that starts at all has room for so many.
     private static let playersMin = 100.0
 

@@ -124,6 +124,12 @@ services:
       - secrets:/secrets:ro
       - grafana:/var/lib/grafana
 
+# Without IPv6 here, Docker's proxy would relay all players with IPv6 from one address, and they would share its limits.
+networks:
+  default:
+    enable_ipv6: true
+    ipam: {config: [{subnet: "fd68:6f6b:6d64::/64"}]}
+
 volumes:
   secrets:
   database-secrets:

@@ -109,6 +109,31 @@ extension EndToEnd {
             }
         }
 
+        @Test func `SIGINT ends the launched servers of a node whose scaler has not started`()
+            async throws
+        {
+            let file = try policy("{min: 1, max: 5}")
+            let state = "\(try folder.get().path)/state"
+            let scope = "hokm in \(state)"
+            defer { for pid in Instances.of(scope: scope).values { kill(pid, SIGKILL) } }
+            try await withCluster { add in
+                let flags = ["--policy", file, "--state-dir", state]
+                let node = try await ClusterNode.startScaling(flags)
+                add(node)
+                try await node.wait("view installed", "serving=2")
+                #expect(try await node.end(by: SIGTERM) == .exit(0))
+                #expect(Instances.of(scope: scope).count == 1)
+
+                #expect(try policy("{min: many}") == file)
+                #expect(unlink("\(state)/last-good-policy.yaml") == 0)
+                let again = try await ClusterNode.startScaling(flags)
+                add(again)
+                try await again.wait("policy refused")
+                #expect(try await again.end(by: SIGINT) == .exit(0))
+                #expect(Instances.of(scope: scope).isEmpty)
+            }
+        }
+
         @Test func `servers scale with the players, and remaining players notice nothing`()
             async throws
         {

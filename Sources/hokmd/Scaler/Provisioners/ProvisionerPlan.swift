@@ -16,6 +16,8 @@ package enum ProvisionerPlan: Equatable, Sendable {
     case ecs(ECSSettings)
 
     package struct Process: Equatable, Sendable {
+        package static let standard = Process()
+
         /// The program to run; nil for the running hokmd itself.
         package var program: String?
         /// The programs of named versions.

@@ -165,17 +165,17 @@ final class ScalerRuntime: Service {
     /// Ends or lists the launched servers. Called when all other services of this process have
     /// ended.
     func end() async {
-        if let provisioner = provisioner.withLock({ $0 }) {
-            do throws(ProvisionerError) {
-                if endsServers.withLock({ $0 }) {
-                    try await provisioner.endAll(
-                        within: settings.serversEndWithScaler ? Self.endTimeMax : Self.drainTimeMax)
-                } else {
-                    logSurvivors(try await provisioner.descriptions())
-                }
-            } catch {
-                log.error("servers left behind", metadata: ["reason": "\(error)"])
+        // A node that stops before its scaler has started may have servers from its former run.
+        let provisioner = provisioner.withLock { $0 } ?? makeProcesses(.standard)
+        do throws(ProvisionerError) {
+            if endsServers.withLock({ $0 }) {
+                try await provisioner.endAll(
+                    within: settings.serversEndWithScaler ? Self.endTimeMax : Self.drainTimeMax)
+            } else {
+                logSurvivors(try await provisioner.descriptions())
             }
+        } catch {
+            log.error("servers left behind", metadata: ["reason": "\(error)"])
         }
         try? await processes.shutdownGracefully()
         try? await disk.shutdownGracefully()
@@ -223,11 +223,13 @@ final class ScalerRuntime: Service {
         let context = ProvisionerContext(cluster: settings.cluster.text, loop: group.next()) {
             getenv($0).map { String(cString: $0) }
         }
-        return plan.makeProvisioner(in: context) { process in
-            let provisioner = ProcessProvisioner(
-                settings.serverTemplate(process), thread: processes, loop: group.next())
-            self.provisioner.withLock { $0 = provisioner }
-            return provisioner
-        }
+        return plan.makeProvisioner(in: context, makeProcess: makeProcesses)
+    }
+
+    private func makeProcesses(_ plan: ProvisionerPlan.Process) -> ProcessProvisioner {
+        let provisioner = ProcessProvisioner(
+            settings.serverTemplate(plan), thread: processes, loop: group.next())
+        self.provisioner.withLock { $0 = provisioner }
+        return provisioner
     }
 }

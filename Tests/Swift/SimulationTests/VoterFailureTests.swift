@@ -32,6 +32,20 @@ import Testing
         #expect(violation == nil)
     }
 
+    /// Node 2 is a voter, and node 3 a launched server.
+    @Test(arguments: [2, 3])
+    func `a node that was forgotten behind a cut takes part again when the cut heals`(index: Int) {
+        var world = cluster(launched: 1)
+        let cut = world.network.cut(.isolated(index))
+        world.run(for: .seconds(10))
+        world.forget(index)
+        world.run(for: .seconds(5))
+        #expect(world.viewCheck.latest?.nodes.contains(world.nodes[index].id) == false)
+        world.network.heal(cut)
+        expectRecovery(&world)
+        #expect(world.viewCheck.latest?.voters.members.count == 3)
+    }
+
     @Test(arguments: 0..<3, 1...2)
     func `two of three voters continue after a power cut, also if one starts much later`(
         first: Int, offset: Int

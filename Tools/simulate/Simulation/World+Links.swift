@@ -52,6 +52,7 @@ extension World {
             case .reportEnded(let ids):
                 hasActorChanges = true
                 for subject in ids.compactMap({ indexOf[$0] }) {
+                    trace.log(now, "the scaler of n\(index) reports the end of n\(subject)")
                     nodes[subject].wasDismissed = true
                 }
                 sendToViews(index, .ended(ids))

@@ -240,6 +240,8 @@ final class Cloud {
         }
     }
 
+    func hasLaunched(_ id: NodeID) -> Bool { instances.keys.contains { NodeID(name: $0) == id } }
+
     func describe(_ name: String, in world: World) -> String {
         guard let index = instances[name] ?? nil else { return "\(name), never started" }
         let node = world.nodes[index]

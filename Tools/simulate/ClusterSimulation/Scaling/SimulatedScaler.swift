@@ -90,7 +90,9 @@ final class SimulatedScaler {
             if let link = links.route(to: server, .scaler) { links.send(type, payload, on: link) }
         case .storeLoad(let load, let server): cluster.loads[server] = (load, now)
         case .confirmAlive(let server): return [.confirmAlive(server)]
-        case .confirmEnded(let servers): return [.reportEnded(servers)]
+        case .confirmEnded(let servers):
+            // As `Provisioner.responsible`: a fault may have added a server of another provisioner.
+            return [.reportEnded(servers.filter(cloud.hasLaunched))]
         case .fence(let request): return [.requestFences(request)]
         case .launch(_, let action), .terminate(_, let action): callProvisioner(action)
         case .drain(_, let action) where cloud.bug == .endedInsteadOfDrained:

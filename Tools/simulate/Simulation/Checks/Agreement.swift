@@ -60,7 +60,13 @@ extension World {
         let live = members.filter { latest.store?.fenced.contains($0.id) != true }
         let servers = live.filter { $0.modes.contains(.server) }.sorted { $0.id < $1.id }
         guard latest.servers.map(\.id) == servers.map(\.id) else {
+            let broken = members.flatMap { node in
+                node.swim.own.metadata.brokenLinks.map { link in
+                    "; \(node.name) reports its link to n\(indexOf[link.server] ?? -1)"
+                }
+            }
             return "view \(latest.number) has \(latest.servers.count) of \(servers.count) servers"
+                + broken.joined()
         }
         for (server, node) in zip(latest.servers, servers) {
             if server.instance != node.swim.own.incarnation.instance {

@@ -72,6 +72,10 @@ struct Evidence: Sendable {
         let before = known[member.id]
         let last = before?.receivedAt ?? start
         let isSame = before?.member.incarnation == member.incarnation
+        // A node that was declared gone and refutes it was only cut off, and may take part again.
+        if !isSame, member.status == .alive, dismissed[member.id] == member.incarnation.instance {
+            dismissed[member.id] = nil
+        }
         known[member.id] = Known(
             member, receivedAt: max(last, receivedAt ?? start),
             refused: isSame ? before?.refused : nil,

@@ -90,7 +90,7 @@ struct PacketWriter: Sendable {
         }
     }
 
-    /// If the recipient is suspected or failed here, informs it before adding other news
+    /// If the recipient is not alive here, informs it before adding other news
     /// (Lifeguard's buddy system, section IV.C).
     private mutating func renderAccusation(to recipient: NodeID, node: inout MembershipState) {
         // Most members are alive. This check avoids copying their records.
@@ -100,7 +100,8 @@ struct PacketWriter: Sendable {
         let member = node.table.entries[position].member
         let message: Message
         switch member.status {
-        case .alive, .left: return
+        case .alive: return
+        case .left: message = .left(recipient, member.incarnation)
         case .suspect:
             let accuser = node.table.entries[position].suspicion?.accusers.first ?? node.id
             message = .suspect(recipient, member.incarnation, by: accuser)

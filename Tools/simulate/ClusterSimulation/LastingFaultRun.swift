@@ -1,6 +1,6 @@
 internal import Core
 internal import Gossip
-package import Simulation
+internal import Simulation
 internal import StoreMessages
 
 /// Simulates three machines with one fault that never heals, from one seed. Nodes restart and join as planned
@@ -21,13 +21,6 @@ package struct LastingFaultRun {
 
     private enum Change: CaseIterable {
         case restartOfOne, restartOfAll, join
-    }
-
-    package struct Outcome: Sendable {
-        package let fault: Fault
-        /// The longest time without a commit, or for which a player waited.
-        package let wait: Duration
-        package let violation: Violation?
     }
 
     private static let waitMax = Duration.seconds(5)
@@ -89,7 +82,7 @@ package struct LastingFaultRun {
         for index in first..<world.nodes.count { world.start(index) }
     }
 
-    package mutating func simulate() -> Outcome {
+    package mutating func simulate() -> FaultOutcome<Fault> {
         pass(8_000...12_000)
         checkedFrom = world.now
         injectFault()
@@ -98,7 +91,7 @@ package struct LastingFaultRun {
             carryOut(Change.allCases[random.pick(0...Change.allCases.count - 1)])
         }
         pass(fault == .siteUnreachable ? 65_000...65_000 : 10_000...10_000)
-        return Outcome(fault: fault, wait: wait, violation: world.violation)
+        return FaultOutcome(fault: fault, wait: wait, violation: world.violation)
     }
 
     private mutating func injectFault() {

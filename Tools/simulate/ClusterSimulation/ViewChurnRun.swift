@@ -1,6 +1,6 @@
 internal import Core
 internal import Gossip
-package import Simulation
+internal import Simulation
 
 /// Simulates a cluster of mode `all` with a fault that causes many views, or could, from one seed.
 package struct ViewChurnRun {
@@ -13,13 +13,6 @@ package struct ViewChurnRun {
         case freezingServer
         /// Two machines of five are cut off, while the others choose many views.
         case missedViews
-    }
-
-    package struct Outcome: Sendable {
-        package let fault: Fault
-        /// The longest time that a player waited while that was checked.
-        package let wait: Duration
-        package let violation: Violation?
     }
 
     private static let waitMax = Duration.seconds(5)
@@ -55,7 +48,7 @@ package struct ViewChurnRun {
         machines.shuffle(using: &random)
     }
 
-    package mutating func simulate() -> Outcome {
+    package mutating func simulate() -> FaultOutcome<Fault> {
         world.run(for: .milliseconds(random.pick(8_000...12_000)))
         switch fault {
         case .flappingPath: flapAndStop()
@@ -69,7 +62,7 @@ package struct ViewChurnRun {
             $0.remainingProblem == nil
         }
         if agreed == nil { world.fail((.agreement, world.remainingProblem ?? "it took too long")) }
-        return Outcome(fault: fault, wait: wait, violation: world.violation)
+        return FaultOutcome(fault: fault, wait: wait, violation: world.violation)
     }
 
     private mutating func flapAndStop() {

@@ -31,17 +31,6 @@ public struct ViewMachine: Sendable {
         }
     }
 
-    /// The view that this node would propose next, as `ViewPlan` last computed it.
-    struct CachedPlan: Sendable {
-        var view: View?
-        /// The requested change that `view` contains.
-        var change: StoreChange?
-        /// Whether the evidence or the current view has changed since.
-        var isStale = true
-        /// When the evidence changes without any new event.
-        var deadline = Instant.never
-    }
-
     private let configuration: Configuration
     private var disk: UInt64
     private(set) var evidence: Evidence
@@ -66,7 +55,7 @@ public struct ViewMachine: Sendable {
     public private(set) var seesMajority = false
 
     // Proposing
-    private(set) var plan = CachedPlan()
+    private(set) var plan = PlannedView()
     private var schedule = ProposalSchedule()
     private(set) var proposer: Proposer?
 
@@ -489,32 +478,19 @@ public struct ViewMachine: Sendable {
     private mutating func makePlan(
         now: Instant, using generator: inout some RandomNumberGenerator
     ) {
-        plan.isStale = false
-        let planning = ViewPlan(evidence: evidence, now: now)
-        guard let view else {
-            plan.view = search.isRunning ? nil : founding(now: now).firstView(using: &generator)
-            plan.deadline = .never
+        guard let node = standpoint(now: now) else {
+            let first = search.isRunning ? nil : founding(now: now).firstView(using: &generator)
+            plan = PlannedView(view: first, isStale: false)
             return
         }
+        let view = node.view
         if let own = evidence.member(configuration.id), let listed = view.instance(of: own.id),
             listed > own.incarnation.instance
         {
             effects.append(.adoptNewerInstance(listed))
         }
-        plan.deadline = planning.deadline(for: view)
-        plan.change = storeChanges.toPropose.flatMap {
-            ReplicaPlan(view: view, evidence: evidence, now: now).permits($0) ? $0 : nil
-        }
-        plan.view = nil
-        if isVoter, !isVotingDisabled {
-            plan.view = planning.next(after: view, with: plan.change) ?? unchanged(view)
-        }
-        // The disk of a voter may hang unnoticed. A proposer writes its promise, so it proves its own one.
-        if let planned = plan.view, planned.voters.members.count < view.voters.members.count,
-            !planned.voters.contains(voterID)
-        {
-            plan.view = keepingVoters(of: planned, after: view) ?? unchanged(view)
-        }
+        plan = PlannedView(
+            at: node, requested: storeChanges.toPropose, hasAccepted: voter.accepted != nil)
         // A server that this node proposed to remove is present again, so the proposal is
         // withdrawn. In the second phase it has to continue, because other voters may have accepted
         // it already. The same applies to a recovery of the store that has timed out.
@@ -527,26 +503,6 @@ public struct ViewMachine: Sendable {
         }
     }
 
-    /// A proposal that finishes a round in which this voter has accepted a view; nil if it has accepted none.
-    ///
-    /// That view may have been chosen, and may have other voters. Without this proposal, the former voters
-    /// could take themselves for the majority while the new ones go on.
-    private func unchanged(_ view: View) -> View? {
-        guard voter.accepted != nil else { return nil }
-        return View(
-            number: view.number + 1, lineage: view.lineage, servers: view.servers,
-            voters: view.voters, store: view.store)
-    }
-
-    /// The plan with the voters of `view`. Nil if nothing else changes or was requested.
-    private func keepingVoters(of plan: View, after view: View) -> View? {
-        guard plan.servers != view.servers || plan.store != view.store || self.plan.change != nil
-        else { return nil }
-        return View(
-            number: plan.number, lineage: plan.lineage, servers: plan.servers,
-            voters: view.voters, store: plan.store)
-    }
-
     private mutating func propose(
         now: Instant, using generator: inout some RandomNumberGenerator
     ) {
@@ -555,7 +511,11 @@ public struct ViewMachine: Sendable {
             if plan.view == nil { schedule.cancel() }
             return
         }
-        let due = schedule.dueTime(delay: delay(of: planned), now: now)
+        // The present voter with the lowest id goes first.
+        let rank = electors.count { evidence.isPresent($0) && $0 < configuration.id }
+        let isUrgent = view.map(plan.isUrgent) ?? (configuration.founders == 1)
+        let delay = timing.stagger * rank + (isUrgent ? .zero : timing.batching)
+        let due = schedule.dueTime(delay: delay, now: now)
         // Another proposer waits for this node's disk. The end of the write is the next event.
         guard !writes.holdsAnswer(about: planned.number) else { return }
         guard now >= due, !writes.isFull else {
@@ -585,27 +545,7 @@ public struct ViewMachine: Sendable {
         }
         guard !unconfirmed.isEmpty else { return plan }
         requestConfirmation(unconfirmed, now: now)
-        return keepingVoters(of: plan, after: view)
-    }
-
-    /// How long this node waits before it proposes: the present voter with the lowest id goes
-    /// first.
-    private func delay(of plan: View) -> Duration {
-        let rank = electors.count { evidence.isPresent($0) && $0 < configuration.id }
-        // Both lists are in ascending order of id.
-        var planned = plan.servers[...]
-        let removes =
-            view?.servers.contains { server in
-                planned = planned.drop { $0.id < server.id }
-                return planned.first?.id != server.id
-            } ?? (configuration.founders == 1)
-        // A voter that stops waits for its replacement, and so does a new node before it is ready.
-        let isUrgent = removes || view.map { $0.voters != plan.voters } ?? false
-        // Commits wait for a change of the replicas.
-        let isAwaited =
-            self.plan.change != nil
-            || view.map { $0.store?.replicas != plan.store?.replicas } ?? false
-        return timing.stagger * rank + (isUrgent || isAwaited ? .zero : timing.batching)
+        return self.plan.keepingVoters(of: view)
     }
 
     /// Sends the current request to these voters. While a cluster is being founded, the list of

@@ -32,6 +32,18 @@ import Testing
         #expect(violation == nil)
     }
 
+    @Test func `two voters leave although the third one has come back with a new disk`() {
+        var world = cluster(launched: 0)
+        world.crash(0)
+        world.loseDisk(0)
+        world.drain(1)
+        world.drain(2)
+        world.run(for: .seconds(3))
+        world.start(0)
+        expectRecovery(&world)
+        #expect(world.viewCheck.latest?.voters.members.map(\.node) == [world.nodes[0].id])
+    }
+
     /// Node 2 is a voter, and node 3 a launched server.
     @Test(arguments: [2, 3])
     func `a node that was forgotten behind a cut takes part again when the cut heals`(index: Int) {

@@ -43,9 +43,11 @@ extension PlannedView {
             deadline: planning.deadline(for: current))
         guard node.canVote, current.voters.contains(node.voterID) else { return }
         view = planning.next(after: current, with: change)
-        // The disk of a voter may hang unnoticed. A proposer writes its promise, so it proves its own one.
+        // The disk of a voter may hang unnoticed, so fewer voters are proposed by one that stays: a proposer
+        // writes its promise. If none stays, the new voters prove their disks by confirming the view.
         if let view, view.voters.members.count < current.voters.members.count,
-            !view.voters.contains(node.voterID)
+            !view.voters.contains(node.voterID),
+            view.voters.members.contains(where: current.voters.contains)
         {
             self.view = keepingVoters(of: current)
         }

@@ -66,6 +66,9 @@ final class DiskStage {
     var onRound: () -> Void = {}
     /// These nodes learn no view, and get no frames of other servers.
     var isolated: Set<NodeID> = []
+    /// While this is set, frames between servers wait.
+    var delaysPeerFrames = false
+    private var delayed: [(effect: RoomServerEffect, node: Node)] = []
     private(set) var answers: [UInt64: MatchAnswer] = [:]
     private(set) var view: View?
     private var sessions: UInt64 = 0
@@ -259,6 +262,10 @@ final class DiskStage {
     private func node(_ id: UInt64) -> Node { nodes[Int(id) - 1] }
 
     private func deliver() {
+        while !delaysPeerFrames, !delayed.isEmpty {
+            let (effect, node) = delayed.removeFirst()
+            perform(effect, of: node)
+        }
         var isBusy = true
         while isBusy {
             onRound()
@@ -279,6 +286,7 @@ final class DiskStage {
             node.server?.handle(.backlog, now: now) { true }
         case .sendToGateway(let batch, _): batch.frames.forEach(receive)
         case .sendToStore(let batch, let link): store.receive(sent(batch), from: node, on: link)
+        case .sendToPeer where delaysPeerFrames: delayed.append((effect, node))
         case .sendToPeer(let batch, let peer, _) where !isolated.contains(peer.id):
             let frames = batch.frames.map { frame -> PeerFrame in
                 guard damagesOffers, case .offer(var offer) = frame else { return frame }

@@ -32,6 +32,30 @@ import Testing
         #expect(stage.isShown && first.writes + second.writes == writes + 2)
     }
 
+    @Test func `a move that was made during a stall waits for the disk once the stall is over`() {
+        let stage = DiskStage()
+        let nodes = [stage.add(), stage.add()]
+        stage.seatFour()
+        for node in nodes { node.isHanging = true }
+        stage.isOneMachine = true
+        stage.agree()
+        stage.wait(3_000)
+        stage.play()
+        #expect(stage.isShown)
+
+        stage.delaysPeerFrames = true
+        stage.play()
+        for node in nodes { node.isHanging = false }
+        stage.wait(100)
+        for node in nodes { node.isHanging = true }
+        stage.delaysPeerFrames = false
+        stage.wait(100)
+        #expect(!stage.isShown)
+        for node in nodes { node.isHanging = false }
+        stage.wait(100)
+        #expect(stage.isShown)
+    }
+
     @Test func `with move a game waits for a disk as long as it takes, and no turn times out`() {
         let stage = DiskStage(.move)
         let node = stage.add()

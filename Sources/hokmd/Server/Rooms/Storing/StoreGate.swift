@@ -105,8 +105,9 @@ struct StoreGate {
     ) -> Duration? {
         if let demand {
             findUnstored(in: &room, isNew: committed == 0, demand)
-            // The successor that has just gone may have lacked some revisions.
-            if let range = unstored, !hasSuccessor {
+            // Revisions that still wait for the successors were made under the former demand. They now
+            // wait for the store too, if the last successor has just gone or the room must become exact.
+            if let range = unstored, !hasSuccessor || demand.isExact && !mayBeExact {
                 unstored = min(committed + 1, range.lowerBound)...range.upperBound
             }
             if room.duty != .remove { room.duty = isStoreBehind || mayBeExact ? .save : .nothing }

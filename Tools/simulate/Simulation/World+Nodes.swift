@@ -54,7 +54,8 @@ extension World {
     package mutating func addLaunched() -> Int {
         // Other nodes recognize a launched server only by its name.
         let prefix = bug == .launchedVoters ? "unmarked-" : LaunchedServer.namePrefix
-        var number = nodes.count + 1
+        // A scaler counts on from the highest number that it has seen, and must not launch this name too.
+        var number = hasScaler ? 100 * nodes.count : nodes.count + 1
         while hasNode(named: "\(prefix)\(number)") { number += 1_000 }
         let index = addNode(founders: 0, modes: .server, name: "\(prefix)\(number)")
         nodes[index].isLaunched = true

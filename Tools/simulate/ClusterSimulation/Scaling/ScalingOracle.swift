@@ -124,7 +124,8 @@ final class ScalingOracle {
             "\(scaler.name) acts, and is not the lowest that can")
         let wanted = 2
         let target = scaler.machine.report.target
-        expect(target == wanted, "the target is \(target ?? -1)")
+        let reason = scaler.machine.report.decisions.last?.line ?? "no decision"
+        expect(target == wanted, "the target is \(target ?? -1): \(reason)")
         // An instance that only the provisioner lists may still run rooms together with their
         // successors. It remains while these wait for it, and is not counted here.
         let lost = scaler.machine.report.instances.filter { $0.state == .lost }.map(\.id.name)

@@ -129,6 +129,7 @@ let sources: [Target] = [
         ["CCurl", "Sockets", "URLs", "DequeModule"] + io),
     .module("Link", "Sources/hokmd/Net/Link", ["Gossip", "JSON", "Sockets"] + io),
 
+    .module("Calls", "Sources/hokmd/Admin/Calls", ["Link", "YAML"] + io),
     .module("Monitoring", "Sources/hokmd/Admin/Monitoring", ["CKernel", "Link"] + io),
 
     .module(
@@ -140,7 +141,8 @@ let sources: [Target] = [
     .module("StorePostgres", "Sources/hokmd/Store/Postgres", ["StoreMessages"]),
     .module(
         "StoreRuntime", "Sources/hokmd/Store/Runtime",
-        ["HTTPClient", "Monitoring", "StorePostgres", "StoreReplication", "StoreSQLite"] + io),
+        ["Calls", "HTTPClient", "Monitoring", "StorePostgres", "StoreReplication", "StoreSQLite"]
+            + io),
 
     .module("RoomMessages", "Sources/hokmd/Server/Messages", ["Link", "PlayerProtocol"]),
     .module(
@@ -156,11 +158,16 @@ let sources: [Target] = [
         ["CSodium", "HTTPClient", "Policy"] + io),
     .module(
         "Scaler", "Sources/hokmd/Scaler/Controller",
-        ["Backtest", "CZlib", "EmbeddedFiles", "Monitoring", "Provisioners"] + io),
+        ["Backtest", "CZlib", "Calls", "EmbeddedFiles", "Monitoring", "Provisioners"] + io),
 
     .module(
+        "AdminRoutes", "Sources/hokmd/Admin/Routes", ["Calls", "PlayerProtocol", "URLs"]),
+    .module(
         "Admin", "Sources/hokmd/Admin/Port",
-        ["CKernel", "Gateway", "Monitoring", "URLs", "YAML"] + io),
+        ["AdminRoutes", "CKernel", "Gateway", "Monitoring"] + io),
+    .module(
+        "NodeAdmin", "Sources/hokmd/Admin/Node",
+        ["AdminRoutes", "Gateway", "Rooms", "Scaler", "StoreRuntime"] + io),
 
     .module("Referee", "Sources/hokmd/Load/Referee", ["JSON"]),
     .module(
@@ -170,8 +177,8 @@ let sources: [Target] = [
     .program(
         "hokmd", "Sources/hokmd/Main",
         [
-            "Admin", "CKernel", "Load", "Rooms", "Scaler", "StoreRuntime", "ArgumentParser",
-            "ServiceLifecycle", "UnixSignals",
+            "Admin", "CKernel", "Load", "NodeAdmin", "ArgumentParser", "ServiceLifecycle",
+            "UnixSignals",
         ]),
 ]
 

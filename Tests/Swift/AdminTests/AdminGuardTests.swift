@@ -1,8 +1,10 @@
+import AdminRoutes
 import Glibc
 import Platform
 import Testing
 
 @testable import Admin
+@testable import NodeAdmin
 
 @Suite struct AdminGuardTests {
     private func status(_ headers: [String: [String]], token: AdminToken? = nil) -> Int? {
@@ -16,7 +18,15 @@ import Testing
         let accessGuard = AdminGuard(host: "ops.internal", tokens: token.map { [$0] } ?? [])
         let request = AdminRequest(method, path, headers: headers, body: body)
         let peer = AdminPeer(address: "127.0.0.1", isPrivileged: true)
-        guard case .refused(let response, _) = accessGuard.verdict(on: request, from: peer) else {
+        let routes = AdminRouter(NodeCalls.routed + [IssueToken.self]).entries(at: request.path)
+            .map(\.route)
+        let access =
+            (routes.first { request.method.selects($0.method) } ?? routes.first)?.access
+            ?? .everyReader
+        guard
+            case .refused(let response, _) = accessGuard.verdict(
+                on: request, needing: access, from: peer)
+        else {
             return nil
         }
         return response.status

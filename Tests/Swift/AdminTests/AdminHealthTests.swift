@@ -73,7 +73,7 @@ import Testing
             let done = try await request(
                 "POST", "/v1/drain", [field], body: #"{"node":"s2"}"#, port: port)
             #expect(done.text.hasPrefix("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n"))
-            #expect(source.actions == [.drain(node: "s2")])
+            #expect(source.actions == ["drain s2"])
             let long = try await exchange(
                 "POST /v1/drain HTTP/1.1\r\nHost: localhost\r\n\(field)\r\n"
                     + "Content-Length: 99999\r\n\r\n", port: port)

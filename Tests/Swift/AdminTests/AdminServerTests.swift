@@ -1,3 +1,5 @@
+import AdminRoutes
+import Calls
 import Gateway
 import JSON
 import Link
@@ -7,6 +9,7 @@ import Testing
 
 @testable import Admin
 @testable import Monitoring
+@testable import NodeAdmin
 
 @Suite struct AdminServerTests {
     @Test func `members come in the shape of the protocol`() async throws {
@@ -49,7 +52,7 @@ import Testing
             #expect(room["epoch"] == 12 && room["version"] == 345)
             #expect(try await get("/v1/rooms/000000", port: port).status == 404)
             _ = try await get("/v1/rooms?limit=1", port: port)
-            #expect(source.limits == [1])
+            #expect(source.received(ListRooms.self).map(\.limit) == [1])
         }
     }
 
@@ -90,7 +93,7 @@ import Testing
                 #expect(
                     refused.body == "{\"error\":\"\(code.rawValue)\",\"reason\":\"because\"}\n")
             }
-            #expect(source.actions.first == .drain(node: "s2"))
+            #expect(source.actions.first == "drain s2")
         }
     }
 
@@ -179,7 +182,7 @@ import Testing
         do {
             let server = try await AdminServer.start(
                 configuration, group: MultiThreadedEventLoopGroup.singleton, source: FakeSource(),
-                cluster: FakeCluster(), metrics: MetricsRegistry(), log: quiet)
+                metrics: MetricsRegistry(), log: quiet)
             await server.stop()
             return nil
         } catch {
@@ -219,7 +222,7 @@ import Testing
         }
         let server = try await AdminServer.start(
             configuration, group: MultiThreadedEventLoopGroup.singleton, source: FakeSource(),
-            cluster: FakeCluster(), metrics: MetricsRegistry(), log: quiet)
+            metrics: MetricsRegistry(), log: quiet)
         let answer = try await get("/healthz", port: server.address.port ?? 0)
         await server.stop()
         #expect(answer.status == 200 && made.value == 1)

@@ -7,64 +7,8 @@ import Synchronization
 
 @testable import Admin
 @testable import Monitoring
+@testable import NodeAdmin
 @testable import hokmd
-
-/// A source whose answers a test sets, and that remembers what was asked of it.
-final class FakeSource: AdminSource {
-    struct State: Sendable {
-        var notReadyReason: String?
-        var status = Sample.status
-        var members = Sample.members
-        var rooms = Sample.rooms
-        var scaling = Sample.scaling
-        var trace: String?
-        var keys = KeysReport(keys: [])
-        var logLevel = "info"
-        var refusal: AdminRefusal?
-        var actions: [AdminAction] = []
-        var operators: [String?] = []
-        var limits: [Int] = []
-    }
-
-    let state = Mutex(State())
-
-    func set(_ change: (inout State) -> Void) { state.withLock { change(&$0) } }
-    var actions: [AdminAction] { state.withLock { $0.actions } }
-    var operators: [String?] { state.withLock { $0.operators } }
-    var limits: [Int] { state.withLock { $0.limits } }
-
-    func notReadyReason() async -> String? { state.withLock { $0.notReadyReason } }
-    func scalingTrace() async -> String? { state.withLock { $0.trace } }
-
-    func report(_ report: AdminReport) async throws(AdminRefusal) -> any Encodable & Sendable {
-        let now = state.withLock { $0 }
-        switch report {
-        case .status: return now.status
-        case .members: return now.members
-        case .rooms(let limit, _):
-            set { $0.limits.append(limit) }
-            return now.rooms
-        case .room(let code, _):
-            guard let room = now.rooms.rooms.first(where: { $0.room == code }) else {
-                throw AdminRefusal(.notFound, "there is no room \(code)")
-            }
-            return room
-        case .keys: return now.keys
-        case .logLevel: return LogLevelReport(level: now.logLevel)
-        case .scaling: return now.scaling
-        }
-    }
-
-    func perform(_ action: AdminAction, by name: String?) async throws(AdminRefusal) -> String {
-        let refusal = state.withLock { state in
-            state.actions.append(action)
-            state.operators.append(name)
-            return state.refusal
-        }
-        if let refusal { throw refusal }
-        return "\(action.name) done"
-    }
-}
 
 /// A cluster to look at: three nodes, one of them suspected.
 enum Sample {
@@ -148,13 +92,13 @@ let quiet = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
 
 /// Runs a body against an admin port on loopback.
 func withAdmin<Result>(
-    _ source: FakeSource = FakeSource(), cluster: FakeCluster = FakeCluster(),
+    _ source: FakeSource = FakeSource(),
     tokenFile: String? = nil, audit: AuditLog? = nil,
     metrics: MetricsRegistry = MetricsRegistry(), _ body: (FakeSource, Int) async throws -> Result
 ) async throws -> Result {
     let server = try await AdminServer.start(
         AdminConfiguration(host: "127.0.0.1", port: 0, tokenFile: tokenFile),
-        group: MultiThreadedEventLoopGroup.singleton, source: source, cluster: cluster,
+        group: MultiThreadedEventLoopGroup.singleton, source: source,
         metrics: metrics,
         audit: audit, log: quiet)
     do {

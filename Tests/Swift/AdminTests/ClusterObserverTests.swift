@@ -3,6 +3,7 @@ import Link
 import Testing
 
 @testable import Gossip
+@testable import NodeAdmin
 @testable import hokmd
 
 @Suite struct ClusterObserverTests {

@@ -5,6 +5,8 @@ import Testing
 
 @testable import Admin
 @testable import Monitoring
+@testable import NodeAdmin
+@testable import Rooms
 @testable import hokmd
 
 @Suite struct LiveHistoryTests {
@@ -49,11 +51,10 @@ import Testing
         (node.networkIn, node.networkOut) = (1 << 30, 1 << 30)
         var history = NodeHistory()
         for minute in 0..<2_000 { history.add(node, uptime: .seconds(minute * 60)) }
-        let bytes = try #require(history.json(range: "24h", source: "s1", startedAt: 0))
+        let bytes = history.json(isLive: false, source: "s1", startedAt: 0)
         #expect(history.day.byteCount <= 80_000 && bytes.count < 256 << 10)
         let cpu = try JSONValue.parse(bytes)["cpu"]?.array?.compactMap(\.double)
         #expect(cpu == Array(repeating: 0.333, count: 1_440))
-        #expect(history.json(range: "7d", source: "s1", startedAt: 0) == nil)
     }
 
     @Test func `today's counts begin again at midnight`() {
@@ -84,5 +85,13 @@ import Testing
         let family = UsageCollectors.players([counters]).first { $0.kind == .histogram }
         #expect(
             family?.samples.first { $0.value == 1 }?.labels == [MetricFamily.Label("le", "60")])
+    }
+
+    @Test func `the metric of lost rooms has all that the dashboard counts`() {
+        var totals = RoomsTotals(capacity: 1)
+        (totals.counters.roomsVanished, totals.counters.roomsWithStaleCopies) = (2, 3)
+        let family = Collectors.rooms(totals).first { $0.name == "hokmd_rooms_lost_total" }
+        #expect(family?.samples.map(\.value) == [5])
+        #expect(ActivityCounts(rooms: totals.counters, gateway: nil)[.roomsLost] == 5)
     }
 }

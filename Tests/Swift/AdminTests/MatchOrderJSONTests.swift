@@ -1,3 +1,4 @@
+import Calls
 import Core
 import FaultInjection
 import Game
@@ -5,6 +6,7 @@ import RoomMessages
 import Testing
 
 @testable import Admin
+@testable import NodeAdmin
 
 @Suite struct MatchOrderJSONTests {
     private static let seats = #""seats":[{"user":"a"},{"bot":"easy"}]"#
@@ -14,17 +16,17 @@ import Testing
          "join_within":"1.5m","on_absence":"forfeit","watchers":true,"ref":{"stake":[50,"é"]}}
         """
 
-    private func order(_ text: String) throws(AdminRequestError) -> MatchOrder {
+    private func order(_ text: String) throws(AdminRefusal) -> MatchOrder {
         try MatchOrder(json: Array(text.utf8))
     }
 
-    private func order(with members: String) throws(AdminRequestError) -> MatchOrder {
+    private func order(with members: String) throws(AdminRefusal) -> MatchOrder {
         try order("{\(Self.seats),\(members)}")
     }
 
     private func reason(_ text: String) -> String {
-        let error = #expect(throws: AdminRequestError.self) { try order(text) }
-        return if case .invalid(let reason) = error { reason } else { "" }
+        let error = #expect(throws: AdminRefusal.self) { try order(text) }
+        return error?.code == .invalid ? error?.reason ?? "" : ""
     }
 
     @Test func `every member is read`() throws {

@@ -1,3 +1,4 @@
+import AdminRoutes
 import Game
 import NIOPosix
 import RoomMessages
@@ -5,6 +6,7 @@ import Synchronization
 import Testing
 
 @testable import Admin
+@testable import NodeAdmin
 @testable import hokmd
 
 @Suite struct MatchRouteTests {
@@ -23,20 +25,20 @@ import Testing
             (.refused("full"), 503),
         ] as [(MatchAnswer, Int)])
     func `each answer of a server has its status`(answer: MatchAnswer, status: Int) async throws {
-        let cluster = FakeCluster()
-        cluster.matchAnswer.withLock { $0 = answer }
-        try await withAdmin(cluster: cluster) { _, port in
+        let source = FakeSource()
+        source.set { $0.matchAnswer = answer }
+        try await withAdmin(source) { _, port in
             let response = try await request(
                 "PUT", "/v1/matches/a%3A1", body: Self.order, port: port)
             #expect(response.status == status)
             #expect(response.head.contains("Retry-After: 1") == (status == 503))
         }
-        #expect(cluster.matches.withLock { $0.map(\.id) } == ["a:1"])
+        #expect(source.received(OrderMatch.self).map(\.id) == ["a:1"])
     }
 
     @Test func `bad requests reach no server`() async throws {
-        let cluster = FakeCluster()
-        try await withAdmin(cluster: cluster) { _, port in
+        let source = FakeSource()
+        try await withAdmin(source) { _, port in
             for id in ["", "..", "a/b", "a%20b", "%C3%A9", "~a", String(repeating: "a", count: 65)]
             {
                 let response = try await request(
@@ -52,29 +54,32 @@ import Testing
                 try await request("PUT", path, form, body: Self.order, port: port).status == 415)
             let link = ["Sec-Fetch-Site: cross-site", "Sec-Fetch-Mode: navigate"]
             #expect(try await request("DELETE", path, link, port: port).status == 403)
-            #expect(cluster.matches.withLock { $0.isEmpty })
+            #expect(source.received((any MatchCall).self).isEmpty)
             #expect(try await get("/v1/matches/~a", port: port).status == 404)
         }
     }
 
-    @Test(arguments: AdminPath.allCases.filter { ![.dashboard, .health, .readiness].contains($0) })
-    func `a site may use only the routes for sites, and a reader may not use the matches`(
-        path: AdminPath
-    ) throws {
-        let tokens = try TokenFile(Array(Self.tokens.utf8), path: "tokens").tokens
-        let isForSites = [.match, .matches, .matchRecord, .removeUser, .eraseUser].contains(path)
-        for method: AdminRequest.Method in [.get, .post, .put, .delete] {
-            let allowed = ["site", "look", "operate"].filter { role in
-                let request = AdminRequest(
-                    method, path.text(name: "x"),
-                    headers: ["host": ["h"], "authorization": ["Bearer \(role)-0123456789abcdef"]])
-                let verdict = AdminGuard(host: "h", tokens: tokens).verdict(
-                    on: request, from: AdminPeer(address: "::1", isPrivileged: true))
-                return if case .allowed = verdict { true } else { false }
+    @Test func `a site may use only the routes for sites, and a reader may not use the matches`()
+        async throws
+    {
+        let folder = try TemporaryFolder()
+        try await withAdmin(tokenFile: folder.write("tokens", Self.tokens)) { _, port in
+            for route in NodeCalls.routed.map({ $0.route }) + [
+                IssueToken.route, .report("/metrics"),
+            ] {
+                let path = route.path.replacing(/\{.*\}/, with: "x")
+                var allowed: [String] = []
+                for role in ["site", "look", "operate"] {
+                    let token = ["Authorization: Bearer \(role)-0123456789abcdef"]
+                    let status = try await request(route.method.rawValue, path, token, port: port)
+                        .status
+                    if status != 403 { allowed.append(role) }
+                }
+                let isForSites = path.hasPrefix("/v1/matches") || path.hasPrefix("/v1/users")
+                let site = isForSites || path == "/v1/webhooks/resend" ? ["site"] : []
+                let isForReaders = !isForSites && path != "/v1/backup" && route.method == .get
+                #expect(allowed == site + (isForReaders ? ["look"] : []) + ["operate"], "\(path)")
             }
-            let site = isForSites || path == .resendWebhook ? ["site"] : []
-            let isForReaders = !isForSites && path != .backup && method == .get
-            #expect(allowed == site + (isForReaders ? ["look"] : []) + ["operate"])
         }
     }
 
@@ -88,11 +93,11 @@ import Testing
     }
 
     @Test func `the audit log has cancellations, but no orders`() async throws {
-        let (folder, cluster) = (try TemporaryFolder(), FakeCluster())
-        cluster.matchAnswer.withLock { $0 = .found(Array("{}".utf8)) }
+        let (folder, source) = (try TemporaryFolder(), FakeSource())
+        source.set { $0.matchAnswer = .found(Array("{}".utf8)) }
         let audit = try AuditLog(path: "\(folder.path)/audit", node: "b1", log: quiet)
         let file = folder.write("tokens", Self.tokens)
-        try await withAdmin(cluster: cluster, tokenFile: file, audit: audit) { _, port in
+        try await withAdmin(source, tokenFile: file, audit: audit) { _, port in
             let token = ["Authorization: Bearer site-0123456789abcdef"]
             _ = try await request("PUT", "/v1/matches/ordered", token, body: Self.order, port: port)
             _ = try await request("DELETE", "/v1/matches/dropped", token, port: port)
@@ -101,7 +106,7 @@ import Testing
         let lines = folder.read("audit").split(separator: "\n")
         #expect(lines.count { $0.contains("dropped") && $0.contains("shop") } == 2)
         #expect(!lines.contains { $0.contains("ordered") })
-        #expect(cluster.matches.withLock { $0.last?.action } == .cancel)
+        #expect(source.actions == ["match cancel dropped"] && source.timeline.isEmpty)
     }
 
     @Test func `a request follows its room, and is repeated until a server answers`() async throws {

@@ -4,6 +4,7 @@ import Testing
 
 @testable import Admin
 @testable import Monitoring
+@testable import NodeAdmin
 @testable import Rooms
 @testable import hokmd
 

@@ -8,6 +8,7 @@ import Testing
 
 @testable import Admin
 @testable import Monitoring
+@testable import NodeAdmin
 @testable import Rooms
 @testable import Scaler
 @testable import hokmd

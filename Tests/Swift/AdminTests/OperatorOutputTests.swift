@@ -1,4 +1,5 @@
 import Admin
+import Calls
 import Glibc
 import JSON
 import Link
@@ -7,6 +8,7 @@ import NIOPosix
 import Testing
 import Text
 
+@testable import NodeAdmin
 @testable import hokmd
 
 /// What operators read, letter by letter.
@@ -220,10 +222,10 @@ import Text
 
     @Test func `the client returns the port's report`() async throws {
         try await withAdmin { _, port in
-            let report = try await ask(port: port) { try $0.get("/v1/rooms/0A1B2C") }
+            let report = try await ask(port: port) { try $0.send(GetRoom { $0.code = "0A1B2C" }) }
             #expect(report.value["owner"] == "s1")
             #expect(report.text.hasPrefix("{") && report.text.hasSuffix("}"))
-            let done = try await ask(port: port) { try $0.post("/v1/drain", ["node": "s2"]) }
+            let done = try await ask(port: port) { try $0.send(Drain { $0.names = "s2" }) }
             #expect(done.value["done"] == "drain done")
         }
     }
@@ -232,16 +234,16 @@ import Text
         let port = try await withAdmin { source, port in
             source.set { $0.refusal = AdminRefusal(.conflict, "s2 is the only server") }
             await #expect(throws: Failure(.failed, "s2 is the only server")) {
-                try await ask(port: port) { _ = try $0.post("/v1/drain", .object([])) }
+                try await ask(port: port) { _ = try $0.send(Drain()) }
             }
             await #expect(throws: Failure(.failed, "there is no room 000000")) {
-                try await ask(port: port) { _ = try $0.get("/v1/rooms/000000") }
+                try await ask(port: port) { _ = try $0.send(GetRoom { $0.code = "000000" }) }
             }
             return port
         }
         await #expect(
             throws: Failure(.unavailable, "no daemon at 127.0.0.1:\(port): connection refused")
-        ) { try await ask(port: port) { _ = try $0.get("/v1/status") } }
+        ) { try await ask(port: port) { _ = try $0.send(GetStatus()) } }
     }
 
     @Test func `a token is shown, and never sent in the clear over the network`() async throws {
@@ -249,15 +251,15 @@ import Text
         let file = folder.write("token", "0123456789abcdef\n")
         try await withAdmin(tokenFile: file) { _, port in
             await #expect(throws: Failure(.failed, "needs the admin port's token")) {
-                try await ask(port: port) { _ = try $0.get("/v1/status") }
+                try await ask(port: port) { _ = try $0.send(GetStatus()) }
             }
             let report = try await ask(port: port, token: "0123456789abcdef") {
-                try $0.get("/v1/status")
+                try $0.send(GetStatus())
             }
             #expect(report.value["self"] == "b1")
             await #expect {
                 try await ask(port: port, token: "x", host: "192.0.2.1") {
-                    _ = try $0.get("/v1/status")
+                    _ = try $0.send(GetStatus())
                 }
             } throws: { ($0 as? Failure)?.code == .badUsage }
         }
@@ -287,7 +289,7 @@ import Text
             .bind(host: "127.0.0.1", port: 0).get()
         defer { server.close(promise: nil) }
         return await #expect(throws: Failure.self) {
-            try await ask(port: server.localAddress?.port ?? 0) { _ = try $0.get("/v1/status") }
+            try await ask(port: server.localAddress?.port ?? 0) { _ = try $0.send(GetStatus()) }
         }
     }
 

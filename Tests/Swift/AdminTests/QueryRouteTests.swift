@@ -6,19 +6,6 @@ import Testing
 @testable import hokmd
 
 @Suite struct QueryRouteTests {
-    @Test func `only known parameters are forwarded, decoded and with defaults`() throws {
-        let expected: [String: AdminRoute] = [
-            "/v1/history?_=123": .query(NodeQuery(.history, ["range": "24h"])),
-            "/v1/events?kind=&range=7d": .query(NodeQuery(.events, ["range": "7d"])),
-            "/v1/scaling?before=1%3a2+3%2B%zz%4": .query(
-                NodeQuery(.scaling, ["before": "1:2+3+%zz%4"])),
-            "/v1/nodes/s1/history": .query(NodeQuery(.nodeHistory, ["range": "24h"]), node: "s1"),
-        ]
-        for (target, route) in expected {
-            #expect(try AdminRoute(AdminRequest(.get, target)) == route)
-        }
-    }
-
     @Test(arguments: [
         ("/v1/history?range=1y", 400), ("/v1/nodes/s1/history?range=7d", 400),
         ("/v1/events?kind=" + String(repeating: "x", count: 201), 400), ("/v1/nodes/s1", 404),
@@ -29,20 +16,10 @@ import Testing
         #expect(answer.status == status && answer.body.contains("\"reason\":"))
     }
 
-    @Test(arguments: [
-        "", #"{"polcy":"a"}"#, #"{"policy":1}"#, #"{"policy":null,"until":"2030-01-01T00:00Z"}"#,
-        #"{"policy":"a","by":"two\nlines"}"#,
-    ])
-    func `an invalid switch is refused`(body: String) {
-        let error = #expect(throws: AdminRequestError.self) {
-            try AdminRoute(AdminRequest(.post, "/v1/policy/switch", body: Array(body.utf8)))
-        }
-        #expect(error?.response.status == 400)
-    }
-
     @Test func `an answer is reused until an action, which reaches the timeline`() async throws {
-        let cluster = FakeCluster(refusal: nil)
-        try await withAdmin(cluster: cluster) { source, port in
+        let source = FakeSource()
+        source.set { $0.hasScaler = true }
+        try await withAdmin(source) { _, port in
             // On one connection, so that the requests follow each other without delay.
             let one = "GET /v1/costs HTTP/1.1\r\nHost: localhost\r\n"
             let both = try await exchange("\(one)\r\n\(one)Connection: close\r\n\r\n", port: port)
@@ -50,10 +27,10 @@ import Testing
             let body = #"{"policy":"calm","by":"night shift"}"#
             _ = try await request("POST", "/v1/policy/switch", body: body, port: port)
             #expect(
-                source.actions == [.switchPolicy("calm")] && source.operators == ["night shift"])
+                source.actions == ["policy switch calm"] && source.operators == ["night shift"])
             #expect(try await get("/v1/costs", port: port).body.hasPrefix(#"{"number":2,"#))
         }
-        let recorded = cluster.actions.withLock { $0 }
+        let recorded = source.timeline
         #expect(
             recorded.map { [$0["subject"], $0["claimed"], $0["by"]] } == [
                 ["calm", "night shift", nil]

@@ -1,16 +1,19 @@
+import Calls
 import JSON
 import Scaler
 import TestSupport
 import Testing
 
 @testable import Admin
+@testable import NodeAdmin
 @testable import hokmd
 
 /// The file in `Tests/Fixtures/AdminReports` has answers of the previous release's nodes.
 @Suite struct ReleasedReportTests {
     private static let types: [String: any (Codable & Sendable).Type] = [
         "status": StatusReport.self, "members": MembersReport.self, "rooms": RoomsReport.self,
-        "keys": KeysReport.self, "log-level": LogLevelReport.self, "scaling": ScalingReport.self,
+        "keys": KeysReport.self, "log-level": GetLogLevel.Answer.self,
+        "scaling": ScalingReport.self,
         "action": ActionReport.self, "error": ErrorReport.self, "costs": CostsReport.self,
         "policies": PoliciesReport.self, "rollout": RolloutReport.self,
         "webhooks": WebhooksReport.self,

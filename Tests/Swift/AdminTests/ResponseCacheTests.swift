@@ -21,8 +21,8 @@ import Testing
         gate = Task { for await _ in stream {} }
     }
 
-    private func ask(_ route: AdminRoute = .report(.status), computing status: Int) -> AdminReply {
-        cache.reply(for: route, lifetime: .seconds(10)) { [gate] in
+    private func ask(_ target: String = "/v1/status", computing status: Int) -> AdminReply {
+        cache.reply(for: target, lifetime: .seconds(10)) { [gate] in
             await gate.value
             return AdminResponse(status, text: "")
         }
@@ -62,7 +62,7 @@ import Testing
 
     @Test func `computations are limited, and stored responses make room`() async {
         let replies = (0..<ResponseCache.entriesMax).map {
-            ask(.report(.rooms(limit: $0)), computing: 200)
+            ask("/v1/rooms?limit=\($0)", computing: 200)
         }
         #expect(await status(of: ask(computing: 200)) == 503)
         for reply in replies { _ = await status(of: reply) }

@@ -19,6 +19,7 @@ struct Layers {
         "Gossip": ["Game", "Sockets"],
         "Sockets": ["Gossip", "Game"],
         "Link": ["Game"],
+        "Calls": ["Game"],
         "StoreMessages": ["Gossip", "Sockets"],
         "StoreReplication": ["StoreSQLite", "StorePostgres", "Gossip", "Sockets"],
         "StoreRuntime": ["Game"],

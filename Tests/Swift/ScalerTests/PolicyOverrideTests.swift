@@ -1,3 +1,4 @@
+import Calls
 import Core
 import Link
 import Policy
@@ -12,7 +13,7 @@ import Testing
         fixture = ScalerFixture(try pricedPolicy())
         fixture.run(2)
         let until = (monday + .seconds(60)).milliseconds
-        _ = fixture.machine.switchPolicy(["policy": "busy", "until": "\(until)", "by": "ops"])
+        fixture.machine.refusal(ofSwitch: ["policy": "busy", "until": "\(until)", "by": "ops"])
         fixture.run(2)
     }
 
@@ -24,8 +25,8 @@ import Testing
         var fixture = ScalerFixture(
             try ScalingPolicy(Array(text.utf8).span, file: "p") { _ in nil })
         fixture.run(2)
-        let answer = fixture.machine.switchPolicy(["policy": "busy"])
-        #expect("\(answer)".contains("4 is not between 2 and 3"))
+        let answer = fixture.machine.refusal(ofSwitch: ["policy": "busy"])
+        #expect(answer?.reason.contains("4 is not between 2 and 3") == true)
     }
 
     @Test mutating func `an override decides until its time is over`() {
@@ -37,7 +38,7 @@ import Testing
 
     @Test mutating func `an operator can choose a buffer and go back to the file`() {
         for (parameters, active) in [(["policy": "buffer:10"], "buffer:10"), ([:], "calm")] {
-            _ = fixture.machine.switchPolicy(parameters)
+            fixture.machine.refusal(ofSwitch: parameters)
             fixture.run(1)
             #expect(fixture.machine.policy.active == active)
         }
@@ -65,15 +66,23 @@ import Testing
     @Test mutating func `an invalid switch changes nothing`() throws {
         var standby = ScalerMachine(try pricedPolicy(), at: monday)
         let answers = [
-            fixture.machine.switchPolicy(["policy": "buffer:11"]),
-            fixture.machine.switchPolicy(["policy": "lavish", "until": "5"]),
-            fixture.machine.switchPolicy(["policy": "lavish", "until": "soon"]),
-            standby.switchPolicy(["policy": "lavish"]),
+            fixture.machine.refusal(ofSwitch: ["policy": "buffer:11"]),
+            fixture.machine.refusal(ofSwitch: ["policy": "lavish", "until": "5"]),
+            fixture.machine.refusal(ofSwitch: ["policy": "lavish", "until": "soon"]),
+            standby.refusal(ofSwitch: ["policy": "lavish"]),
         ]
-        let refusals: [NodeAnswer.Refusal?] = answers.map {
-            if case .refused(let refusal, _) = $0 { refusal } else { nil }
-        }
-        #expect(refusals == [.notFound, .invalid, .invalid, .unavailable])
+        #expect(answers.map { $0?.code } == [.notFound, .invalid, .invalid, .unavailable])
         #expect(fixture.machine.state.override?.policy == "busy")
+    }
+}
+
+extension ScalerMachine {
+    /// Switches the policy, and returns nil if that is accepted.
+    @discardableResult
+    mutating func refusal(ofSwitch texts: [String: String]) -> AdminRefusal? {
+        do throws(AdminRefusal) {
+            _ = try switchPolicy(SelectPolicy(texts: texts))
+            return nil
+        } catch { return error }
     }
 }

@@ -2,6 +2,7 @@ import Core
 import Testing
 
 @testable import Gossip
+@testable import NodeAdmin
 @testable import hokmd
 
 @Suite struct DrainOrdersTests {

@@ -2,6 +2,7 @@ import Provisioners
 import Testing
 
 @testable import Monitoring
+@testable import NodeAdmin
 @testable import hokmd
 
 @Suite struct MachineCapacityTests {

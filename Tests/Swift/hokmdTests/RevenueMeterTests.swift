@@ -8,6 +8,7 @@ import StoreSQLite
 import Synchronization
 import Testing
 
+@testable import NodeAdmin
 @testable import StoreRuntime
 @testable import hokmd
 

@@ -1,3 +1,4 @@
+import Calls
 import Core
 import Link
 import Testing
@@ -5,6 +6,7 @@ import Testing
 @testable import Admin
 @testable import Gossip
 @testable import Monitoring
+@testable import NodeAdmin
 @testable import Rooms
 @testable import hokmd
 

@@ -3,6 +3,7 @@ import Testing
 
 @testable import Admin
 @testable import Gossip
+@testable import NodeAdmin
 @testable import StoreRuntime
 @testable import hokmd
 

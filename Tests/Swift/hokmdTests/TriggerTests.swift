@@ -2,6 +2,7 @@ import Policy
 import TestSupport
 import Testing
 
+@testable import NodeAdmin
 @testable import hokmd
 
 @Suite struct TriggerTests {

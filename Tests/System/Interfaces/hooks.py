@@ -9,9 +9,11 @@ from schemathesis.openapi.checks import RejectedPositiveData
 # The reasons for which the node may answer 400 to a request that fits its schema.
 RULES = re.compile("|".join([
     # Lengths in bytes, and text that is visible.
-    r"must have 1 to \d+ bytes, visible text",
+    r"must be 1 to \d+ bytes of visible text",
     r"may have at most \d+ bytes",
-    r"user must be a text of 1 to 128 bytes",
+    r"user must be 1 to 128 bytes",
+    r'"user" must be the ID of a user',
+    r"pool must be at most 128 bytes",
     # Values that depend on each other.
     r"has another seat already",
     r"options\.players must be the number of seats",
@@ -23,7 +25,7 @@ RULES = re.compile("|".join([
     r"is in the past",
     r"cursor must be that of an earlier answer",
     # The range of a time with its unit, of a year, and of an offset from UTC.
-    r"'((?!19|2)\d{4}-.*|.*[+-](1[4-9]|2\d):\d\d)' where a time",
+    r"must be a time .*, not '((?!19|2)\d{4}-.*|.*[+-](1[4-9]|2\d):\d\d)'",
     r"join_within must be a time from",
     r"^'[\d.usmhd]+…?' where a time of up to 24h",
 ]))

@@ -22,8 +22,6 @@ def documents_are_valid() -> None:
     for name, document in DOCUMENTS.items():
         if name != "openapi.yaml":
             Draft202012Validator.check_schema({"$defs": document} if name == "reports.yaml" else document)
-    paths = re.findall(r'case \w+ = "(/.*)"', (ROOT / "Sources/hokmd/Admin/Port/AdminRoute.swift").read_text())
-    assert set(paths) == {re.sub(r"{\w+}", "*", path) for path in API["paths"]}
 
 
 def configuration_files_fit() -> None:

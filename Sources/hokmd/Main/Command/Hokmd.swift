@@ -10,21 +10,17 @@ struct Hokmd: AsyncParsableCommand {
         version: version,
         subcommands: [RunCommand.self],
         groupedSubcommands: [
-            group(
-                "watching", StatusCommand.self, TopCommand.self, MembersCommand.self,
-                RoomsCommand.self, AuditCommand.self, LogLevelCommand.self, TokenCommand.self),
+            .watching,
             group(
                 "setting up", CheckCommand.self, HTTPSCommand.self, KeygenCommand.self,
                 KeysCommand.self),
-            group(
-                "machines", InviteCommand.self, JoinCommand.self, LeaveCommand.self,
-                DrainCommand.self, ForgetCommand.self, RecoverCommand.self),
+            .machines,
             group(
                 "data", BackupCommand.self, RestoreCommand.self, VerifyCommand.self,
                 StoreMoveCommand.self),
             group("scaling", PolicyCommand.self, CostCommand.self, LoadCommand.self),
             group("releases", UpgradeCommand.self, RolloutCommand.self),
-            group("players", AnnounceCommand.self, UsersCommand.self, WebhooksCommand.self),
+            .players,
         ],
         defaultSubcommand: RunCommand.self)
 

@@ -1,9 +1,11 @@
+import Calls
 import Gateway
 import Gossip
 import Keys
 import Link
 import Logging
 import Monitoring
+import NodeAdmin
 import PlayerProtocol
 import Rooms
 import ServiceLifecycle

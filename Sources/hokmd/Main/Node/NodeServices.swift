@@ -1,8 +1,10 @@
+import Calls
 import Gossip
 import Keys
 import Link
 import Logging
 import Monitoring
+import NodeAdmin
 import ServiceLifecycle
 
 /// Creates the services of a node, and gives each what it needs of the others. It starts none of them.
@@ -43,7 +45,7 @@ struct NodeServices: Sendable {
         self.start = start
         queries = NodeQueries(gossip: gossip, service: reports.queries)
         history = SharedHistory(node: queries.name)
-        audit = AuditTrail(remote: settings.auditsAtScaler ? ScalerAudit(queries: queries) : nil)
+        audit = AuditTrail(queries, isAtScaler: settings.auditsAtScaler)
         certificates = Certificates(
             keyring: start.keyring, timeScale: gossip.timeScale, counted: instruments.counted,
             log: start.log)
@@ -68,10 +70,6 @@ struct NodeServices: Sendable {
                 settings, wasMember: start.store.viewNumber != nil, gossip: gossip,
                 keyring: start.keyring, reports: reports,
                 instruments: instruments, audit: audit, siteEvents: siteEvents, log: start.log)
-        let desk = QueryDesk(
-            queries: queries, game: game, scaler: scaler, history: history, audit: audit,
-            revocations: revocations, revenue: RevenueDesk(queries))
-        queries.answerHere { await desk.answer($0) }
         instruments.loops.add(gossip.eventLoop)
         instruments.metrics.collect { start.output.families }
     }
@@ -131,20 +129,19 @@ struct NodeServices: Sendable {
             settings: settings, gossip: gossip, reports: reports, history: history, game: game,
             node: causes,
             siteEvents: siteEvents)
-        let actions = OperatorActions(
-            queries: queries, reports: reports, game: game, invitations: invitations,
-            output: start.output)
-        let source = NodeAdminSource(
-            settings: settings, queries: queries, game: game, scaler: scaler, reports: reports,
-            history: history,
-            alarms: alarms, actions: actions, output: start.output)
+        let parts = ProcessParts(
+            start, game: game, scaler: scaler, history: history, alarms: alarms,
+            invitations: invitations,
+            revocations: revocations, audit: audit)
+        let node = AdminNode(
+            parts, queries: queries, reports: reports, history: history)
         let sampling = NodeSampler.Needs(
             gossip: gossip, game: game, scaler: scaler, counted: instruments.counted,
             digests: SettingDigests(settings), alarms: alarms, audit: audit, reports: reports,
             history: history,
             connectionsMax: connectionsMax)
         return AdminService(
-            settings: settings, source: source, queries: queries, sampling: sampling,
+            settings: settings, node: node, parts: parts, sampling: sampling,
             instruments: instruments,
             certificates: certificates, audit: audit, inherits: start.inheritance != nil,
             log: start.log)

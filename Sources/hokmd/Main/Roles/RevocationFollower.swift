@@ -1,9 +1,9 @@
+import Calls
 import Gateway
 import Gossip
-import JSON
-import Link
 import NIOCore
 import NIOPosix
+import NodeAdmin
 import Platform
 import PlayerProtocol
 import Rooms
@@ -25,12 +25,6 @@ final class RevocationFollower: Sendable {
         var authenticator: Authenticator?
         var store: StoreService?
         var erasure: Revocation?
-    }
-
-    /// The answer to the query `revoked`.
-    struct Receipt: Codable {
-        /// That of `Authenticator`. Only a balancer has one.
-        var latestIssue: UInt64?
     }
 
     private let queries: NodeQueries
@@ -59,25 +53,29 @@ final class RevocationFollower: Sendable {
         await update { $0.authenticator = authenticator }
     }
 
-    /// Answers the query `revoked` when the user has left this node's tables and its queue.
-    func receive(_ query: NodeQuery, hasUnsentFiles: Bool) async -> NodeAnswer {
-        guard let revocation = Revocation(query) else { return .refused(.invalid, "no revocation") }
-        if revocation.isErasureMark { return await beginErasure(hasUnsentFiles: hasUnsentFiles) }
+    /// Returns when the user has left this node's tables and its queue.
+    ///
+    /// - Returns: the `latestIssue` of this node's `Authenticator`.
+    func receive(_ revocation: Revocation, hasUnsentFiles: Bool) async throws(AdminRefusal)
+        -> UInt64?
+    {
+        guard !revocation.isErasureMark else {
+            try await beginErasure(hasUnsentFiles: hasUnsentFiles)
+            return nil
+        }
         await add([revocation])
         let now = UInt64(clamping: SystemClock.seconds)
-        let latest = state.withLock { $0.authenticator?.latestIssue(at: now) }
-        return .json(Receipt(latestIssue: latest).encodedJSON)
+        return state.withLock { $0.authenticator?.latestIssue(at: now) }
     }
 
-    private func beginErasure(hasUnsentFiles: Bool) async -> NodeAnswer {
+    private func beginErasure(hasUnsentFiles: Bool) async throws(AdminRefusal) {
         // Those results would bring the user back.
         guard !hasUnsentFiles else {
-            return .refused(.conflict, "\(queries.name) still adds the results of a former file")
+            throw .conflict("\(queries.name) still adds the results of a former file")
         }
         do { try await discardFormerCopies(before: nil) } catch {
-            return .refused(.conflict, "\(queries.name) can't delete its former files: \(error)")
+            throw .conflict("\(queries.name) can't delete its former files: \(error)")
         }
-        return .json(Array("{}".utf8))
     }
 
     private func discardFormerCopies(before mark: Revocation?) async throws {
@@ -133,14 +131,13 @@ final class RevocationFollower: Sendable {
         last.user = 0
         while true {
             guard
-                let answer = try? await queries.ask(
-                    primary, last.query(.revocations), within: .seconds(1)),
-                let page = try? [Revocation](json: answer.json)
+                let page = try? await queries.ask(
+                    primary, ListRevocations(last), within: .seconds(1))
             else { return false }
             if let mark = page.last(where: \.isErasureMark) { state.withLock { $0.erasure = mark } }
             await add(page.filter { !$0.isErasureMark })
             last = page.last ?? last
-            if page.count < UserActions.revocationsPerPage { return true }
+            if page.count < ListRevocations.pageSize { return true }
         }
     }
 
@@ -159,22 +156,5 @@ final class RevocationFollower: Sendable {
             return state.rooms?.use(state.isLoaded ? state.list : nil)
         }
         try? await applied?.get()
-    }
-}
-
-extension Revocation {
-    init?(_ query: NodeQuery) {
-        let numbers = ["user", "time", "stored"].compactMap {
-            query.parameters[$0].flatMap { Int64($0) }
-        }
-        guard numbers.count == 3 else { return nil }
-        self.init(
-            user: UInt64(clamping: numbers[0]), time: UInt64(clamping: numbers[1]),
-            storedAt: StoreTime(milliseconds: numbers[2]))
-    }
-
-    func query(_ topic: NodeQuery.Topic) -> NodeQuery {
-        NodeQuery(
-            topic, ["user": "\(user)", "time": "\(time)", "stored": "\(storedAt.milliseconds)"])
     }
 }

@@ -3,13 +3,13 @@ import Link
 import Testing
 
 @Suite struct QueryServiceTests {
-    private let request = NodeRequest.query(NodeQuery(.history, ["range": "7d"]))
+    private let request = Array("a request".utf8)
 
     /// Links a balancer and a scaler to one server, and gives the body a function that asks the
     /// scaler from the balancer.
     private func withScaler(
         answer: @escaping QueryService.Handler,
-        _ body: (_ ask: @Sendable (Duration) async throws -> NodeAnswer) async throws -> Void
+        _ body: (_ ask: @Sendable (Duration) async throws -> [UInt8]) async throws -> Void
     ) async throws {
         try await withNodes([("server", .init()), ("balancer", .init()), ("scaler", .init())]) {
             nodes in
@@ -25,9 +25,9 @@ import Testing
     }
 
     @Test func `the longest answer crosses a server`() async throws {
-        let longest = NodeAnswer.json([UInt8](repeating: 32, count: QueryLimits.answerBytesMax))
+        let longest = [UInt8](repeating: 32, count: QueryLimits.bodyBytesMax)
         try await withScaler {
-            $0 == request ? longest : .json([])
+            $0 == request ? longest : []
         } _: { ask in
             let answer = try await ask(.seconds(60))
             #expect(answer == longest)
@@ -39,7 +39,7 @@ import Testing
         defer { opener.finish() }
         try await withScaler { _ in
             for await _ in gate {}
-            return .json([])
+            return []
         } _: { ask in
             await #expect(throws: QueryFailure.noAnswer) { try await ask(.milliseconds(20)) }
         }

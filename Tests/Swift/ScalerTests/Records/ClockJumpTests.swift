@@ -67,7 +67,7 @@ import Testing
         var fixture = ScalerFixture(try pricedPolicy())
         fixture.run(2)
         let until = (monday + .seconds(7_200)).milliseconds
-        _ = fixture.machine.switchPolicy(["policy": "busy", "until": "\(until)"])
+        fixture.machine.refusal(ofSwitch: ["policy": "busy", "until": "\(until)"])
         fixture.now = fixture.now + Self.year
         fixture.run(8)
         if returns { fixture.now = fixture.now - Self.year }

@@ -1,3 +1,4 @@
+import Core
 import JSON
 import Link
 import Policy
@@ -15,7 +16,7 @@ import YAML
         fixture.record(-180 ..< -121, players: 100, servers: 3)
         fixture.record(-121 ..< -120, players: 160, waiting: 50, servers: 2)
         fixture.record(-60..<1, players: 0, servers: 2)
-        let history = try fixture.ask(.history, ["range": "35d"])
+        let history = try fixture.ask(.history(.fiveWeeks))
         #expect(history["start"] == "2027-02-28T21:00:00Z" && history["step_seconds"] == 3_600)
         #expect(history["players"] == [101, .null, 0, 0])
         #expect(history["players_max"] == [160, .null, 0, 0])
@@ -36,7 +37,7 @@ import YAML
             fixture.records.meter.receive(report, at: fixture.scaler.now)
             try fixture.run(1)
         }
-        let history = try fixture.ask(.history)
+        let history = try fixture.ask(.history())
         #expect(history["totals"]?["matches_completed"] == 5)
         #expect(history["totals"]?["visitors"] == 10)
         #expect(history["connections"] == [7] && history["seats"] == [200])
@@ -46,7 +47,7 @@ import YAML
     @Test mutating func `without history the forecast continues with the present servers`() throws {
         fixture.scaler.players = 250
         try fixture.run(121)
-        let costs = try fixture.ask(.costs)
+        let costs = try fixture.ask(.costs())
         #expect(costs["today"] == 0.04 && costs["week"] == 0.04 && costs["currency"] == "EUR")
         #expect(abs(try #require(costs["forecast"]?.double) - 28.8) < 0.01)
         #expect(fixture.records.summary(of: fixture.scaler.machine).shortSeconds == 120)
@@ -57,14 +58,14 @@ import YAML
         fixture.record(-10_080 ..< -8_640, players: 300, servers: 4)
         fixture.record(-60..<0, players: 150, servers: 2)
         try fixture.run(1)
-        #expect(abs(try #require(fixture.ask(.costs)["forecast"]?.double) - 57.6 * 1.5) < 0.01)
-        let history = try fixture.ask(.history)
+        #expect(abs(try #require(fixture.ask(.costs())["forecast"]?.double) - 57.6 * 1.5) < 0.01)
+        let history = try fixture.ask(.history())
         #expect(history["forecast"]?["players"]?[0] == 450 && history["week_ago"]?[0] == 100)
     }
 
     @Test mutating func `costs are given for a thousand player-hours and matches`() throws {
         fixture.record(-60..<0, players: 200, servers: 4)
-        let costs = try fixture.ask(.costs)
+        let costs = try fixture.ask(.costs())
         #expect(costs["week"] == 2.4 && costs["week_before"] == .null)
         #expect(costs["per_1000_player_hours"] == 12 && costs["per_1000_matches"] == 20)
         #expect(costs["revenue_per_1000_matches"] == 5 && costs["revenue_week"] == 0.6)
@@ -74,7 +75,7 @@ import YAML
     @Test mutating func `a policy without prices has no costs`() throws {
         fixture.scaler = ScalerFixture(try testPolicy())
         try fixture.run(3)
-        let costs = try fixture.ask(.costs)
+        let costs = try fixture.ask(.costs())
         for key in ["today", "forecast", "week", "revenue_week"] { #expect(costs[key] == .null) }
     }
 
@@ -95,25 +96,11 @@ import YAML
     @Test mutating func `the pages of minutes give the whole history`() throws {
         fixture.record(-5_000..<0, players: 123_456.5, waiting: 1_234.5, servers: 50)
         var copy = DemandHistory()
-        var parameters = ["minutes": "1"]
-        while let end = copy.prepend(page: try fixture.ask(.history, parameters)) {
-            parameters["before"] = end.text
+        var before: Moment?
+        while let end = copy.prepend(page: try fixture.ask(.minutes(before: before))) {
+            before = end
         }
-        #expect(parameters["before"] != nil && copy == fixture.records.history.demand)
+        #expect(before != nil && copy == fixture.records.history.demand)
     }
 
-    @Test func `invalid parameters are refused by their name`() {
-        let cases: [(NodeQuery.Topic, String, [String: String])] = [
-            (.history, "range", [:]), (.history, "before", ["minutes": "1"]),
-            (.events, "kind", [:]),
-            (.events, "range", [:]), (.costs, "days", [:]),
-        ]
-        for (topic, name, others) in cases {
-            let answer = fixture.answer(topic, others.merging([name: "401"]) { $1 })
-            guard case .refused(.invalid, let reason) = answer, reason.hasPrefix(name) else {
-                Issue.record("\(name): \(answer)")
-                continue
-            }
-        }
-    }
 }

@@ -3,6 +3,7 @@ import Core
 import Glibc
 import JSON
 import Link
+import Monitoring
 import Platform
 import Policy
 import TestSupport
@@ -40,11 +41,11 @@ import Testing
 
     @Test mutating func `the minutes of release 0_1_0 appear in the charts and costs`() throws {
         try load("Released/0.1.0/state", at: "2026-12-22T10:00Z")
-        let history = try fixture.ask(.history)
+        let history = try fixture.ask(.history())
         #expect(fixture.records.history.demand.minutes.count == 10)
         #expect(history["start"] == "2026-12-22T08:56:00Z" && history["players"]?[0] == 16.7)
         #expect(history["seats"]?[1] == 300 && history["refused"]?[1] == .null)
-        #expect(try #require(fixture.ask(.costs)["today"]?.double) > 0.1)
+        #expect(try #require(fixture.ask(.costs())["today"]?.double) > 0.1)
     }
 
     @Test(arguments: [
@@ -59,9 +60,9 @@ import Testing
             let path = "\(Checkout.fixtures)/Released/\(release)/\(name).json"
             return try JSONValue.parse(try File.read(path, bytesMax: 1_000))
         }
-        #expect(try fixture.ask(.events)["events"] == answered("events")["events"])
+        #expect(try fixture.ask(.events())["events"] == answered("events")["events"])
         let (day, expected) = (
-            try fixture.ask(.costs)["days"]?[0], try answered("costs")["days"]?[0]
+            try fixture.ask(.costs())["days"]?[0], try answered("costs")["days"]?[0]
         )
         for field in ["day", "player_hours", "matches_started", "matches_completed"] {
             #expect(try day?[field] == #require(expected?[field]), "\(field)")
@@ -92,7 +93,7 @@ import Testing
             FigureSegment.layout.header + FigureSegment.encode(figures, of: monday.minute)
                 == (try? File.read(path, bytesMax: 1_000)))
         #expect(try fixture.sentences() == ["3 → 4 servers: ready after 41 s", "Drained b2"])
-        #expect(try fixture.ask(.costs, ["days": "400"])["days"]?[0]?["cost"] == 21.5)
+        #expect(try fixture.ask(.costs(days: 400))["days"]?[0]?["cost"] == 21.5)
     }
 
     @Test mutating func `a restart keeps the records, also after a torn line`() throws {
@@ -101,12 +102,16 @@ import Testing
         fixture.scaler.machine.reload(try pricedPolicy(active: "busy"))
         try fixture.run(70)
         for write in fixture.records.finish(at: fixture.scaler.now) { try store.perform(write) }
-        let before = try [fixture.ask(.history), fixture.ask(.events), fixture.ask(.costs)["days"]]
+        let before = try [
+            fixture.ask(.history()), fixture.ask(.events()), fixture.ask(.costs())["days"],
+        ]
         try ScalerStore(existing: folder.path).append(
             Array("{\"id".utf8), to: "history/events.jsonl")
         let loaded = store.load(policy: policy, at: fixture.scaler.now)
         fixture.records = loaded.records
-        let after = try [fixture.ask(.history), fixture.ask(.events), fixture.ask(.costs)["days"]]
+        let after = try [
+            fixture.ask(.history()), fixture.ask(.events()), fixture.ask(.costs())["days"],
+        ]
         for (one, other) in zip(before, after) { #expect(one == other) }
         #expect(loaded.faults.count == 1)
         try fixture.run(1)
@@ -178,15 +183,15 @@ import Testing
         }
         #expect(sizes.count { $0 > 0 } == 37 && sizes.max() == 305_288)
         #expect(records.history.demand.minutes.count <= 36 * 1_440)
-        for (range, points) in [("24h", 720), ("7d", 672), ("35d", 840)] {
-            #expect(try fixture.ask(.history, ["range": range])["seats"]?.array?.count == points)
-            #expect(try #require(records.history.rollup(of: range)).steps.count <= points * 9 / 8)
+        for (range, points) in [(HistoryRange.day, 720), (.week, 672), (.fiveWeeks, 840)] {
+            #expect(try fixture.ask(.history(range))["seats"]?.array?.count == points)
+            #expect(records.history.rollup(of: range).steps.count <= points * 9 / 8)
         }
-        let answer = try fixture.ask(.events, ["range": "35d"])
+        let answer = try fixture.ask(.events(.fiveWeeks))
         #expect(answer["events"]?.array?.count { $0["text"] == "daily" } == 35)
         #expect(try #require(answer["omitted"]?.int) > 0)
         #expect(fixture.records.timeline.select { $0.kind == .operator }.count == 35)
-        #expect(try fixture.ask(.costs)["week_before"] == 201.6)
+        #expect(try fixture.ask(.costs())["week_before"] == 201.6)
     }
 
     @Test func `a full file of events is replaced`() throws {
@@ -206,7 +211,7 @@ import Testing
         }
         try fixture.run(1)
         fixture.records = store.load(policy: policy, at: monday).records
-        let days = try #require(fixture.ask(.costs, ["days": "400"])["days"]?.array)
+        let days = try #require(fixture.ask(.costs(days: 400))["days"]?.array)
         #expect(days.count == 399 && days.allSatisfy { $0["cost"] == 0.03 })
     }
 }

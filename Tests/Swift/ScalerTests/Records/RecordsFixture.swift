@@ -1,5 +1,8 @@
+import Calls
+import Core
 import JSON
 import Link
+import Monitoring
 import Policy
 import Testing
 
@@ -62,25 +65,34 @@ struct RecordsFixture {
         for minute in minutes { records.history.add(figures, of: now + minute, now: now) }
     }
 
-    func answer(_ topic: NodeQuery.Topic, _ parameters: [String: String]) -> NodeAnswer {
-        RecordsSnapshot(
-            source: "sc1", records: records, comparisons: comparisons, machine: scaler.machine
-        )
-        .answer(NodeQuery(topic, parameters))
+    enum Question {
+        case history(HistoryRange = .day)
+        case minutes(before: Moment?)
+        case events(HistoryRange = .day, TimelineEvent.Kind? = nil)
+        case costs(days: Int = 35)
+        case policies
     }
 
-    func ask(_ topic: NodeQuery.Topic, _ parameters: [String: String] = [:]) throws -> JSONValue {
-        let answer = answer(topic, parameters)
-        guard case .json(let bytes) = answer else {
-            Issue.record("\(answer)")
-            return .null
-        }
+    func ask(_ question: Question) throws -> JSONValue {
+        var snapshot = RecordsSnapshot(
+            source: "sc1", records: records, comparisons: comparisons, machine: scaler.machine)
+        _ = snapshot.records.finish(at: snapshot.now)
+        let bytes =
+            switch question {
+            case .history(let range): snapshot.history(range).bytes
+            case .minutes(let end): snapshot.minutes(before: end).bytes
+            case .events(let range, let kind): snapshot.events(range, of: kind).bytes
+            case .costs(let days): snapshot.costs(days: days).encodedJSON
+            case .policies: snapshot.policies.encodedJSON
+            }
         #expect(bytes.count < 255 << 10)
         return try JSONValue.parse(bytes)
     }
 
     /// The sentences of the events, newest first.
-    func sentences(_ parameters: [String: String] = [:]) throws -> [String] {
-        try ask(.events, parameters)["events"]?.array?.compactMap { $0["text"]?.string } ?? []
+    func sentences(_ range: HistoryRange = .day, of kind: TimelineEvent.Kind? = nil) throws
+        -> [String]
+    {
+        try ask(.events(range, kind))["events"]?.array?.compactMap { $0["text"]?.string } ?? []
     }
 }

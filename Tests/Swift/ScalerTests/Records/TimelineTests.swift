@@ -1,3 +1,4 @@
+import Calls
 import Core
 import JSON
 import Link
@@ -67,9 +68,9 @@ import Testing
         fixture.scaler.becomesReady = false
         try scale(to: "busy")
         try fixture.run(25)
-        #expect(try fixture.sentences(["kind": "scaling"]).last?.contains("failed after") == true)
-        #expect(try fixture.sentences(["kind": "failure"]).count == 2)
-        #expect(try fixture.ask(.history)["totals"]?["launches_failed"] == 2)
+        #expect(try fixture.sentences(of: .scaling).last?.contains("failed after") == true)
+        #expect(try fixture.sentences(of: .failure).count == 2)
+        #expect(try fixture.ask(.history())["totals"]?["launches_failed"] == 2)
     }
 
     @Test mutating func `a failure counts once, and simultaneous ones fold`() throws {
@@ -78,7 +79,7 @@ import Testing
         receive(.failed, "s1", key: "c", ago: 5)
         receive(.failed, "s2", key: "d")
         #expect(try fixture.sentences() == ["2 nodes failed: s1, s2", "s1 failed with 29 rooms"])
-        #expect(try fixture.sentences(["range": "live"]).count == 1)
+        #expect(try fixture.sentences(.live).count == 1)
     }
 
     @Test mutating func `an action has its author, and no time in the future`() throws {
@@ -87,7 +88,7 @@ import Testing
             "at": "2027-03-01T00:00:00Z", "kind": "operator", "text": "Drained b2", "node": "b2",
             "by": "ops", "claimed": true,
         ]
-        #expect(try fixture.ask(.events)["events"] == [expected])
+        #expect(try fixture.ask(.events())["events"] == [expected])
     }
 
     @Test mutating func `a deploy lasts from its first node to its last`() throws {
@@ -104,6 +105,6 @@ import Testing
             "at": "2027-02-28T23:50:00Z", "kind": "deploy", "text": "0.10 on 2 nodes",
             "until": "2027-02-28T23:55:00Z",
         ]
-        #expect(try fixture.ask(.events)["events"] == [expected])
+        #expect(try fixture.ask(.events())["events"] == [expected])
     }
 }

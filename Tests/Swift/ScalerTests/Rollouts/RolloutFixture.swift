@@ -1,3 +1,4 @@
+import Calls
 import Link
 import Policy
 import Testing
@@ -66,14 +67,17 @@ struct RolloutFixture {
     @discardableResult
     mutating func order(
         _ action: String, _ strategy: String? = nil, version: String? = "2.0"
-    ) -> NodeAnswer.Refusal? {
-        let parameters = ["action": action, "strategy": strategy, "version": version]
-        let answer = scaler.machine.answerRollout(parameters.compactMapValues { $0 }) {
-            $0 == "absent" ? "no such version" : nil
-        }
-        scaler.performEffects()
-        guard case .refused(let refusal, _) = answer else { return nil }
-        return refusal
+    ) -> AdminRefusal.Code? {
+        let texts = ["action": action, "strategy": strategy, "version": version]
+        defer { scaler.performEffects() }
+        do throws(AdminRefusal) {
+            _ = try scaler.machine.changeRollout(
+                ChangeRollout(texts: texts.compactMapValues { $0 })
+            ) {
+                $0 == "absent" ? "no such version" : nil
+            }
+            return nil
+        } catch { return error.code }
     }
 
     mutating func reload(_ rollout: String, mode: String = "act") throws {

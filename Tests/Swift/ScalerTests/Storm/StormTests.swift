@@ -142,7 +142,9 @@ struct Storm: FaultRun {
 
     private func order(_ parameters: [String: String]) {
         for (index, node) in stage.nodes.enumerated() where node.isUp && node.asleepUntil == nil {
-            _ = stage.nodes[index].machine.answerRollout(parameters) { _ in nil }
+            _ = try? stage.nodes[index].machine.changeRollout(ChangeRollout(texts: parameters)) {
+                _ in nil
+            }
         }
     }
 

@@ -21,14 +21,12 @@ struct NodeHistory: Sendable {
         day.add(node, uptime: uptime)
     }
 
-    /// Returns nil for a range that a node does not keep.
-    ///
     /// - Parameter startedAt: the node's start in seconds since 1970.
-    func json(range: String, source: String, startedAt: Int) -> [UInt8]? {
-        guard let ring = ["live": hour, "24h": day][range] else { return nil }
+    func json(isLive: Bool, source: String, startedAt: Int) -> [UInt8] {
+        let (ring, range) = isLive ? (hour, HistoryRange.live) : (day, .day)
         var writer = JSONWriter(reserving: 32 << 10)
         writer.beginObject()
-        writer.member("range", encoding: range)
+        writer.member("range", encoding: range.rawValue)
         writer.member("source", encoding: source)
         ring.write(to: &writer, startedAt: startedAt)
         writer.endObject()

@@ -26,13 +26,12 @@ package final class SharedHistory: Sendable {
         return state.withLock { $0.record(snapshot, reports, uptime: uptime, at: now) }
     }
 
-    package func answerAboutLastHour() -> NodeAnswer {
-        .json(read(\.live).json(source: node, startedAt: startedAt))
-    }
+    /// The cluster's last hour, as JSON.
+    package var lastHour: [UInt8] { read(\.live).json(source: node, startedAt: startedAt) }
 
-    package func answerAboutNode(range: String) -> NodeAnswer {
-        read(\.own).json(range: range, source: node, startedAt: startedAt).map(NodeAnswer.json)
-            ?? .refused(.invalid, "the range of a node's history must be live or 24h")
+    /// This node's last hour or day, as JSON.
+    package func ofNode(isLive: Bool) -> [UInt8] {
+        read(\.own).json(isLive: isLive, source: node, startedAt: startedAt)
     }
 
     /// In seconds since 1970.

@@ -1,3 +1,4 @@
+internal import AdminRoutes
 internal import Glibc
 internal import Platform
 internal import Text

@@ -1,3 +1,4 @@
+internal import AdminRoutes
 internal import Text
 
 /// One line of a token file: `TOKEN`, `NAME:TOKEN` or `NAME:ROLE:TOKEN`.

@@ -1,5 +1,5 @@
+internal import Calls
 internal import Core
-internal import Link
 internal import Logging
 internal import Platform
 internal import Synchronization

@@ -1,3 +1,4 @@
+internal import AdminRoutes
 package import NIOCore
 
 /// Where and how the admin port listens.

@@ -1,3 +1,4 @@
+internal import AdminRoutes
 internal import NIOCore
 
 /// Closes a connection to the admin port whose client takes too long. Bytes that trickle in extend

@@ -1,3 +1,4 @@
+internal import AdminRoutes
 internal import Gateway
 
 /// Decides which requests the admin port accepts. It does no I/O.
@@ -24,7 +25,9 @@ struct AdminGuard: Sendable {
         case refused(AdminResponse, Operator? = nil)
     }
 
-    func verdict(on request: AdminRequest, from peer: AdminPeer) -> Verdict {
+    func verdict(on request: AdminRequest, needing access: AdminRoute.Access, from peer: AdminPeer)
+        -> Verdict
+    {
         // Health probes send any `Host` or none, and the response reveals only the node's health.
         guard !request.isHealthCheck else { return .allowed(nil) }
         guard !isLocked else {
@@ -36,7 +39,9 @@ struct AdminGuard: Sendable {
         if let refusal = refusal(ofOrigin: request) { return .refused(refusal) }
         // The dashboard's page contains no data.
         guard request.path != "/" else { return .allowed(nil) }
-        guard !tokens.isEmpty else { return verdictWithoutTokens(on: request, from: peer) }
+        guard !tokens.isEmpty else {
+            return verdictWithoutTokens(on: request, needing: access, from: peer)
+        }
         guard let given = Self.bearer(request),
             let owner = AdminToken.owner(of: given, among: tokens)
         else {
@@ -45,39 +50,32 @@ struct AdminGuard: Sendable {
                     401, error: "unauthorized", reason: "needs the admin port's token",
                     headers: ["WWW-Authenticate": "Bearer"]))
         }
-        guard let lack = Self.lack(of: owner.role, for: request) else { return .allowed(owner) }
+        guard let lack = Self.lack(of: owner.role, for: access) else { return .allowed(owner) }
         let reason = "this token has the role \(owner.role); \(lack)"
         return .refused(AdminResponse(403, error: "forbidden", reason: reason), owner)
     }
 
-    /// Other users of the machine may only look. They get no room's code, which would let them in at its table.
-    private func verdictWithoutTokens(on request: AdminRequest, from peer: AdminPeer) -> Verdict {
+    /// Other users of the machine may only look.
+    private func verdictWithoutTokens(
+        on request: AdminRequest, needing access: AdminRoute.Access, from peer: AdminPeer
+    ) -> Verdict {
         let holder = Self.bearer(request).flatMap { AdminToken.owner(of: $0, among: issuedTokens) }
         // An issued token must not prolong itself.
-        if peer.isPrivileged || holder != nil && request.path != AdminPath.token.rawValue {
+        if peer.isPrivileged || holder != nil && request.path != IssueToken.route.path {
             return .allowed(Operator())
         }
-        if Self.lack(of: .look, for: request) == nil,
-            !request.path.hasPrefix(AdminPath.rooms.rawValue)
-        {
-            return .allowed(Operator(role: .look))
-        }
+        if access == .everyReader { return .allowed(Operator(role: .look)) }
         let reason = "only root and the node's user may do this; use sudo, or set admin-token-file"
         return .refused(AdminResponse(403, error: "forbidden", reason: reason))
     }
 
     /// Why the role does not allow the request; nil if it does.
-    private static func lack(of role: Operator.Role, for request: AdminRequest) -> String? {
-        switch role {
-        case .operate: nil
-        case .site where request.isAboutMatches || request.path == AdminPath.resendWebhook.rawValue:
-            nil
-        case .site:
-            "it may use \(AdminPath.matches.rawValue), /v1/users and \(AdminPath.resendWebhook.rawValue) only"
-        // Results name users and what they played for.
-        case .look where request.isAboutMatches: "matches need the role site or operate"
-        case .look where request.path == AdminPath.backup.rawValue: "backups need the role operate"
-        case .look: request.method.changesState ? "actions need the role operate" : nil
+    private static func lack(of role: Operator.Role, for access: AdminRoute.Access) -> String? {
+        switch (role, access) {
+        case (.operate, _), (.site, .site), (.look, .everyReader), (.look, .look): nil
+        case (.look, .site): "this needs the role site or operate"
+        case (.site, .everyReader), (.site, .look): "this needs the role look or operate"
+        case (_, .operateOnly): "this needs the role operate"
         }
     }
 

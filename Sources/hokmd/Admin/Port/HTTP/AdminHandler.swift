@@ -1,3 +1,4 @@
+internal import AdminRoutes
 internal import Core
 internal import NIOCore
 internal import NIOHTTP1

@@ -1,5 +1,6 @@
+internal import AdminRoutes
+internal import Calls
 internal import JSON
-internal import Link
 internal import NIOHTTP1
 
 /// A complete HTTP response.
@@ -45,6 +46,25 @@ struct AdminResponse: Equatable, Sendable {
         self.init(status, error: refusal.code.rawValue, reason: refusal.reason)
     }
 
+    init(_ reply: CallReply, on route: AdminRoute) {
+        guard route.contentType == "application/json" else {
+            self.init(200, contentType: route.contentType, body: reply.body)
+            return
+        }
+        self.init(reply.isCreated ? 201 : 200, object: reply.body)
+        if route.method == .get, let node = reply.node {
+            self = adding("answered_by", .string(node))
+        }
+    }
+
+    /// The response to a request whose path exists only for these methods.
+    static func only(_ methods: [AdminRoute.Method], also others: [String] = []) -> AdminResponse {
+        let names = methods.flatMap { $0 == .get ? ["GET", "HEAD"] : [$0.rawValue] }
+        let list = (names + others).joined(separator: ", ")
+        return AdminResponse(
+            405, error: "invalid", reason: "only \(list)", headers: ["Allow": list])
+    }
+
     /// The response, which tells a program when to repeat a request that may succeed later.
     var withRetryAfter: AdminResponse {
         var response = self
@@ -83,11 +103,6 @@ enum AdminReply: Sendable {
         case .later(let response): .later { change(await response()) }
         }
     }
-}
-
-/// The body of the response to an action that was carried out.
-package struct ActionReport: Codable, Sendable {
-    package var done: String
 }
 
 /// The body of the response to a request that failed.

@@ -1,3 +1,4 @@
+package import AdminRoutes
 internal import Gateway
 internal import Gossip
 package import Logging
@@ -23,7 +24,7 @@ package struct AdminServer: Sendable {
     ///   - audit: where actions are recorded before they are carried out; nil for no audit log.
     package static func start(
         _ configuration: AdminConfiguration, group: any EventLoopGroup, source: any AdminSource,
-        cluster: any ClusterSource, metrics: MetricsRegistry, audit: AuditLog? = nil, log: Logger
+        metrics: MetricsRegistry, audit: AuditLog? = nil, log: Logger
     ) async throws -> AdminServer {
         guard
             let wanted = SocketAddress.listening(on: configuration.host, port: configuration.port)
@@ -34,7 +35,7 @@ package struct AdminServer: Sendable {
         let responder = AdminResponder(
             configuration: configuration,
             tokens: configuration.tokenFile.map { CurrentTokens(tokens, path: $0, log: log) },
-            source: source, cluster: cluster,
+            source: source, router: AdminRouter(source.calls + [IssueToken.self]),
             metrics: { await metrics.exposition() },
             actions: AuditedActions(audit: audit ?? configuration.remoteAudit, log: log))
         let connections = AdminConnections(limit: configuration.connectionsMax)

@@ -1,7 +1,7 @@
-internal import Link
+internal import Calls
 internal import Synchronization
 
-/// Stores responses for a short time, and lets requests for the same route share one computation.
+/// Stores responses for a short time, and lets requests for the same target share one computation.
 /// So a hundred open dashboards cause as many queries as one.
 final class ResponseCache: Sendable {
     private enum Entry {
@@ -14,7 +14,7 @@ final class ResponseCache: Sendable {
     }
 
     private struct State {
-        var entries: [AdminRoute: Entry] = [:]
+        var entries: [String: Entry] = [:]
         /// Counts the calls of `removeAll`, so that a computation from before one is not stored.
         var generation = 0
     }
@@ -33,12 +33,12 @@ final class ResponseCache: Sendable {
 
     /// Returns the stored response, or the task that computes it.
     func reply(
-        for route: AdminRoute, lifetime: Duration,
+        for target: String, lifetime: Duration,
         compute: @escaping @Sendable () async -> AdminResponse
     ) -> AdminReply {
         let now = now()
         return state.withLock { state in
-            switch state.entries[route] {
+            switch state.entries[target] {
             case .stored(let response, let until) where now < until: return .ready(response)
             case .computing(let task): return .later { await task.value }
             case .stored, nil: break
@@ -49,10 +49,10 @@ final class ResponseCache: Sendable {
             }
             let task = Task { [generation = state.generation] in
                 let response = await compute()
-                store(response, for: route, lifetime: lifetime, generation: generation)
+                store(response, for: target, lifetime: lifetime, generation: generation)
                 return response
             }
-            state.entries[route] = .computing(task)
+            state.entries[target] = .computing(task)
             return .later { await task.value }
         }
     }
@@ -62,25 +62,25 @@ final class ResponseCache: Sendable {
     }
 
     private func store(
-        _ response: AdminResponse, for route: AdminRoute, lifetime: Duration, generation: Int
+        _ response: AdminResponse, for target: String, lifetime: Duration, generation: Int
     ) {
         let until = now() + (response.status == 200 ? lifetime : Self.errorLifetime)
         state.withLock { state in
             if state.generation == generation {
-                state.entries[route] = .stored(response, until: until)
+                state.entries[target] = .stored(response, until: until)
             }
         }
     }
 
     /// Returns false if the cache is full of computations.
     private static func makeRoom(
-        in entries: inout [AdminRoute: Entry], now: ContinuousClock.Instant
+        in entries: inout [String: Entry], now: ContinuousClock.Instant
     ) -> Bool {
         entries = entries.filter { $0.value.expiry.map { now < $0 } ?? true }
         guard entries.count >= entriesMax else { return true }
-        let stored = entries.compactMap { route, entry in entry.expiry.map { (route, $0) } }
-        guard let (route, _) = stored.min(by: { $0.1 < $1.1 }) else { return false }
-        entries[route] = nil
+        let stored = entries.compactMap { target, entry in entry.expiry.map { (target, $0) } }
+        guard let (target, _) = stored.min(by: { $0.1 < $1.1 }) else { return false }
+        entries[target] = nil
         return true
     }
 }

@@ -1,10 +1,10 @@
-internal import Admin
 internal import ArgumentParser
 internal import Core
 internal import Glibc
 internal import Gossip
 internal import JSON
 internal import Keys
+internal import NodeAdmin
 internal import Platform
 internal import StoreRuntime
 internal import Text
@@ -46,7 +46,7 @@ struct BackupCommand: ParsableCommand {
         let settings = try arguments.settings()
 
         let client = AdminClient.owner(of: settings)
-        let status: StatusReport = try client.get(.status).decoded()
+        let status: StatusReport = try client.ask(GetStatus())
         let start = SystemClock.seconds
         let manifest = try manifest(status, client, settings, isService: isService, at: start)
         let target = try failing(as: .failed, about: file) {
@@ -92,7 +92,7 @@ struct BackupCommand: ParsableCommand {
                 "name the configuration of \(status.ownName), which runs at \(client.address.text), with --config"
             )
         }
-        let members = try client.get(.members).decoded(as: MembersReport.self).members
+        let members = try client.ask(GetMembers()).members
         let others = members.filter { $0.node != status.ownName && !LaunchedServer.isName($0.node) }
         return BackupFile.Manifest(
             release: status.version,
@@ -127,12 +127,12 @@ struct BackupCommand: ParsableCommand {
     private func page(after cursor: String, from client: AdminClient) throws(Failure) -> BackupPage
     {
         for _ in 1..<Self.attemptsMax {
-            if let page: BackupPage = try? client.get(.backup, "?cursor=\(cursor)").decoded() {
+            if let page: BackupPage = try? client.ask(GetBackupPage { $0.cursor = cursor }) {
                 return page
             }
             Program.pause(.seconds(1))
         }
-        do { return try client.get(.backup, "?cursor=\(cursor)").decoded() } catch {
+        do { return try client.ask(GetBackupPage { $0.cursor = cursor }) } catch {
             throw Failure(
                 error.code, "the results can't be read: \(error.reason); see hokmd status")
         }

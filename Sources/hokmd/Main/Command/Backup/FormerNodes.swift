@@ -1,6 +1,7 @@
 import Core
 import Gossip
 import Keys
+import NodeAdmin
 
 /// The nodes that a backup names, as far as they still answer at their addresses.
 struct FormerNodes {
@@ -16,7 +17,7 @@ struct FormerNodes {
             (try? HostPort(text: $0)).flatMap { Address(host: $0.host, port: UInt16($0.port)) }
         }
         let own: MembersReport? = local.flatMap {
-            try? AdminClient.owner(of: $0).get(.members).decoded()
+            try? AdminClient.owner(of: $0).ask(GetMembers())
         }
         let replaced = own?.members.filter { $0.node == own?.ownName }.compactMap(\.gossip) ?? []
         // A member closes the connection of any other key, which also shows that it runs.

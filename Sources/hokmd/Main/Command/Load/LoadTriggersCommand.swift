@@ -1,9 +1,9 @@
-import Admin
 import ArgumentParser
 import JSON
 import Load
 import NIOCore
 import NIOPosix
+import NodeAdmin
 import Policy
 import Text
 import YAML
@@ -130,7 +130,7 @@ struct LoadTriggersCommand: AsyncParsableCommand {
     private static func select(_ name: String, at client: AdminClient) async throws {
         try await waitForScaler(at: client)
         try await NIOThreadPool.singleton.runIfActive {
-            _ = try client.post(AdminPath.switchPolicy.rawValue, ["policy": .string(name)])
+            _ = try client.ask(SwitchPolicy { $0.policy = name })
         }
     }
 
@@ -183,7 +183,7 @@ struct LoadTriggersCommand: AsyncParsableCommand {
 
     /// The client blocks, so it runs on a thread pool.
     private static func ask(_ client: AdminClient) async throws -> ScalingReport {
-        try await NIOThreadPool.singleton.runIfActive { try client.get(.scaling).decoded() }
+        try await NIOThreadPool.singleton.runIfActive { try client.ask(GetScaling()) }
     }
 
     private typealias Row = (TriggerPlan.Step, TriggerOutcome?)

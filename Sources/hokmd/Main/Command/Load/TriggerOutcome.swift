@@ -1,4 +1,5 @@
 import Load
+import NodeAdmin
 
 /// How the scaler reacted to the load for one rule.
 enum TriggerOutcome: Equatable {

@@ -1,3 +1,4 @@
+import NodeAdmin
 import Policy
 
 /// The scaler's latest measurements, taken from its newest decision.

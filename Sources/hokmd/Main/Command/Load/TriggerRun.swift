@@ -1,5 +1,6 @@
 import Load
 import NIOCore
+import NodeAdmin
 import Policy
 import YAML
 

@@ -1,10 +1,12 @@
 import Admin
+import AdminRoutes
+import Calls
 import Glibc
 import HTTPClient
 import JSON
-import Link
 import NIOCore
 import NIOPosix
+import NodeAdmin
 
 /// A blocking HTTP client for a node's admin port. It opens a new connection for each request.
 ///
@@ -19,9 +21,11 @@ struct AdminClient {
     /// The admin port itself answers within 30 s.
     private static let timeMax = TimeAmount.seconds(35)
 
+    private static let readiness = "/readyz"
+
     /// The status of the node at this configuration's admin port; nil if none answers.
     static func status(of settings: Settings) -> StatusReport? {
-        settings.admin.port == 0 ? nil : try? owner(of: settings).get(.status).decoded()
+        settings.admin.port == 0 ? nil : try? owner(of: settings).ask(GetStatus())
     }
 
     /// A client for the user who may read the node's token file, with a token for operators if there is one.
@@ -35,20 +39,22 @@ struct AdminClient {
         return AdminClient(address: settings.admin, token: line?.bearer)
     }
 
-    /// Sends a GET request and returns the JSON response. Throws a `Failure` for any status but
-    /// 200.
-    func get(_ target: String) throws(Failure) -> Report {
-        try report(of: try request("GET", target))
+    /// Sends a call and returns its answer. Throws a `Failure` if it is refused.
+    @discardableResult
+    func ask<Call: RoutedCall>(_ call: Call) throws(Failure) -> Call.Answer {
+        try send(call).decoded()
     }
 
-    /// - Parameter query: the parameters, with their question mark.
-    func get(_ path: AdminPath, _ query: String = "") throws(Failure) -> Report {
-        try get(path.rawValue + query)
+    /// Sends a call and returns the JSON response.
+    ///
+    /// - Parameter name: the operator's name, for the audit log.
+    func send(_ call: some RoutedCall, by name: String? = nil) throws(Failure) -> Report {
+        try report(of: try request(call, by: name))
     }
 
-    /// Sends a GET request whose response is plain text or CSV.
-    func getText(_ path: AdminPath) throws(Failure) -> String {
-        let answer = try request("GET", path.rawValue)
+    /// Sends a call whose response is CSV.
+    func text(of call: some RoutedCall) throws(Failure) -> String {
+        let answer = try request(call, by: nil)
         guard answer.status == 200 else {
             _ = try report(of: answer)
             throw notAnAdminPort
@@ -60,7 +66,7 @@ struct AdminClient {
     func notReadyReason() -> String? {
         let answer: HTTPClient.Response
         do throws(Failure) {
-            answer = try request("GET", AdminPath.readiness.rawValue)
+            answer = try request("GET", Self.readiness)
         } catch { return error.reason }
         let line = String(decoding: answer.body.prefix { $0 != 0x0A }, as: UTF8.self)
         switch (answer.status, line) {
@@ -70,21 +76,16 @@ struct AdminClient {
         }
     }
 
-    /// Sends a POST request and returns the JSON response.
-    func post(_ path: String, _ body: JSONValue) throws(Failure) -> Report {
-        try report(of: try request("POST", path, body: body.bytes))
-    }
-
     /// A JSON response, as the node sent it.
     struct Report {
         var value: JSONValue
         var text: String
 
-        func decoded<Content: Decodable>(as type: Content.Type = Content.self) throws(Failure)
-            -> Content
+        func decoded<Answer: CallAnswer>(as type: Answer.Type = Answer.self) throws(Failure)
+            -> Answer
         {
-            do throws(ReportError) {
-                return try Content(json: Array(text.utf8))
+            do {
+                return try Answer(reply: CallReply(Array(text.utf8)))
             } catch {
                 throw Failure(
                     .failed,
@@ -117,6 +118,13 @@ struct AdminClient {
         Failure(.unavailable, "the server at \(address.text) is not a hokmd admin port")
     }
 
+    private func request<Call: RoutedCall>(_ call: Call, by name: String?) throws(Failure)
+        -> HTTPClient.Response
+    {
+        try request(
+            Call.route.method.rawValue, call.requestTarget, body: call.requestBody(by: name))
+    }
+
     private func request(_ method: String, _ path: String, body: [UInt8] = []) throws(Failure)
         -> HTTPClient.Response
     {
@@ -135,7 +143,7 @@ struct AdminClient {
                 guard error.kind == .unanswered else { throw failure(error) }
             }
         }
-        guard Loopback.includes(address.local.host) || path == AdminPath.readiness.rawValue else {
+        guard Loopback.includes(address.local.host) || path == Self.readiness else {
             throw Failure(
                 .unavailable,
                 "\(address.text) closed the connection: an admin port beyond loopback speaks TLS; "

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Core
+import NodeAdmin
 import Scaler
 
 /// `hokmd cost`: shows what the servers cost, and what other policies would have cost.
@@ -19,8 +20,8 @@ struct CostCommand: ParsableCommand {
 
     func run() throws {
         let client = try options.client()
-        let costs = try client.get(.costs, "?days=\(days)")
-        let policies = try client.get(.policies)
+        let costs = try client.send(GetCosts { $0.days = days })
+        let policies = try client.send(GetPolicies())
         guard !options.json else {
             return print(#"{"costs":\#(costs.text),"policies":\#(policies.text)}"#)
         }

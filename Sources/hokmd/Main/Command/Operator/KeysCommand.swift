@@ -1,5 +1,6 @@
 import ArgumentParser
 import Glibc
+import NodeAdmin
 
 /// `hokmd keys`: lists and changes the cluster's keys, on all members at once.
 struct KeysCommand: ParsableCommand {
@@ -17,7 +18,7 @@ struct KeysCommand: ParsableCommand {
             commandName: "list", abstract: "Lists the keys by their ids.")
         @OptionGroup var options: OperatorOptions
 
-        func run() throws { try options.show(.keys, KeysCommand.lines) }
+        func run() throws { try options.show(ListKeys(), KeysCommand.lines) }
     }
 
     struct Add: ParsableCommand {
@@ -32,7 +33,7 @@ struct KeysCommand: ParsableCommand {
             guard let key = KeysCommand.firstKey(in: bytes) else {
                 throw Failure(.badUsage, "\(file): the file contains no key")
             }
-            try options.perform(.addKey, [("key", key)])
+            try options.perform(AddKey { $0.key = key })
         }
     }
 
@@ -43,7 +44,7 @@ struct KeysCommand: ParsableCommand {
         var id: String
         @OptionGroup var options: OperatorOptions
 
-        func run() throws { try options.perform(.useKey, [("id", id)]) }
+        func run() throws { try options.perform(UseKey { $0.id = id }) }
     }
 
     struct Remove: ParsableCommand {
@@ -67,14 +68,16 @@ struct KeysCommand: ParsableCommand {
         @OptionGroup var options: OperatorOptions
 
         func run() throws {
-            guard now else { return try options.perform(.removeKey, [("id", id)]) }
-            if !yes { try confirm() }
-            try options.perform(.removeKey, [("id", id)], flags: ["now"])
+            if now, !yes { try confirm() }
+            var call = RemoveKey()
+            call.id = id
+            call.isLeaked = now
+            try options.perform(call)
         }
 
         /// States the effect on players, and stops unless the operator agrees.
         private func confirm() throws {
-            let players = try options.client().get(.status).decoded(as: StatusReport.self).players
+            let players = try options.client().ask(GetStatus()).players
             let effect = """
                 Removing key \(id) at once ends every seat token that was made with it.
                 Players at tables now: \(players). Those who sat down, or last reconnected, before the \

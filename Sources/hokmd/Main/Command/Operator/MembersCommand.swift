@@ -1,5 +1,6 @@
 import ArgumentParser
 import Monitoring
+import NodeAdmin
 
 /// `hokmd members`: lists the members of the cluster as gossip knows them.
 struct MembersCommand: ParsableCommand {
@@ -8,7 +9,7 @@ struct MembersCommand: ParsableCommand {
 
     @OptionGroup var options: OperatorOptions
 
-    func run() throws { try options.show(.members, Self.lines) }
+    func run() throws { try options.show(GetMembers(), Self.lines) }
 
     static func lines(_ report: MembersReport, _ style: TerminalStyle) -> [String] {
         var table = TextTable(

@@ -1,7 +1,8 @@
 import Admin
+import AdminRoutes
 import ArgumentParser
+import Calls
 import Glibc
-import JSON
 
 /// Options that select the node for an operator's command, and the output format.
 struct OperatorOptions: ParsableArguments {
@@ -22,26 +23,17 @@ struct OperatorOptions: ParsableArguments {
     var json = false
 
     /// Requests a report and prints its lines, or with `--json` what the node sent.
-    func show<Content: Decodable>(
-        _ path: AdminPath, name: String = "", query: String = "",
-        _ lines: (Content, TerminalStyle) -> [String]
-    ) throws(Failure) {
-        let report = try client().get(path.text(name: name) + query)
+    func show<Call: RoutedCall>(_ call: Call, _ lines: (Call.Answer, TerminalStyle) -> [String])
+        throws(Failure)
+    {
+        let report = try client().send(call)
         guard !json else { return print(report.text) }
         print(lines(try report.decoded(), .standardOutput).joined(separator: "\n"))
     }
 
     /// Sends an action to the admin port, and prints what was done.
-    ///
-    /// - Parameter flags: fields of the request that are true.
-    func perform(_ path: AdminPath, _ fields: [(String, String?)] = [], flags: [String] = [])
-        throws(Failure)
-    {
-        let body = JSONValue.object(
-            (fields + [("by", operatorName)]).map { key, value in
-                JSONValue.Member(key, value.map { .string($0) } ?? .null)
-            } + flags.map { JSONValue.Member($0, .bool(true)) })
-        let report = try client(isAction: true).post(path.rawValue, body)
+    func perform(_ call: some RoutedCall) throws(Failure) {
+        let report = try client(isAction: true).send(call, by: operatorName)
         guard !json else { return print(report.text) }
         print(TerminalStyle.clean(try report.decoded(as: ActionReport.self).done))
     }

@@ -1,5 +1,5 @@
-import Admin
 import ArgumentParser
+import NodeAdmin
 
 /// `hokmd rollout`: replaces the launched servers by those of another version.
 struct RolloutCommand: ParsableCommand {
@@ -16,11 +16,11 @@ struct RolloutCommand: ParsableCommand {
         var wait = false
         @OptionGroup var options: OperatorOptions
 
-        func order(_ path: AdminPath, _ fields: [(String, String?)] = []) async throws {
-            try options.perform(path, fields)
+        func order(_ call: some RolloutCall) async throws {
+            try options.perform(call)
             if wait {
                 try await RolloutWaiter(options: options).wait(
-                    acceptsRollBack: path == .undoRollout)
+                    acceptsRollBack: call is UndoRollout)
             }
         }
     }
@@ -40,7 +40,10 @@ struct RolloutCommand: ParsableCommand {
         @OptionGroup var waiting: Waiting
 
         func run() async throws {
-            try await waiting.order(.startRollout, [("version", version), ("strategy", strategy)])
+            var call = StartRollout()
+            call.order.version = version
+            call.order.strategy = strategy
+            try await waiting.order(call)
         }
     }
 
@@ -56,7 +59,7 @@ struct RolloutCommand: ParsableCommand {
             if waiting.wait {
                 return try await RolloutWaiter(options: options).wait(acceptsRollBack: false)
             }
-            try options.show(.rollout) { RolloutScreen(report: $0, style: $1).lines }
+            try options.show(GetRollout()) { RolloutScreen(report: $0, style: $1).lines }
         }
     }
 
@@ -66,7 +69,7 @@ struct RolloutCommand: ParsableCommand {
 
         @OptionGroup var options: OperatorOptions
 
-        func run() throws { try options.perform(.pauseRollout) }
+        func run() throws { try options.perform(PauseRollout()) }
     }
 
     struct Resume: AsyncParsableCommand {
@@ -75,7 +78,7 @@ struct RolloutCommand: ParsableCommand {
 
         @OptionGroup var waiting: Waiting
 
-        func run() async throws { try await waiting.order(.resumeRollout) }
+        func run() async throws { try await waiting.order(ResumeRollout()) }
     }
 
     struct Undo: AsyncParsableCommand {
@@ -85,6 +88,6 @@ struct RolloutCommand: ParsableCommand {
 
         @OptionGroup var waiting: Waiting
 
-        func run() async throws { try await waiting.order(.undoRollout) }
+        func run() async throws { try await waiting.order(UndoRollout()) }
     }
 }

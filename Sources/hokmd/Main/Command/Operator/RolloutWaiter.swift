@@ -1,6 +1,7 @@
 import Glibc
 import Load
 import NIOCore
+import NodeAdmin
 import Scaler
 
 /// Follows a rollout to its end, and prints each step. With `--json` it prints the last status.
@@ -14,7 +15,7 @@ struct RolloutWaiter {
     /// Throws unless the rollout was completed, or `acceptsRollBack` is set.
     func wait(acceptsRollBack: Bool) async throws {
         let client = try options.client()
-        var report = try client.get(.rollout)
+        var report = try client.send(GetRollout())
         var state: RolloutReport = try report.decoded()
         let id = state.rollout?.id
         var shown: String?
@@ -43,7 +44,7 @@ struct RolloutWaiter {
         while true {
             try await pause(Self.interval)
             do {
-                return try client.get(.rollout)
+                return try client.send(GetRollout())
             } catch {
                 guard ContinuousClock.now < end else { throw error }
             }

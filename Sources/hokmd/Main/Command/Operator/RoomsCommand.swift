@@ -1,5 +1,6 @@
 import ArgumentParser
 import Game
+import NodeAdmin
 import Text
 
 /// `hokmd rooms`: lists the rooms with their servers and the state of their matches.
@@ -24,13 +25,15 @@ struct RoomsCommand: ParsableCommand {
 
     func run() throws {
         if let code {
-            return try options.show(.room, name: code.uppercased(), query: "?forward=true") {
-                Self.table(of: [$0], $1)
-            }
+            var call = GetRoom()
+            call.code = code.uppercased()
+            call.forwards = true
+            return try options.show(call) { Self.table(of: [$0], $1) }
         }
-        try options.show(.rooms, query: "?limit=\(limit)&forward=true") {
-            Self.lines($0, limit: limit, $1)
-        }
+        var call = ListRooms()
+        call.limit = limit
+        call.forwards = true
+        try options.show(call) { Self.lines($0, limit: limit, $1) }
     }
 
     static func lines(_ report: RoomsReport, limit: Int, _ style: TerminalStyle) -> [String] {

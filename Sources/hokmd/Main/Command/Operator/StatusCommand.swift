@@ -1,6 +1,7 @@
 import ArgumentParser
 import Glibc
 import JSON
+import NodeAdmin
 
 /// `hokmd status`: shows a node and its cluster on one screen.
 struct StatusCommand: ParsableCommand {
@@ -21,7 +22,7 @@ struct StatusCommand: ParsableCommand {
         guard !ready else { return try checkReadiness() }
         let detail: StatusScreen.Detail =
             verbose ? .reasons : isatty(STDOUT_FILENO) == 1 ? .brief : .figures
-        try options.show(.status) { StatusScreen(status: $0, style: $1, detail: detail).lines }
+        try options.show(GetStatus()) { StatusScreen(status: $0, style: $1, detail: detail).lines }
     }
 
     /// A node that does not answer also gives exit code 1: Docker defines no other code for a

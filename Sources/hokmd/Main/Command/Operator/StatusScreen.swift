@@ -1,4 +1,5 @@
 import Monitoring
+import NodeAdmin
 import Text
 
 /// Formats a node's status as one screen of text.

@@ -1,4 +1,5 @@
 import ArgumentParser
+import NodeAdmin
 
 /// `hokmd top`: shows the status and keeps it up to date.
 struct TopCommand: ParsableCommand {
@@ -26,7 +27,7 @@ struct TopCommand: ParsableCommand {
     func run() throws {
         let client = try options.client()
         // The command fails if the first request does. Later failures are shown on the screen.
-        var latest: StatusReport = try client.get(.status).decoded()
+        var latest: StatusReport = try client.ask(GetStatus())
         let screen = LiveScreen()
         defer { screen.end() }
         var updates = 0
@@ -39,7 +40,7 @@ struct TopCommand: ParsableCommand {
             if let count, updates >= count { return }
             guard !screen.wait(seconds: interval) else { return }
             do throws(Failure) {
-                latest = try client.get(.status).decoded()
+                latest = try client.ask(GetStatus())
                 failure = nil
             } catch {
                 failure = "update failed: \(error.reason)"

@@ -1,5 +1,5 @@
-import Admin
 import ArgumentParser
+import NodeAdmin
 
 /// `hokmd users`: removes and erases the users of a site.
 struct UsersCommand: ParsableCommand {
@@ -15,7 +15,7 @@ struct UsersCommand: ParsableCommand {
         var user: String
         @OptionGroup var options: OperatorOptions
 
-        func run() throws { try options.perform(.removeUser, [("user", user)]) }
+        func run() throws { try options.perform(RemoveUser { $0.user = user }) }
     }
 
     struct Erase: ParsableCommand {
@@ -25,6 +25,6 @@ struct UsersCommand: ParsableCommand {
         var user: String
         @OptionGroup var options: OperatorOptions
 
-        func run() throws { try options.perform(.eraseUser, [("user", user)]) }
+        func run() throws { try options.perform(EraseUser { $0.user = user }) }
     }
 }

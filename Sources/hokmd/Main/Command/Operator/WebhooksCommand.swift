@@ -1,5 +1,5 @@
-import Admin
 import ArgumentParser
+import NodeAdmin
 import Policy
 import Text
 
@@ -15,7 +15,7 @@ struct WebhooksCommand: ParsableCommand {
             commandName: "status", abstract: "Shows which node sends, and what the site lacks.")
         @OptionGroup var options: OperatorOptions
 
-        func run() throws { try options.show(.webhooks, WebhooksCommand.lines) }
+        func run() throws { try options.show(GetWebhooks(), WebhooksCommand.lines) }
     }
 
     struct Test: ParsableCommand {
@@ -24,7 +24,7 @@ struct WebhooksCommand: ParsableCommand {
             abstract: "Posts an event of the type `test` from each node that may send.")
         @OptionGroup var options: OperatorOptions
 
-        func run() throws { try options.perform(.testWebhook) }
+        func run() throws { try options.perform(TestWebhook()) }
     }
 
     struct Resend: ParsableCommand {
@@ -49,7 +49,10 @@ struct WebhooksCommand: ParsableCommand {
         }
 
         func run() throws {
-            try options.perform(.resendWebhook, [("id", id), ("since", since?.past.text)])
+            var call = ResendWebhook()
+            call.id = id
+            call.since = since?.past
+            try options.perform(call)
         }
     }
 
@@ -73,7 +76,10 @@ struct WebhooksCommand: ParsableCommand {
         }
 
         func run() throws {
-            try options.perform(.giveUpWebhook, [("id", id), ("before", before?.past.text)])
+            var call = GiveUpWebhook()
+            call.id = id
+            call.before = before?.past
+            try options.perform(call)
         }
     }
 

@@ -1,4 +1,5 @@
 import ArgumentParser
+import NodeAdmin
 import Policy
 
 /// `hokmd policy`: works with scaling policies.
@@ -40,6 +41,9 @@ struct PolicySwitchCommand: ParsableCommand {
     }
 
     func run() throws {
-        try options.perform(.switchPolicy, [("policy", policy), ("until", until?.future.text)])
+        var call = SwitchPolicy()
+        call.policy = policy
+        call.until = until?.future
+        try options.perform(call)
     }
 }

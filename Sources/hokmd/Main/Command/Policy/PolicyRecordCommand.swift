@@ -1,4 +1,5 @@
 import ArgumentParser
+import NodeAdmin
 import Scaler
 
 /// `hokmd policy record`: saves the load that a scaler has measured as a trace for `hokmd policy
@@ -23,7 +24,7 @@ struct PolicyRecordCommand: ParsableCommand {
     func run() throws {
         let text =
             try stateDir.map { folder throws(Failure) in try Self.trace(in: folder) }
-            ?? options.client().getText(.scalingTrace)
+            ?? options.client().text(of: GetScalingTrace())
         guard let out else { return print(text, terminator: "") }
         try TextFile.write(text, to: out)
         // Does not count the header line.

@@ -1,5 +1,6 @@
 import Backtest
 import Core
+import NodeAdmin
 import Scaler
 
 /// The part of a scaler's history that `hokmd policy backtest` replays.
@@ -33,12 +34,10 @@ struct RecordedPeriod {
     /// Requests the history of a running scaler through any node, newest minutes first.
     static func fetch(with client: AdminClient) throws(Failure) -> DemandHistory {
         var history = DemandHistory()
-        var before = ""
-        while let end = history.prepend(
-            page: try client.get(.history, "?range=35d&minutes=1\(before)").value)
-        {
-            before = "&before=\(end.text)"
-        }
+        var call = GetHistory()
+        call.range = .fiveWeeks
+        call.minutes = "1"
+        while let end = history.prepend(page: try client.send(call).value) { call.before = end }
         return history
     }
 }

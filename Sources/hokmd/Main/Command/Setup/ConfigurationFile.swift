@@ -1,5 +1,6 @@
 import Glibc
 import Keys
+import NodeAdmin
 import Platform
 import Text
 
@@ -105,7 +106,7 @@ struct ConfigurationFile {
                 .failed, "this machine has \(Quantities.counted(rooms, "room")); --force ends them")
         }
         guard orResults else { return }
-        guard let page = try? AdminClient.owner(of: settings).get(.backup) else {
+        guard let page = try? AdminClient.owner(of: settings).send(GetBackupPage()) else {
             throw Failure(
                 .failed,
                 "the service does not answer, and may have results; start it, or add --force")

@@ -1,7 +1,8 @@
-import Admin
 import ArgumentParser
+import Calls
 import Keys
 import Link
+import NodeAdmin
 import Platform
 
 /// `hokmd invite`: prints the command that joins another machine to this node's cluster.
@@ -29,7 +30,7 @@ struct InviteCommand: ParsableCommand {
         {
             try giveKeyToService()
         }
-        try options.perform(.invite, [("expires", expires)])
+        try options.perform(Invite { $0.expires = expires })
     }
 
     /// The cluster gets a new key, since clones of one machine image have the same development key. That

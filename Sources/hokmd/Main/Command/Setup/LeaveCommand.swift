@@ -1,7 +1,7 @@
-import Admin
 import ArgumentParser
 import Gossip
 import JSON
+import NodeAdmin
 import Platform
 
 /// `hokmd leave`: removes this machine, or one node, from its cluster for good.
@@ -28,14 +28,14 @@ struct LeaveCommand: ParsableCommand {
                 .badUsage,
                 "--force needs the package; stop the node, and run hokmd forget on another one")
         }
-        try repeatUntilDone { () throws(Failure) in try options.perform(.leave) }
+        try repeatUntilDone { () throws(Failure) in try options.perform(Leave()) }
     }
 
     private func repeatUntilDone(_ leave: () throws(Failure) -> Void) throws(Failure) {
         while true {
             do { return try leave() } catch {
-                guard error.reason.contains(LeaveAction.unfinished) else { throw error }
-                Failure.printError("\(LeaveAction.unfinished); a restart of the node cancels this")
+                guard error.reason.contains(Leave.unfinished) else { throw error }
+                Failure.printError("\(Leave.unfinished); a restart of the node cancels this")
             }
         }
     }
@@ -76,17 +76,17 @@ struct LeaveCommand: ParsableCommand {
         for name in PackageService.serverNames where !LaunchedServer.isName(name) {
             try Program.run(["systemctl", "stop", PackageService.unit(ofServer: name)])
             // The cluster does not know a server that stopped long ago.
-            _ = try? client.post(AdminPath.forget.rawValue, .object([.init("node", .string(name))]))
+            _ = try? client.ask(Forget { $0.names = name })
         }
         try repeatUntilDone { () throws(Failure) in
-            _ = try client.post(AdminPath.leave.rawValue, .object([]))
+            _ = try client.ask(Leave())
         }
     }
 
     /// Why the cluster could not continue without this machine.
     private func obstacle(_ settings: Settings) -> String? {
         guard let status = AdminClient.status(of: settings),
-            let all: MembersReport = try? AdminClient.owner(of: settings).get(.members).decoded()
+            let all: MembersReport = try? AdminClient.owner(of: settings).ask(GetMembers())
         else { return "the service does not answer, so it can't hand its data over; start it" }
         guard status.quorum else { return "the cluster has no quorum; see hokmd status" }
         let own = all.members.first { $0.node == all.ownName }

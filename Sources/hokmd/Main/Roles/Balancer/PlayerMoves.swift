@@ -1,6 +1,7 @@
 internal import Gateway
 internal import Gossip
 internal import Logging
+internal import NodeAdmin
 internal import Synchronization
 
 /// Decides when a node asks its players to move: once it drains and another balancer is ready, and after a handover.
@@ -60,9 +61,4 @@ final class PlayerMoves: Sendable {
 
     /// Prevents a later beginning, because the gateway ends.
     func close() { state.withLock { if case .serving = $0 { $0 = .closed } } }
-}
-
-extension ClusterMember {
-    /// Whether the players of another node can move to this one.
-    var takesPlayers: Bool { metadata.facesPlayers && state == .ready }
 }

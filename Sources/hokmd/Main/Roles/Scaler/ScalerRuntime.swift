@@ -7,6 +7,7 @@ internal import Logging
 internal import Monitoring
 internal import NIOCore
 internal import NIOPosix
+internal import NodeAdmin
 internal import Platform
 internal import Policy
 internal import Provisioners

@@ -3,9 +3,8 @@ package import Core
 /// The payload of a frame of the type `query`. A server relays the bodies without decoding them, so
 /// they may be of a newer version.
 package enum QueryFrame: Equatable, Sendable {
-    /// The body is a `NodeRequest`. The sender chooses the ID, and the reply repeats it.
+    /// The body is a call of the admin service. The sender chooses the ID, and the reply repeats it.
     case request(id: UInt64, target: NodeID, body: [UInt8])
-    /// The body is a `NodeAnswer`.
     case reply(id: UInt64, Result<[UInt8], QueryFailure>)
 
     private enum Tag: UInt8 {

@@ -5,7 +5,7 @@ internal import Synchronization
 /// Sends requests to other nodes and answers theirs, over the links of all hubs of this node. It
 /// carries out the effects of a `QueryRouter`, and may be used on any thread.
 package final class QueryService: Sendable {
-    package typealias Handler = @Sendable (NodeRequest) async -> NodeAnswer
+    package typealias Handler = @Sendable (_ request: [UInt8]) async -> [UInt8]
 
     /// A hub's event loop, and the function that sends a frame there. The loop gets tasks only with
     /// the lock held, and so never after `detach`, when it may have ended.
@@ -19,7 +19,8 @@ package final class QueryService: Sendable {
         var hubs: [Int: Hub] = [:]
         var lastHub = 0
         var waiters: [UInt64: CheckedContinuation<Result<[UInt8], QueryFailure>, Never>] = [:]
-        var handler: Handler = { _ in .refused(.unavailable, "the node is starting") }
+        /// Nil while the node is starting.
+        var handler: Handler?
     }
 
     private let state = Mutex(State())
@@ -31,9 +32,8 @@ package final class QueryService: Sendable {
 
     /// Sends a request to another node and returns its answer.
     package func send(
-        _ request: NodeRequest, to node: NodeID, within time: Duration
-    ) async throws(QueryFailure) -> NodeAnswer {
-        let body = request.encode()
+        _ body: [UInt8], to node: NodeID, within time: Duration
+    ) async throws(QueryFailure) -> [UInt8] {
         let result = await withCheckedContinuation { waiter in
             run { state in
                 let (id, effects) = state.router.request(body, to: node, within: time)
@@ -41,9 +41,7 @@ package final class QueryService: Sendable {
                 return effects
             }
         }
-        let reply = try result.get()
-        guard let answer = try? NodeAnswer(decoding: reply.span.bytes) else { throw .noAnswer }
-        return answer
+        return try result.get()
     }
 
     // MARK: Hubs
@@ -103,17 +101,12 @@ package final class QueryService: Sendable {
             }
         case .answer(let body, let id, let route):
             Task { [handler = state.handler] in
-                let reply = await Self.answer(body, with: handler).encode()
-                run { _ in [.send(.reply(id: id, .success(reply)), on: route)] }
+                let reply = await handler?(body)
+                let result: Result<[UInt8], QueryFailure> =
+                    reply.map { .success($0) } ?? .failure(.noAnswer)
+                run { _ in [.send(.reply(id: id, result), on: route)] }
             }
         }
-    }
-
-    private static func answer(_ body: [UInt8], with handler: Handler) async -> NodeAnswer {
-        guard let request = try? NodeRequest(decoding: body.span.bytes) else {
-            return .refused(.unsupported, "the node's version does not support this request")
-        }
-        return await handler(request)
     }
 }
 

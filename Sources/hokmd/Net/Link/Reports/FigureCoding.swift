@@ -1,4 +1,4 @@
-internal import Core
+package import Core
 
 /// The limits of the numbers in reports. A writer keeps each number within them, so that a wrong
 /// measurement can't make a report unreadable and end a link.
@@ -11,7 +11,7 @@ private enum FigureCoding {
 }
 
 extension WireWriter {
-    mutating func digestText(_ value: String) { text(DigestText.cut(value)) }
+    package mutating func digestText(_ value: String) { text(DigestText.cut(value)) }
 
     mutating func figure(_ value: Int) { count(min(max(value, 0), FigureCoding.figureMax)) }
 
@@ -29,7 +29,7 @@ extension WireWriter {
 
 extension WireReader {
     @_lifetime(self: copy self)
-    mutating func digestText() throws(WireError) -> String {
+    package mutating func digestText() throws(WireError) -> String {
         try text(maxBytes: DigestText.bytesMax)
     }
 
@@ -50,10 +50,10 @@ extension WireReader {
 
 /// Shortens the texts for operators. Their length is limited because they are sent to all nodes
 /// every second.
-enum DigestText {
+package enum DigestText {
     static let bytesMax = 400
     /// The valid times, in milliseconds since 1970. They fit into 64 bits as nanoseconds too.
-    static let times: ClosedRange<Int64> = 0...9_000_000_000_000
+    package static let times: ClosedRange<Int64> = 0...9_000_000_000_000
 
     static func cut(_ text: String) -> String {
         guard text.utf8.count > bytesMax else { return text }

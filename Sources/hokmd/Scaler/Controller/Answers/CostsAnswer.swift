@@ -1,10 +1,13 @@
+internal import Calls
 internal import Core
 internal import JSON
 internal import Link
 internal import Policy
 
 /// The answer to `/v1/costs`. An amount is nil if the policy has no price for it.
-package struct CostsReport: Codable, Sendable {
+package struct CostsReport: CallAnswer, Codable {
+    package static let daysMax = 400
+
     package struct Day: Codable, Sendable {
         package var day: String
         package var cost: Double?
@@ -52,7 +55,7 @@ package struct CostsReport: Codable, Sendable {
 }
 
 /// Sums over the stored results of the last seven days.
-package struct ResultTotals: Codable, Equatable, Sendable {
+package struct ResultTotals: CallAnswer, Codable, Equatable {
     package var completed = 0
     package var completedWithoutAmount = 0
     /// The sum of the amounts of the results that have a winner.
@@ -73,10 +76,7 @@ struct CostsAnswer {
 
     private var history: FigureHistory { snapshot.records.history }
 
-    func answer(_ parameters: [String: String]) -> NodeAnswer {
-        guard let days = Int64(parameters["days"] ?? "35"),
-            (1...history.days.stepsKept).contains(days)
-        else { return .refused(.invalid, "days must be from 1 to \(history.days.stepsKept)") }
+    func report(days: Int64) -> CostsReport {
         let now = snapshot.now
         let prices = snapshot.machine.policy.cost
         let today = snapshot.records.summary(of: snapshot.machine).cost
@@ -87,7 +87,7 @@ struct CostsAnswer {
         // The stored minutes of 0.1.0 have no matches, so their cost must not be divided by them.
         let counted = history.week.window(at: now.minute).compactMap { history.week.steps[$0] }
             .filter { $0[.pauseMax] != nil }.compactMap { $0[.cost] }
-        let report = CostsReport(
+        return CostsReport(
             source: snapshot.source, currency: prices?.currency,
             budget: rounded(prices?.budgetPerDay),
             today: rounded(today?.today), forecast: rounded(today?.forecast),
@@ -101,7 +101,6 @@ struct CostsAnswer {
             fixedPerDay: rounded(prices?.fixedPerHour.map { $0 * 24 }),
             days: (now.day - days + 1...now.day).compactMap(day),
             revenueField: prices?.revenueField)
-        return .json(report.encodedJSON)
     }
 
     private func day(_ number: Int64) -> CostsReport.Day? {

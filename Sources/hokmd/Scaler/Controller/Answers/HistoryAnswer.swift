@@ -1,6 +1,7 @@
 internal import Core
 internal import JSON
 internal import Link
+internal import Monitoring
 internal import Policy
 
 /// The answer to `/v1/history`.
@@ -18,18 +19,8 @@ struct HistoryAnswer {
     ]
     private static let forecastMinutes: Int64 = 120
 
-    func answer(_ parameters: [String: String]) -> NodeAnswer {
-        if parameters["minutes"] != nil {
-            guard let end = Moment(text: parameters["before"] ?? Moment(minute: now + 1).text)
-            else {
-                return .refused(.invalid, "before must be a time such as 2027-03-01T12:00:00Z")
-            }
-            return .object(history.demand.page(before: end))
-        }
-        let range = parameters["range"] ?? "24h"
-        guard let rollup = history.rollup(of: range) else {
-            return .refused(.invalid, "range must be 24h, 7d or 35d")
-        }
+    func json(_ range: HistoryRange) -> JSONValue {
+        let rollup = history.rollup(of: range)
         let window = rollup.window(at: now)
         let length = rollup.stepMinutes
         let first = window.first { rollup.steps[$0] != nil } ?? window.upperBound
@@ -38,7 +29,7 @@ struct HistoryAnswer {
             history.demand.slice(from: $0 * length - DemandHistory.minutesPerWeek, count: length)
         }
         let json: JSONValue = [
-            "range": .string(range), "source": .string(snapshot.source),
+            "range": .string(range.rawValue), "source": .string(snapshot.source),
             "start": .time(Moment(minute: first * length)), "step_seconds": .int(length * 60),
             "totals": totals(of: rollup), "forecast": forecast(stepMinutes: length),
             "week_ago": .array(weekAgo.map { .figure($0.meanPlayers, digits: 1) }),
@@ -47,7 +38,7 @@ struct HistoryAnswer {
         let series = Self.series.map { name, figure, digits in
             (name, JSONValue.array(steps.map { .figure($0?[figure], digits: digits) }))
         }
-        return .object(json.adding(series))
+        return json.adding(series)
     }
 
     private static func refusedPerMinute(_ figures: PeriodFigures) -> Double? {

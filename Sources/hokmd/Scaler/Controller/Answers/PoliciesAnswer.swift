@@ -1,8 +1,9 @@
+internal import Calls
 internal import Core
 internal import Policy
 
 /// The answer to `/v1/policies`: what each policy would have done in the last week.
-package struct PoliciesReport: Codable, Sendable {
+package struct PoliciesReport: CallAnswer, Codable {
     package struct Row: Codable, Sendable {
         package var name: String
         package var label: String

@@ -1,9 +1,9 @@
-internal import Core
-internal import JSON
-internal import Link
+package import Core
+package import JSON
+package import Monitoring
 
-/// A copy of a scaler's records, from which a query is answered outside of the scaler's event loop.
-struct RecordsSnapshot: Sendable {
+/// A copy of a scaler's records, from which a call is answered outside of the scaler's event loop.
+package struct RecordsSnapshot: Sendable {
     /// The name of this node.
     var source: String
     var records: ClusterRecords
@@ -12,20 +12,24 @@ struct RecordsSnapshot: Sendable {
 
     var now: Moment { machine.now }
 
-    func answer(_ query: NodeQuery) -> NodeAnswer {
-        var snapshot = self
-        _ = snapshot.records.finish(at: now)
-        return switch query.topic {
-        case .history: HistoryAnswer(snapshot: snapshot).answer(query.parameters)
-        case .events: EventsAnswer(snapshot: snapshot).answer(query.parameters)
-        case .costs: CostsAnswer(snapshot: snapshot).answer(query.parameters)
-        case .policies: .json(PoliciesAnswer(snapshot: snapshot).report.encodedJSON)
-        case .scaling, .switchPolicy, .nodeHistory, .rollout, .changeRollout, .audit, .matches,
-            .webhooks, .testWebhook, .resendWebhook, .giveUpWebhook, .runningMatches, .revoke,
-            .revocations, .revoked, .erase, .revenue, .challenge, .policyEdition, .backup,
-            .recoverDatabase, .formerRooms, .rooms:
-            .refused(.unsupported, "the scaler's records do not answer this query")
-        }
+    package var timeline: Timeline { records.timeline }
+    package var policies: PoliciesReport { PoliciesAnswer(snapshot: self).report }
+
+    package func history(_ range: HistoryRange) -> JSONValue {
+        HistoryAnswer(snapshot: self).json(range)
+    }
+
+    /// A page of the load in each minute; by default the newest.
+    package func minutes(before end: Moment?) -> JSONValue {
+        records.history.demand.page(before: end ?? Moment(minute: now.minute + 1))
+    }
+
+    package func events(_ range: HistoryRange, of kind: TimelineEvent.Kind?) -> JSONValue {
+        EventsAnswer(snapshot: self).json(range, of: kind)
+    }
+
+    package func costs(days: Int) -> CostsReport {
+        CostsAnswer(snapshot: self).report(days: Int64(days))
     }
 }
 

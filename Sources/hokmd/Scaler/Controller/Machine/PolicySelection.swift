@@ -1,6 +1,6 @@
+internal import Calls
 internal import Core
 internal import JSON
-internal import Link
 internal import Policy
 internal import YAML
 
@@ -26,34 +26,31 @@ struct PolicySelection: Sendable {
     }
 
     /// Carries out an operator's command. It takes effect with the next call of `update`.
-    ///
-    /// - Parameter parameters: `policy`, absent to return to the file; `until`, in milliseconds
-    ///   since 1970; and `by`.
-    mutating func select(_ parameters: [String: String], _ context: inout ScalerContext)
-        -> NodeAnswer
+    mutating func select(_ order: SelectPolicy, _ context: inout ScalerContext)
+        throws(AdminRefusal) -> ActionReport
     {
-        let name = parameters["policy"] ?? file.active
+        let name = order.policy ?? file.active
         let now = context.now
-        do { try file.requireUsable(name) } catch { return .refused(.invalid, "\(error)") }
+        do { try file.requireUsable(name) } catch { throw AdminRefusal(.invalid, "\(error)") }
         guard file.choosing(name) != nil else {
             let choices = file.choices.joined(separator: ", ")
-            return .refused(.notFound, "no policy '\(name)'; there are: \(choices)")
+            throw AdminRefusal(.notFound, "no policy '\(name)'; there are: \(choices)")
         }
-        let until = Moment(json: parameters["until"].flatMap { Int64($0) }.map(JSONValue.int))
+        let until = Moment(json: order.untilMilliseconds.map(JSONValue.int))
         let endsLater = until.map { $0 > now } ?? false
-        guard parameters["until"] == nil || endsLater else {
-            return .refused(.invalid, "until must be a time in the future")
+        guard order.untilMilliseconds == nil || endsLater else {
+            throw AdminRefusal(.invalid, "until must be a time in the future")
         }
         var done = "\(name) decides, as the policy file selects"
         override = nil
         if name != file.active {
             override = PolicyOverride(
                 policy: name, replaces: file.active, since: now, until: until,
-                by: parameters["by"].map(Instance.bounded))
+                by: order.by.map(Instance.bounded))
             done = "\(name) decides until \(until?.text ?? "the policy file changes")"
         }
         context.mustShare = true
-        return .object(["done": .string(done)])
+        return ActionReport(done)
     }
 
     /// Ends an override that no longer applies.

@@ -1,3 +1,4 @@
+internal import Calls
 package import Core
 internal import JSON
 internal import Link
@@ -27,8 +28,7 @@ package struct ScalerMachine: Sendable {
     /// The state as it was last shared or received.
     private var shared: ScalerState
 
-    private static let notActing = NodeAnswer.refused(
-        .unavailable, "this scaler is not the acting one")
+    private static let notActing = AdminRefusal.unavailable("this scaler is not the acting one")
 
     package init(
         _ policy: ScalingPolicy, settings: ScalerSettings = ScalerSettings(), at now: Moment
@@ -137,19 +137,19 @@ package struct ScalerMachine: Sendable {
     }
 
     /// See `PolicySelection.select`.
-    mutating func switchPolicy(_ parameters: [String: String]) -> NodeAnswer {
-        isActing ? selection.select(parameters, &context) : Self.notActing
+    mutating func switchPolicy(_ order: SelectPolicy) throws(AdminRefusal) -> ActionReport {
+        guard isActing else { throw Self.notActing }
+        return try selection.select(order, &context)
     }
 
-    /// Returns the status if there is no parameter `action`; else see `RolloutOrders.carryOut`.
-    mutating func answerRollout(_ parameters: [String: String], refusal: (String) -> String?)
-        -> NodeAnswer
+    var rolloutReport: RolloutReport { rollouts.report(goal, roster, context) }
+
+    /// See `RolloutOrders.carryOut`.
+    mutating func changeRollout(_ order: ChangeRollout, refusal: (String) -> String?)
+        throws(AdminRefusal) -> ActionReport
     {
-        guard parameters["action"] != nil else {
-            return .json(rollouts.report(goal, roster, context).encodedJSON)
-        }
-        guard isActing else { return Self.notActing }
-        return orders.carryOut(parameters, refusal: refusal, &rollouts, goal, &roster, &context)
+        guard isActing else { throw Self.notActing }
+        return try orders.carryOut(order, refusal: refusal, &rollouts, goal, &roster, &context)
     }
 
     // MARK: Steps

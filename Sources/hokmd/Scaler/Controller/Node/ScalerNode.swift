@@ -1,3 +1,4 @@
+internal import Calls
 package import Core
 package import Link
 internal import Policy
@@ -127,13 +128,13 @@ package struct ScalerNode {
     mutating func setDryRun(_ isDryRun: Bool) { machine.setDryRun(isDryRun) }
 
     /// Handles an operator's switch of the policy. It takes effect with the next event.
-    mutating func switchPolicy(_ parameters: [String: String]) -> NodeAnswer {
-        machine.switchPolicy(parameters)
+    mutating func switchPolicy(_ order: SelectPolicy) throws(AdminRefusal) -> ActionReport {
+        try machine.switchPolicy(order)
     }
 
-    /// Answers an operator's query or command about rollouts. It takes effect with the next event.
-    mutating func answerRollout(_ parameters: [String: String]) -> NodeAnswer {
-        machine.answerRollout(parameters, refusal: plan.refusal(ofVersion:))
+    /// Handles an operator's command about rollouts. It takes effect with the next event.
+    mutating func changeRollout(_ order: ChangeRollout) throws(AdminRefusal) -> ActionReport {
+        try machine.changeRollout(order, refusal: plan.refusal(ofVersion:))
     }
 
     /// Keeps the remaining time of the policy's waits when the clock has jumped back. The machine

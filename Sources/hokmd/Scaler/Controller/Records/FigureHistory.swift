@@ -1,13 +1,15 @@
 internal import Core
 internal import JSON
 internal import Link
+internal import Monitoring
 
 /// The recorded figures in memory, at each resolution that the reports need.
 struct FigureHistory: Sendable {
     private(set) var day = Rollup(stepMinutes: 2, stepsKept: 720)
     private(set) var week = Rollup(stepMinutes: 15, stepsKept: 672)
     private(set) var fiveWeeks = Rollup(stepMinutes: 60, stepsKept: 840)
-    private(set) var days = Rollup(stepMinutes: DemandHistory.minutesPerDay, stepsKept: 400)
+    private(set) var days = Rollup(
+        stepMinutes: DemandHistory.minutesPerDay, stepsKept: Int64(CostsReport.daysMax))
     var demand = DemandHistory()
     private(set) var lastShortMinute: Int64?
 
@@ -20,7 +22,13 @@ struct FigureHistory: Sendable {
         ("requests_missed", .answersMissed), ("down_seconds", .secondsDown),
     ]
 
-    func rollup(of range: String) -> Rollup? { ["24h": day, "7d": week, "35d": fiveWeeks][range] }
+    func rollup(of range: HistoryRange) -> Rollup {
+        switch range {
+        case .live, .day: day
+        case .week: week
+        case .fiveWeeks: fiveWeeks
+        }
+    }
 
     /// - Parameter now: the present minute.
     mutating func add(_ figures: PeriodFigures, of minute: Int64, now: Int64) {

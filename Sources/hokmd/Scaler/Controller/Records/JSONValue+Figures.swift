@@ -1,6 +1,5 @@
 internal import Core
 internal import JSON
-internal import Link
 internal import Policy
 
 /// Values in the scaler's answers and records. An unknown value is `null`.
@@ -25,8 +24,4 @@ extension JSONValue {
     func adding(_ more: [(String, JSONValue)]) -> JSONValue {
         .object((members ?? []) + more.map(Member.init))
     }
-}
-
-extension NodeAnswer {
-    static func object(_ value: JSONValue) -> NodeAnswer { .json(value.bytes) }
 }

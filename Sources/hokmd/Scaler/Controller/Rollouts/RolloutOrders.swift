@@ -1,5 +1,4 @@
-internal import JSON
-internal import Link
+internal import Calls
 internal import Policy
 
 /// Starts, pauses and undoes rollouts: by an operator's command, or because the policy file or the
@@ -12,50 +11,47 @@ struct RolloutOrders: Sendable {
 
     // MARK: Commands
 
-    /// - Parameter parameters: `action`; for a start also `version`, `strategy` and `by`.
     /// - Parameter refusal: returns why the provisioner can't launch a version.
     func carryOut(
-        _ parameters: [String: String], refusal: (String) -> String?,
+        _ order: ChangeRollout, refusal: (String) -> String?,
         _ rollouts: inout RolloutDriver, _ goal: Goal, _ roster: inout Roster,
         _ context: inout ScalerContext
-    ) -> NodeAnswer {
-        let action = parameters["action"]
+    ) throws(AdminRefusal) -> ActionReport {
         let mode = goal.policy.mode
         guard mode == .act else {
-            return .refused(
+            throw AdminRefusal(
                 .conflict, "the scaler's mode is \(mode.rawValue): it changes no server")
         }
-        let done: String
-        switch action {
-        case "start":
-            guard let version = parameters["version"], RolloutPolicy.isVersion(version) else {
-                return .refused(.invalid, "a rollout needs \(RolloutPolicy.versionForm)")
+        switch order.action {
+        case .start:
+            guard let version = order.version, RolloutPolicy.isVersion(version) else {
+                throw AdminRefusal(.invalid, "a rollout needs \(RolloutPolicy.versionForm)")
             }
-            let name = parameters["strategy"] ?? goal.rolloutPolicy.strategy.rawValue
+            let name = order.strategy ?? goal.rolloutPolicy.strategy.rawValue
             guard let strategy = RolloutPolicy.Strategy(rawValue: name) else {
-                return .refused(.invalid, "the strategy must be rolling, canary or blue-green")
+                throw AdminRefusal(.invalid, "the strategy must be rolling, canary or blue-green")
             }
-            if let reason = refusal(version) { return .refused(.unsupported, reason) }
+            if let reason = refusal(version) { throw AdminRefusal(.unsupported, reason) }
             if let reason = conflict(with: version, rollouts.active, goal, roster) {
-                return .refused(.conflict, reason)
+                throw AdminRefusal(.conflict, reason)
             }
-            let by = parameters["by"].map(Instance.bounded)
+            let by = order.by.map(Instance.bounded)
             rollouts.begin(version, strategy, by: by, goal, &roster, &context)
-            done = "the \(name) release of \(version) has started"
-        case "pause", "resume":
+            return "the \(name) release of \(version) has started"
+        case .pause, .resume:
             guard let rollout = rollouts.active, rollout.phase.movesForward else {
-                return .refused(.conflict, "no rollout is moving forward")
+                throw AdminRefusal(.conflict, "no rollout is moving forward")
             }
-            let pauses = action == "pause"
+            let pauses = order.action == .pause
             rollouts.setPaused(pauses, goal, roster, &context)
-            done = "the rollout of \(rollout.order.version) \(pauses ? "is paused" : "continues")"
-        case "undo":
+            return "the rollout of \(rollout.order.version) \(pauses ? "is paused" : "continues")"
+        case .undo:
             guard let rollout = rollouts.record.latest, rollout.phase != .rolledBack else {
-                return .refused(.conflict, "there is no rollout to undo")
+                throw AdminRefusal(.conflict, "there is no rollout to undo")
             }
             if rollout.phase == .completed {
                 guard rollouts.record.version == rollout.order.version else {
-                    return .refused(.conflict, "the version has changed since the last rollout")
+                    throw AdminRefusal(.conflict, "the version has changed since the last rollout")
                 }
                 // Includes the servers that were launched since.
                 roster.assignRollouts { $0.isRetired ? $0.rollout : rollout.order.id }
@@ -63,10 +59,8 @@ struct RolloutOrders: Sendable {
             if rollout.phase != .rollingBack {
                 rollouts.move(to: .rollingBack, goal, &roster, &context)
             }
-            done = "\(rollout.order.version) is being rolled back"
-        default: return .refused(.invalid, "the action must be start, pause, resume or undo")
+            return "\(rollout.order.version) is being rolled back"
         }
-        return .object(["done": .string(done), "id": .count(rollouts.record.latest?.order.id)])
     }
 
     /// Why an operator may not start a rollout of this version now; nil if the operator may.

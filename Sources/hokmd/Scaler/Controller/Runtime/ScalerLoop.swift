@@ -1,3 +1,4 @@
+internal import Calls
 internal import Core
 internal import Gossip
 internal import Keys
@@ -130,16 +131,11 @@ final class ScalerLoop {
             comparisons: recorder.comparisons, machine: node.machine)
     }
 
-    func switchPolicy(_ parameters: [String: String]) -> NodeAnswer {
-        guard !isStopped else { return ScalerService.notRunning }
+    /// Carries out an operator's command.
+    func order(_ body: (inout ScalerNode) throws -> ActionReport) throws -> ActionReport {
+        guard !isStopped else { throw ScalerService.notRunning }
         defer { handle(.tick) }
-        return node.switchPolicy(parameters)
-    }
-
-    func answerRollout(_ parameters: [String: String]) -> NodeAnswer {
-        guard !isStopped else { return ScalerService.notRunning }
-        defer { if parameters["action"] != nil { handle(.tick) } }
-        return node.answerRollout(parameters)
+        return try body(&node)
     }
 
     // MARK: Events

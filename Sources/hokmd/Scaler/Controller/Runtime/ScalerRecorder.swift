@@ -1,3 +1,4 @@
+internal import Calls
 internal import Core
 internal import Gossip
 internal import Link

@@ -1,3 +1,4 @@
+package import Calls
 package import Gossip
 package import Link
 package import Logging
@@ -14,7 +15,7 @@ package final class ScalerService: Sendable {
     private let latest: StatusBox
     private let comparisons: ComparisonThread
 
-    package static let notRunning = NodeAnswer.refused(.unavailable, "the scaler does not run")
+    static let notRunning = AdminRefusal.unavailable("the scaler does not run")
 
     /// The files in a state directory that have the scaler's state, and the cluster's policy.
     package static let stateFile = "scaler.json"
@@ -96,33 +97,39 @@ package final class ScalerService: Sendable {
     /// The thread that compares policies, as /proc/self/task names it. Its CPU time is no load.
     package var idleThread: String? { comparisons.id }
 
-    /// Answers a query about history, events, costs or policies. The event loop only copies the
-    /// records.
-    package func answerFromRecords(_ query: NodeQuery) async -> NodeAnswer {
-        await snapshot()?.answer(query) ?? Self.notRunning
+    /// A copy of the records, so that the event loop need not compute the answers from them.
+    package func records() async throws -> RecordsSnapshot {
+        var snapshot = try await onLoop { $0.snapshot }
+        _ = snapshot.records.finish(at: snapshot.now)
+        return snapshot
     }
 
-    package func timeline() async -> Timeline? { await snapshot()?.records.timeline }
-
-    private func snapshot() async -> RecordsSnapshot? {
-        try? await loop.submit { self.state.value.snapshot }.get()
+    package func switchPolicy(_ order: SelectPolicy) async throws -> ActionReport {
+        try await onLoop { try $0.order { try $0.switchPolicy(order) } }
     }
 
-    package func switchPolicy(_ parameters: [String: String]) async -> NodeAnswer {
-        let answer = try? await loop.submit { self.state.value.switchPolicy(parameters) }.get()
-        return answer ?? Self.notRunning
+    package func changeRollout(_ order: ChangeRollout) async throws -> ActionReport {
+        try await onLoop { try $0.order { try $0.changeRollout(order) } }
     }
 
-    /// Returns the status of rollouts, or carries out the `action` of the parameters.
-    package func rollout(_ parameters: [String: String]) async -> NodeAnswer {
-        let answer = try? await loop.submit { self.state.value.answerRollout(parameters) }.get()
-        return answer ?? Self.notRunning
+    package func rollout() async throws -> RolloutReport {
+        try await onLoop { $0.snapshot?.machine.rolloutReport }
     }
 
     /// The edition of the policy that this scaler offers to the others.
-    package func policyEdition() async -> NodeAnswer {
-        let edition = try? await loop.submit { self.state.value.policies.sharing.held }.get()
-        return edition.map { .object($0.json) } ?? Self.notRunning
+    package func policyEdition() async throws -> CallReply {
+        CallReply(json: try await onLoop { $0.policies.sharing.held?.json })
+    }
+
+    /// - Parameter body: returns nil if the scaler has stopped.
+    private func onLoop<Value: Sendable>(_ body: @escaping @Sendable (ScalerLoop) throws -> Value?)
+        async throws(AdminRefusal) -> Value
+    {
+        do {
+            let value = try await loop.submit { try body(self.state.value) }.get()
+            guard let value else { throw Self.notRunning }
+            return value
+        } catch { throw error as? AdminRefusal ?? Self.notRunning }
     }
 
     /// Adds a time in which no player could play to the figures.

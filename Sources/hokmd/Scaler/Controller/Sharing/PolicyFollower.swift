@@ -1,3 +1,4 @@
+internal import Calls
 internal import Core
 internal import Gossip
 internal import JSON
@@ -156,10 +157,10 @@ final class PolicyFollower {
     private func fetch(from holder: NodeID) {
         isFetching = true
         loop.makeFutureWithTask { [reports, disk, ports, own] in
-            let answer = try await reports.queries.send(
-                .query(NodeQuery(.policyEdition)), to: holder, within: QueryLimits.answerTimeMax)
-            guard case .json(let bytes) = answer,
-                let edition = PolicyEdition(json: try? JSONValue.parse(bytes))
+            let bytes = try await reports.queries.send(
+                GetPolicyEdition(), to: holder, named: "\(holder)",
+                within: QueryLimits.answerTimeMax)
+            guard let edition = PolicyEdition(json: try? JSONValue.parse(bytes))
             else { throw QueryFailure.noAnswer }
             return (
                 edition, try await disk.runIfActive { ports.parse(Array(edition.text.utf8), own) }

@@ -1,10 +1,11 @@
+internal import Calls
 package import Core
 package import JSON
 internal import Policy
 
 /// An event in the cluster's past, as it is stored. `TimelineFolding` joins related ones for readers.
 package struct TimelineEvent: Equatable, Sendable {
-    enum Kind: String, CaseIterable, Sendable {
+    package enum Kind: String, CaseIterable, CallValue, Sendable {
         case scaling, failure, deploy, `operator`
     }
 

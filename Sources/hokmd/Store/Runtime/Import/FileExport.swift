@@ -1,7 +1,8 @@
+package import Calls
 internal import Core
 internal import Dispatch
 internal import Gossip
-package import Link
+internal import Link
 internal import Logging
 internal import Platform
 internal import StoreMessages
@@ -14,14 +15,6 @@ internal import Synchronization
 /// It blocks on a queue of its own. A file gets the ending `.old` only when a store in use has its data. After a
 /// crash the export begins again, which changes no stored entry.
 package final class FileExport: Sendable {
-    /// A part of the encoded `FormerRooms`: the answer to a query with an `offset`.
-    struct RoomsPart: Codable {
-        /// In URL-safe base64; empty after the last part.
-        var bytes: String
-        /// The IDs of the other nodes that have had a `results.db`.
-        var peers: [String]
-    }
-
     private struct State {
         /// The latest view for which a round was queued. Any refill may leave a file, and a view follows it.
         var queued: (lineage: UInt64, number: UInt64) = (0, 0)
@@ -74,15 +67,14 @@ package final class FileExport: Sendable {
     }
 
     /// Answers the primary's `RoomImport`. That also confirms that the store has this node's results.
-    package func rooms(for query: NodeQuery) -> NodeAnswer {
+    package func rooms(for call: GetFormerRooms) throws(AdminRefusal) -> GetFormerRooms.Answer {
         let view = queries.gossip.snapshot.view
         guard let view, view.awaitsImport, hasSentResults(in: view) else {
-            return .refused(.unavailable, obstacle ?? "the files of \(queries.name)")
+            throw .unavailable(obstacle ?? "the files of \(queries.name)")
         }
-        let offset = max(0, query.parameters["offset"].flatMap { Int($0) } ?? 0)
-        let part = state.withLock { Array($0.rooms.dropFirst(offset).prefix(Self.partBytes)) }
+        let part = state.withLock { Array($0.rooms.dropFirst(call.offset).prefix(Self.partBytes)) }
         let peers = state.withLock { $0.peers.map { String($0.rawValue) } }
-        return .json(RoomsPart(bytes: Base64URL.encode(part), peers: peers).encodedJSON)
+        return GetFormerRooms.Answer(bytes: Base64URL.encode(part), peers: peers)
     }
 
     /// A recovery may have lost what was sent. It changes the lineage, or lowers the floor.
@@ -187,15 +179,14 @@ package final class FileExport: Sendable {
 
     // MARK: At the primary
 
-    /// Stores the rows of a `NodeRequest.adopt`.
+    /// Stores the rows of an `AdoptRows`.
     package static func storeHere(_ page: [UInt8], in store: StoreService?, _ queries: NodeQueries)
-        async -> NodeAnswer
+        async throws(AdminRefusal)
     {
         guard let view = queries.gossip.snapshot.view, let store,
             let rows = try? [StoreRow](plain: page),
             (try? await store.submit(commands(for: rows, in: view), in: view.number)) != nil
-        else { return .refused(.unavailable, "\(queries.name) can't store the entries") }
-        return .json(Array("{}".utf8))
+        else { throw .unavailable("\(queries.name) can't store the entries") }
     }
 
     private static func commands(for rows: [StoreRow], in view: View) -> [StoreCommand] {

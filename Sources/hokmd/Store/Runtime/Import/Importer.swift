@@ -1,5 +1,6 @@
+package import Calls
 internal import Gossip
-package import Link
+internal import Link
 package import Logging
 internal import NIOCore
 package import StoreMessages

@@ -1,3 +1,4 @@
+internal import Calls
 internal import Core
 internal import Gossip
 internal import Link
@@ -99,8 +100,7 @@ final class RoomImport: Sendable {
         }
         var bytes: [UInt8] = []
         while true {
-            let query = NodeQuery(.formerRooms, ["offset": "\(bytes.count)"])
-            let answer = try FileExport.RoomsPart(json: await queries.ask(member, query).json)
+            let answer = try await queries.ask(member, GetFormerRooms { $0.offset = bytes.count })
             peers.formUnion(answer.peers.compactMap { UInt64($0).map(NodeID.init(rawValue:)) })
             guard let part = Base64URL.decode(answer.bytes), !part.isEmpty else {
                 return try FormerRooms(plain: bytes)

@@ -1,3 +1,4 @@
+internal import Calls
 internal import Gossip
 internal import Link
 internal import NIOCore
@@ -67,10 +68,8 @@ struct RowSender {
     private func send(_ rows: [StoreRow]) -> Page {
         let isCommitted = queries.gossip.eventLoop.makeFutureWithTask { [queries] () -> Bool in
             guard let primary = queries.gossip.snapshot.establishedPrimary else { return false }
-            let answer = try await queries.send(
-                .adopt(rows.plainBytes), to: primary, within: QueryLimits.answerTimeMax)
-            guard case .json = answer else { return false }
-            return true
+            return (try? await queries.ask(primary, AdoptRows { $0.bytes = rows.plainBytes }))
+                != nil
         }
         return Page(rows: rows, isCommitted: isCommitted)
     }

@@ -1,0 +1,145 @@
+package import AdminRoutes
+package import Calls
+internal import Core
+internal import Gossip
+
+extension NodeCalls {
+    static let machines: [any NodeCall.Type] = [
+        Invite.self, Drain.self, Forget.self, Leave.self, Recover.self, GetChallengeAnswer.self,
+    ]
+}
+
+/// Issues an invitation for one new node. The answer is secret and never logged.
+package struct Invite: RoutedCall, NodeCall {
+    package static let route = AdminRoute.action("/v1/invite", "invite")
+    package static var fields: [CallField<Self>] { [.line("expires", \.expires).audited(.named)] }
+
+    package var expires: String?
+
+    package init() {}
+
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        ActionReport(try await node.parts.invite(expires: expires))
+    }
+}
+
+/// Moves the rooms and players of nodes to others, so that they can be stopped.
+package struct Drain: RoutedCall, NodeCall {
+    package static let route = AdminRoute.action("/v1/drain", "drain")
+    package static var fields: [CallField<Self>] { [.init("node", \.names).audited(.subject)] }
+
+    /// A `NameList`; nil for the node that receives the call.
+    package var names: String?
+
+    package init() {}
+
+    func answer(on node: AdminNode) throws -> ActionReport {
+        ActionReport(try node.drains.drain(node.ids(names ?? node.name), in: node.gossip))
+    }
+}
+
+/// Removes failed members that will not return: all of them, or none if one is present.
+package struct Forget: RoutedCall, NodeCall {
+    package static let route = AdminRoute.action("/v1/forget", "forget")
+    package static var fields: [CallField<Self>] {
+        [.init("node", \.names).required.audited(.subject)]
+    }
+
+    /// A `NameList`.
+    package var names = ""
+
+    package init() {}
+
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        let snapshot = node.gossip.snapshot
+        let ids = try node.ids(names)
+        for member in snapshot.present where ids.contains(member.id) {
+            throw AdminRefusal.conflict(
+                member.name == node.name
+                    ? "\(member.name) is this node, and alive"
+                    : "\(member.name) is \(member.status): drain it, or stop it")
+        }
+        for id in ids { node.gossip.forget(id) }
+        // The operator may stop the next node at once.
+        await node.gossip.wait(within: .seconds(5)) { snapshot in
+            !snapshot.seesMajority || !ids.contains { snapshot.view?.voters.contains($0) == true }
+        }
+        return ActionReport(
+            ids.map { "\(snapshot.name(of: $0)) is forgotten" }.joined(separator: "; "))
+    }
+}
+
+/// Hands this node's vote and data over for good, and then stops the node.
+package struct Leave: RoutedCall, NodeCall {
+    package static let route = AdminRoute.action("/v1/leave", "leave")
+    /// The refusal while a large store is still being copied. The caller then repeats the call.
+    package static let unfinished =
+        "the other nodes have not taken this node's vote and data over yet"
+
+    package init() {}
+
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        ActionReport(try await LeaveAction(gossip: node.gossip).perform())
+    }
+}
+
+/// Continues a cluster without the voters that were its majority, or with a database that the store has refused.
+package struct Recover: RoutedCall, NodeCall {
+    package static let route = AdminRoute.action("/v1/recover", "recover")
+    package static var fields: [CallField<Self>] {
+        [
+            .line("lost", \.lost, bytesMax: AdminLimits.announcementBytesMax).audited(.subject),
+            .init("database", \.isForDatabase).audited(.named),
+        ]
+    }
+
+    /// A `NameList`.
+    package var lost: String?
+    package var isForDatabase = false
+
+    package init() {}
+
+    package func validate() throws(AdminRefusal) {
+        if isForDatabase, lost != nil {
+            throw .invalid("\"lost\" and \"database\" exclude each other")
+        }
+    }
+
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        guard !isForDatabase else { return try await node.queries.ask(RecoverDatabase()) }
+        let action = RecoverAction(
+            gossip: node.gossip, reports: node.reports, meter: node.parts.store?.meter)
+        return ActionReport(try await action.perform(lost: lost.map { [$0] } ?? []))
+    }
+}
+
+/// Returns the answer to an ACME challenge, from the balancer whose client has written it.
+package struct GetChallengeAnswer: NodeCall {
+    package struct Answer: CallAnswer, Codable {
+        package var answer: String
+    }
+
+    package static let topic: UInt8? = 16
+    package static var fields: [CallField<Self>] { [.init("token", \.token)] }
+
+    package var token = ""
+
+    package init() {}
+
+    func answer(on node: AdminNode) async throws -> Answer {
+        guard let text = await node.parts.challengeAnswer(to: token) else {
+            throw AdminRefusal(.notFound, "no such challenge")
+        }
+        return Answer(answer: text)
+    }
+}
+
+extension AdminNode {
+    /// The nodes of a `NameList`, which must not be empty.
+    fileprivate func ids(_ list: String) throws(AdminRefusal) -> [NodeID] {
+        let snapshot = gossip.snapshot
+        let ids = try NameList([list]).ids(in: snapshot, or: reports.awaitedServers(in: snapshot))
+        guard !ids.isEmpty else { throw .noMember(list) }
+        return ids
+    }
+}

@@ -1,0 +1,131 @@
+internal import AdminRoutes
+internal import Calls
+internal import Core
+internal import JSON
+internal import PlayerProtocol
+internal import RoomMessages
+
+extension NodeCalls {
+    static let matches: [any NodeCall.Type] = [
+        GetMatch.self, OrderMatch.self, CancelMatch.self, GetMatchRecord.self, AskMatchOwner.self,
+        ListMatches.self, GetRunningMatches.self,
+    ]
+}
+
+/// A site's call about one match. It goes to the server that has the match, or would get it.
+protocol MatchCall: RoutedCall, NodeCall where Answer == CallReply {
+    var id: String { get set }
+    var action: MatchRequest.Action { get }
+    /// The response to the match as its server has it.
+    func shown(_ match: [UInt8]) throws(AdminRefusal) -> [UInt8]
+}
+
+extension MatchCall {
+    static var fields: [CallField<Self>] {
+        let form =
+            "1 to \(MatchOrder.idBytesMax) letters, digits, '_', '.', ':' and '-', and not only dots"
+        return [.init("id", \.id, mustBe: form, where: isID).required.audited(.subject)]
+    }
+
+    private static func isID(_ text: String) -> Bool {
+        // Only the servers give IDs that begin with `~`, to matches that were not ordered.
+        let chosen = text.utf8.dropFirst(route.method != .put && text.hasPrefix("~") ? 1 : 0)
+            .map { Character(Unicode.Scalar($0)) }
+        return text.utf8.count <= MatchOrder.idBytesMax && chosen.contains { $0 != "." }
+            && chosen.allSatisfy {
+                $0.isASCII && ($0.isLetter || $0.isNumber || "_.:-".contains($0))
+            }
+    }
+
+    func shown(_ match: [UInt8]) throws(AdminRefusal) -> [UInt8] { match }
+
+    func answer(on node: AdminNode) async throws -> CallReply {
+        try reply(to: await node.queries.answer(action, aboutMatch: id))
+    }
+
+    func reply(to answer: MatchAnswer) throws(AdminRefusal) -> CallReply {
+        switch answer {
+        case .found(let json): return CallReply(try shown(json))
+        case .created(let json):
+            var reply = CallReply(json)
+            reply.isCreated = true
+            return reply
+        case .conflict(let reason): throw .conflict(reason)
+        case .notFound: throw AdminRefusal(.notFound, "there is no match \(id)")
+        case .unavailable(let reason), .refused(let reason): throw .unavailable(reason)
+        case .elsewhere: throw .unavailable("other rooms have the codes of this ID")
+        }
+    }
+}
+
+struct GetMatch: MatchCall {
+    static let route = AdminRoute.report("/v1/matches/{id}", access: .site)
+
+    var id = ""
+    let action = MatchRequest.Action.get
+}
+
+/// Orders are too many for the audit log, and the store has them.
+struct OrderMatch: MatchCall {
+    static let route = AdminRoute(.put, "/v1/matches/{id}", access: .site)
+
+    var id = ""
+    var action = MatchRequest.Action.get
+
+    mutating func readDocument(_ body: [UInt8]) throws(AdminRefusal) {
+        action = .order(try MatchOrder(json: body))
+    }
+}
+
+struct CancelMatch: MatchCall {
+    static let route = AdminRoute(
+        .delete, "/v1/matches/{id}", access: .site, action: "match cancel")
+
+    var id = ""
+    let action = MatchRequest.Action.cancel
+}
+
+/// Returns the file with which `hokmd verify` checks a match.
+struct GetMatchRecord: MatchCall {
+    static let route = AdminRoute.report("/v1/matches/{id}/record", access: .site)
+
+    var id = ""
+    let action = MatchRequest.Action.get
+
+    func shown(_ match: [UInt8]) throws(AdminRefusal) -> [UInt8] {
+        var text: [UInt8] = []
+        if var scanner = try? JSONScanner(match.span.bytes, depthMax: MatchRecord.depthMax),
+            scanner.descend(to: "result")
+        {
+            text = scanner.compactText()
+        }
+        // Before the end, it would show the cards of all players.
+        guard let result = try? JSONValue.parse(text, depthMax: MatchRecord.depthMax),
+            !result.isNull
+        else { throw .conflict("the match has no result yet") }
+        let record: MatchRecord?
+        do { record = try MatchRecord(of: result) } catch {
+            throw .conflict("match \(id): \(error)")
+        }
+        guard let record else {
+            throw AdminRefusal(
+                .notFound, "the match has no record: it was lost, or played on release 0.3.0")
+        }
+        return record.file(result: text)
+    }
+}
+
+/// Takes an encoded `MatchRequest` to a server. The answer is an encoded `MatchAnswer`.
+struct AskMatchOwner: BinaryCall, NodeCall {
+    static let topic: UInt8? = 255
+
+    var bytes: [UInt8] = []
+
+    func answer(on node: AdminNode) async throws -> CallReply {
+        guard let request = try? MatchRequest(decoding: bytes.span.bytes) else {
+            throw AdminRefusal(.unsupported, "\(node.name) can't read the request")
+        }
+        let answer = await node.parts.rooms?.answer(request)
+        return CallReply((answer ?? .unavailable("\(node.name) is starting")).encode())
+    }
+}

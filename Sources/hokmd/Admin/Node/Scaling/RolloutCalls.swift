@@ -1,0 +1,93 @@
+package import AdminRoutes
+package import Calls
+package import Scaler
+
+extension NodeCalls {
+    static let rollouts: [any NodeCall.Type] = [
+        GetRollout.self, StartRollout.self, PauseRollout.self, ResumeRollout.self, UndoRollout.self,
+        ChangeRollout.self,
+    ]
+}
+
+/// Returns the running or the latest rollout.
+package struct GetRollout: RoutedCall, NodeCall {
+    package static let route = AdminRoute.report("/v1/rollout")
+    package static let topic: UInt8? = 8
+    package var target: CallTarget { .actingScaler }
+    package var reuse: AdminRoute.Reuse { .forDashboards }
+
+    package init() {}
+
+    func answer(on node: AdminNode) async throws -> RolloutReport {
+        try await node.scaler().rollout()
+    }
+}
+
+/// The four commands about a rollout, which differ only in their action.
+package protocol RolloutCall: RoutedCall where Answer == ActionReport {
+    static var action: ChangeRollout.Action { get }
+    var order: ChangeRollout { get set }
+}
+
+extension RolloutCall {
+    package static var route: AdminRoute {
+        .action("/v1/rollout/\(action.rawValue)", "rollout \(action.rawValue)")
+    }
+
+    package static var fields: [CallField<Self>] {
+        let version = CallField<Self>.line(
+            "version", \.order.version, bytesMax: AdminLimits.versionBytesMax)
+        return [
+            (action == .start ? version.required : version).audited(.subject),
+            .line("strategy", \.order.strategy).audited(.named),
+        ]
+    }
+
+    /// An undo must not seem to go back to a chosen version.
+    package func validate() throws(AdminRefusal) {
+        guard Self.action == .start || order.version == nil && order.strategy == nil else {
+            throw .invalid("only start takes \"version\" and \"strategy\"")
+        }
+    }
+
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        var order = order
+        order.action = Self.action
+        order.by = node.operatorName
+        return try await node.orderScaler(order)
+    }
+}
+
+package struct StartRollout: RolloutCall, NodeCall {
+    package static let action = ChangeRollout.Action.start
+    package var order = ChangeRollout()
+
+    package init() {}
+}
+
+package struct PauseRollout: RolloutCall, NodeCall {
+    package static let action = ChangeRollout.Action.pause
+    package var order = ChangeRollout()
+
+    package init() {}
+}
+
+package struct ResumeRollout: RolloutCall, NodeCall {
+    package static let action = ChangeRollout.Action.resume
+    package var order = ChangeRollout()
+
+    package init() {}
+}
+
+package struct UndoRollout: RolloutCall, NodeCall {
+    package static let action = ChangeRollout.Action.undo
+    package var order = ChangeRollout()
+
+    package init() {}
+}
+
+extension ChangeRollout: NodeCall {
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        try await node.scaler().changeRollout(self)
+    }
+}

@@ -1,0 +1,115 @@
+internal import Admin
+internal import Calls
+internal import Core
+internal import Gossip
+internal import Keys
+internal import Link
+internal import Logging
+internal import NIOCore
+internal import NIOPosix
+internal import Scaler
+internal import Synchronization
+internal import YAML
+
+/// Issues invitations, and gives the cluster's keys to a new node that presents one.
+final class InvitationDesk: Sendable {
+    private let settings: Settings
+    private let gossip: GossipService
+    private let audit: AuditTrail
+    private let scaler: ScalerRuntime?
+    private let book = Mutex(InvitationBook())
+
+    static let defaultLifetime = "1h"
+    /// A new node gets so many further addresses, in case the inviting node is down at its start.
+    private static let membersMax = 4
+
+    init(settings: Settings, gossip: GossipService, audit: AuditTrail, scaler: ScalerRuntime?) {
+        self.settings = settings
+        self.gossip = gossip
+        self.audit = audit
+        self.scaler = scaler
+    }
+
+    static func lifetime(_ text: String) throws(AdminRefusal) -> Duration {
+        guard let time = Duration(text: text), time > .zero, time <= .seconds(86_400) else {
+            throw AdminRefusal(.invalid, "\(quoted(text)) where a time of up to 24h is expected")
+        }
+        return time
+    }
+
+    /// Returns the command for the new machine.
+    func issue(expires: String?) async throws(AdminRefusal) -> String {
+        let expires = expires ?? Self.defaultLifetime
+        let lifetime = try Self.lifetime(expires)
+        guard settings.keyFile != nil else {
+            throw AdminRefusal(
+                .conflict,
+                "\(gossip.snapshot.own.name) has no key-file, so no other machine can join it; "
+                    + "create one with hokmd keygen, and restart the node with it")
+        }
+        guard let secret = Key.generate(), let keyring = try? await gossip.keyring() else {
+            throw AdminRefusal(.unavailable, "the node is stopping, or has no locked memory left")
+        }
+        let isIssued = book.withLock {
+            $0.issue(secret, for: lifetime, under: keyring, now: now)
+        }
+        guard isIssued else {
+            throw AdminRefusal(.conflict, "\(InvitationBook.entriesMax) invitations are open")
+        }
+        let fields = [("invitation", Key.text(of: secret.id)), ("expires", expires)]
+        // The action `invite` is in the log already. This entry only adds the invitation's ID.
+        try? await audit.sink?.record(AuditEvent("invitation issued", fields))
+        let address = gossip.snapshot.own.address
+        // Shells expand the brackets of an IPv6 address.
+        let word = address.isIPv4 ? "\(address)" : "'\(address)'"
+        return "sudo hokmd join \(word) \(secret.base64) --mode server"
+    }
+
+    /// Answers the requests of new nodes from now on.
+    func open(log: Logger) {
+        gossip.answerGuests { [self] packet, source in
+            book.withLock { $0.request(in: packet) }.map { request in
+                Task { request.packet(with: await answer(request, from: source, log: log)) }
+            }
+        }
+    }
+
+    private func answer(
+        _ request: InvitationRequest, from source: Address, log: Logger
+    ) async -> InvitationAnswer {
+        guard let keyring = try? await gossip.keyring(),
+            audit.sink != nil || settings.auditLog == nil
+        else { return .refused("the node is stopping") }
+        let members = gossip.snapshot.present
+        let refusal = book.withLock {
+            $0.redeem(request, members: members.map(\.name), keyring: keyring, now: now)
+        }
+        let event = refusal == nil ? "invitation used" : "invitation refused"
+        let fields =
+            [
+                ("invitation", Key.text(of: request.secret.id)), ("member", request.name),
+                ("from", source.host),
+            ] + (refusal.map { [("reason", $0)] } ?? [])
+        log.notice("\(event)", metadata: Dictionary(fields.map { ($0, "\($1)") }) { $1 })
+        do {
+            try await audit.sink?.record(AuditEvent(event, fields))
+        } catch { return .refused("the audit log cannot be written: \(error)") }
+        if let refusal { return .refused(refusal) }
+
+        var grant = InvitationGrant(keyring: keyring)
+        var present = settings
+        // A reload changes this option.
+        present.dryRun = scaler?.status?.isDryRun ?? settings.dryRun
+        let shared = SharedSettings(settings: present)
+        guard let values = try? await NIOThreadPool.singleton.runIfActive({ shared.forInvitation })
+        else { return .refused("the node is stopping") }
+        (grant.options, grant.files) = values
+        grant.configured = settings.configuredNames
+        grant.members = members.filter { $0.name != gossip.snapshot.own.name && !$0.isLaunched }
+            .prefix(Self.membersMax).map { "\($0.address)" }
+        return .granted(grant)
+    }
+
+    private var now: Instant { gossip.timeScale.instant(.now()) }
+
+}

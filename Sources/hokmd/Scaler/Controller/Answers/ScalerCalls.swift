@@ -1,0 +1,51 @@
+package import Calls
+
+/// Puts another policy in force, for an operator.
+package struct SelectPolicy: AdminCall {
+    package typealias Answer = ActionReport
+    package static let topic: UInt8? = 6
+    package static var fields: [CallField<Self>] {
+        [.init("policy", \.policy), .init("until", \.untilMilliseconds), .init("by", \.by)]
+    }
+    package var target: CallTarget { .actingScaler }
+
+    /// Nil returns to the policy that the file selects.
+    package var policy: String?
+    /// The time since 1970.
+    package var untilMilliseconds: Int64?
+    package var by: String?
+
+    package init() {}
+}
+
+/// Starts, pauses, resumes or undoes a rollout, for an operator.
+package struct ChangeRollout: AdminCall {
+    package enum Action: String, CaseIterable, CallValue, Sendable {
+        case start, pause, resume, undo
+    }
+
+    package typealias Answer = ActionReport
+    package static let topic: UInt8? = 9
+    package static var fields: [CallField<Self>] {
+        [
+            .init("action", \.action).required, .init("version", \.version),
+            .init("strategy", \.strategy), .init("by", \.by),
+        ]
+    }
+    package var target: CallTarget { .actingScaler }
+
+    package var action = Action.start
+    package var version: String?
+    /// Nil for that of the policy file.
+    package var strategy: String?
+    package var by: String?
+
+    package init() {}
+}
+
+/// Returns the edition of the scaling policy that a scaler offers to the others.
+package struct GetPolicyEdition: AdminCall {
+    package static let topic: UInt8? = 23
+
+    package init() {}
+}

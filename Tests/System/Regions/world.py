@@ -16,7 +16,7 @@ class RegionalNode(BareNode):
     def __init__(self, folder: str, region: Region, number: int, flags: Sequence[str]) -> None:
         super().__init__(folder, f"{region.name}{number}", "server" if number else "balancer",
                          flags=["--region", region.name, "--loops", "1", "--key-file", "cluster.key",
-                                "--state-dir", f"{region.name}{number}", *flags])
+                                "--state-dir", f"{region.name}{number}", "--machine", f"{region.name}{number}", *flags])
         self.region, self.number = region, number
         self.admin_address = self.address("admin")
 

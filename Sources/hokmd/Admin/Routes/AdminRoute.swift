@@ -43,7 +43,9 @@ package struct AdminRoute: Sendable {
 
     package var method: Method
     /// A part in braces, as in `/v1/rooms/{code}`, is the field of that name.
-    package var path: String
+    package let path: String
+    /// The path split around its field; nil if it has none.
+    package let pathField: (before: Substring, name: String, after: Substring)?
     package var access: Access
     /// The name of an action in the audit log; nil for a call that is not recorded.
     package var action: String?
@@ -59,6 +61,8 @@ package struct AdminRoute: Sendable {
     ) {
         self.method = method
         self.path = path
+        let parts = path.split(omittingEmptySubsequences: false) { $0 == "{" || $0 == "}" }
+        pathField = parts.count == 3 ? (parts[0], String(parts[1]), parts[2]) : nil
         self.access = access
         self.action = action
         self.isInTimeline = isInTimeline
@@ -78,12 +82,6 @@ package struct AdminRoute: Sendable {
         var route = self
         change(&route)
         return route
-    }
-
-    /// The path split around its field; nil if it has none.
-    package var pathField: (before: Substring, name: String, after: Substring)? {
-        let parts = path.split(omittingEmptySubsequences: false) { $0 == "{" || $0 == "}" }
-        return parts.count == 3 ? (parts[0], String(parts[1]), parts[2]) : nil
     }
 }
 

@@ -83,6 +83,26 @@ import Testing
         }
     }
 
+    @Test func `no role gets anywhere with a method that a path does not have`() async throws {
+        let folder = try TemporaryFolder()
+        let routes = NodeCalls.routed.map { $0.route } + [IssueToken.route, .report("/metrics")]
+        try await withAdmin(tokenFile: folder.write("tokens", Self.tokens)) { source, port in
+            for (template, own) in Dictionary(grouping: routes, by: \.path) {
+                let path = template.replacing(/\{.*\}/, with: "x")
+                let methods = Set([AdminRoute.Method.get, .post, .put, .delete])
+                for method in methods.subtracting(own.map(\.method)) {
+                    for role in ["site", "look", "operate"] {
+                        let token = ["Authorization: Bearer \(role)-0123456789abcdef"]
+                        let answer = try await request(method.rawValue, path, token, port: port)
+                        let refusals = role == "operate" ? [405] : [403, 405]
+                        #expect(refusals.contains(answer.status), "\(role): \(method) \(path)")
+                    }
+                }
+            }
+            #expect(source.received((any RoutedCall).self).isEmpty)
+        }
+    }
+
     @Test func `commands take no token of a site, and it is never a file's only line`() throws {
         let file = try TokenFile(
             Array(Self.tokens.replacing(":look:", with: ":site:").utf8), path: "t")

@@ -1616,15 +1616,20 @@ components:
             stay_median_seconds: {type: [number, "null"], description: An estimate.}
             connections_new: {type: integer}
             turned_away: {type: integer}
+            turned_away_connection_limit: {type: integer}
+            turned_away_address_limit: {type: integer}
+            turned_away_origin: {type: integer}
             turned_away_reason: {type: [string, "null"], description: The most frequent one.}
             resumes: {type: integer}
+            resumes_done: {type: integer}
             resumes_failed: {type: integer}
             messages: {type: integer}
             refused: {type: integer}
             requests_in_time: {type: integer}
             requests_missed: {type: integer}
             down_seconds: {type: integer}
-            names_reported: {type: integer, description: Only for the range `live`.}
+            names_reported: {type: integer}
+            seats_left: {type: integer}
             server_errors: {type: integer}
             rooms_moved: {type: integer}
             rooms_move_failed: {type: integer}

@@ -10,15 +10,17 @@ import Testing
 @testable import hokmd
 
 @Suite struct LiveHistoryTests {
-    private func sample(players: Int, seats: Int = 100) -> LiveHistory.Sample {
-        var sample = LiveHistory.Sample()
-        (sample.players, sample.seats) = (players, seats)
-        sample.activity[.matchesStarted] = 1
+    private func sample(players: Int, seats: Double = 100) -> PeriodFigures {
+        var sample = PeriodFigures()
+        for figure in [Figure.players, .playersMax] { sample[figure] = Double(players) }
+        sample[.seats] = seats
+        sample.counts[.matchesStarted] = 1
+        sample.setLength(seconds: 1)
         return sample
     }
 
     private func read(_ history: LiveHistory) throws -> JSONValue {
-        try JSONValue.parse(history.json(source: "s1", startedAt: 86_400))
+        try JSONValue.parse(history.json(source: "s1", startedAt: 86_400).bytes)
     }
 
     @Test func `a short shortage stays visible, and a gap is not zero`() throws {
@@ -32,7 +34,7 @@ import Testing
         #expect(json["players"] == [20, .null, 0] && json["players_max"] == [30, .null, 0])
         #expect(json["seats"] == [20, .null, 100] && json["cpu"] == [.null, .null, .null])
         #expect(json["totals"]?["matches_started"] == 3)
-        #expect(json["totals"]?["short_minutes"]?.double == 0.1)
+        #expect(json["totals"]?["short_minutes"]?.double == 0.02)
     }
 
     @Test func `only the last hour is kept, also after a long stall`() throws {
@@ -45,22 +47,31 @@ import Testing
         #expect(try read(history)["totals"]?["matches_started"] == 1)
     }
 
-    @Test func `a node's day fits into 80 KB, and its answer into 256 KiB`() throws {
-        var node = Sample.status.nodes[0]
-        (node.cpu, node.memoryBytes) = (1 / 3, 3 << 30)
-        (node.networkIn, node.networkOut) = (1 << 30, 1 << 30)
-        var history = NodeHistory()
-        for minute in 0..<2_000 { history.add(node, uptime: .seconds(minute * 60)) }
-        let bytes = history.json(isLive: false, source: "s1", startedAt: 0)
-        #expect(history.day.byteCount <= 80_000 && bytes.count < 256 << 10)
-        let cpu = try JSONValue.parse(bytes)["cpu"]?.array?.compactMap(\.double)
-        #expect(cpu == Array(repeating: 0.333, count: 1_440))
+    @Test func `a node keeps little more than a day, whose answer fits into 256 KiB`() throws {
+        var status = NodeReport.Status(connections: 1, cpuPermille: 333, memoryBytes: 3 << 30)
+        status.figures = NodeFigures(instance: 1, uptimeSeconds: 0)
+        status.figures?.network = .init(read: 1 << 30, written: 1 << 30)
+        var history = LocalHistory()
+        for minute in 0..<4_000 { history.recordOwn(status, nil, uptime: .seconds(minute * 60)) }
+        let json = history.ownDay.json(Figure.ofNode, range: .day, source: "s1", now: 3_999 * 60)
+        #expect(history.ownDay.steps.count <= 1_440 * 9 / 8 && json.bytes.count < 256 << 10)
+        #expect(json["cpu"]?.array?.compactMap(\.double) == Array(repeating: 0.333, count: 1_440))
+    }
+
+    @Test func `the figures of nodes add up as their table says`() {
+        var cluster = PeriodFigures()
+        for cpu in [200, 600] {
+            var node = PeriodFigures(.init(connections: 5, cpuPermille: cpu, memoryBytes: 0))
+            node[.cpuMax] = node[.cpu]
+            cluster.add(node: node)
+        }
+        #expect(cluster[.connections] == 10 && cluster[.cpu] == 0.4 && cluster[.cpuMax] == 0.6)
     }
 
     @Test func `today's counts begin again at midnight`() {
         var activity = RecentActivity()
         for second in 86_397...86_401 {
-            activity.add(ActivityCounts([.matchesLost: 1]), uptime: .seconds(second), at: second)
+            activity.add(Counts([.matchesLost: 1]), uptime: .seconds(second), at: second)
         }
         #expect(activity.today.matchesEnded == 2)
     }
@@ -78,20 +89,11 @@ import Testing
         #expect(figures.longestPauseSeconds == 0)
     }
 
-    @Test func `gateways and reports have the same buckets for stays`() {
-        #expect(StayHistogram.boundsSeconds.map { Double($0) } == ActivityCounts.stayBounds)
+    @Test func `a stay is counted in its bucket of the metric`() {
         let counters = GatewayCounters()
         counters.count(stay: .seconds(45))
-        let family = UsageCollectors.players([counters]).first { $0.kind == .histogram }
+        let family = Collectors.gateway([counters], connections: 0).first { $0.kind == .histogram }
         #expect(
             family?.samples.first { $0.value == 1 }?.labels == [MetricFamily.Label("le", "60")])
-    }
-
-    @Test func `the metric of lost rooms has all that the dashboard counts`() {
-        var totals = RoomsTotals(capacity: 1)
-        (totals.counters.roomsVanished, totals.counters.roomsWithStaleCopies) = (2, 3)
-        let family = Collectors.rooms(totals).first { $0.name == "hokmd_rooms_lost_total" }
-        #expect(family?.samples.map(\.value) == [5])
-        #expect(ActivityCounts(rooms: totals.counters, gateway: nil)[.roomsLost] == 5)
     }
 }

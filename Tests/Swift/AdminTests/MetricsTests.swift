@@ -101,7 +101,7 @@ import Testing
         registry.collect {
             Collectors.gateway([GatewayCounters(), GatewayCounters()], connections: 3)
                 + Collectors.rooms(RoomsTotals(unreplicatedRooms: 3, pausedRooms: 4, capacity: 5))
-                + Collectors.gossip(GossipCounters()) + Sample.status.families(roomsLostToday: 0)
+                + Counts().families(of: .gossip) + Sample.status.families(roomsLostToday: 0)
                 + ProcessMetrics.current.families
         }
         let parsed = try ExpositionParser(await text(registry))
@@ -109,12 +109,10 @@ import Testing
             #expect(name.hasPrefix("hokmd_") || name.hasPrefix("process_"), "\(name)")
         }
         let refusals = try #require(parsed.families["hokmd_gateway_refusals_total"]).samples
-        let flow =
-            ["connections", "requests", "upgrades", "messages", "lost", "loss_notices"]
-            + GatewayCounters.Event.allCases.filter { $0.kind == .usage }.map(\.name)
         #expect(
-            Set(refusals.compactMap { $0.labels["reason"] })
-                == Set(GatewayCounters.Event.allCases.map(\.name)).subtracting(flow))
+            refusals.compactMap { $0.labels["reason"] }
+                == Counter.allCases.compactMap(\.row.refusalReason))
+        #expect(refusals.count == 23)
         // A node tells of its own rooms, so that an alert names the right one; the cluster has others.
         #expect(parsed.families["hokmd_rooms_unreplicated"]?.samples.map(\.value) == [3])
         #expect(parsed.families["hokmd_rooms_paused"]?.samples.map(\.value) == [4])

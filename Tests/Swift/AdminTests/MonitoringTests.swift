@@ -26,8 +26,8 @@ import Testing
                 isActing: true, acting: "s1", mode: .act, target: 2, instances: [], decisions: [],
                 raisedAlarms: [
                     RaisedAlarm(alarm: .scalerLaunchesFail, since: Moment(seconds: 0), text: "")
-                ], counters: ScalerCounters()), loads: 1, refusals: 0)
-        + UsageCollectors.scaler(figures)
+                ], counters: Counts()), loads: 1, refusals: 0)
+        + Collectors.scaler(figures)
 
     private static var figures: ClusterFigures {
         var figures = ClusterFigures(seatsPerServer: 1)
@@ -57,7 +57,7 @@ import Testing
         registry.collect {
             Collectors.gateway([GatewayCounters()], connections: 0)
                 + Collectors.rooms(RoomsTotals(capacity: 1))
-                + Collectors.gossip(GossipCounters()) + Sample.status.families(roomsLostToday: 0)
+                + Counts().families(of: .gossip) + Sample.status.families(roomsLostToday: 0)
                 + ProcessMetrics.current.families + Self.scaler + Self.traffic.families
         }
         registry.collect { Machine().families }
@@ -79,7 +79,7 @@ import Testing
         let counted = try ExpositionParser(text).families.keys
         let collected =
             Collectors.gateway([GatewayCounters()], connections: 0)
-            + Collectors.rooms(RoomsTotals(capacity: 1)) + Collectors.gossip(GossipCounters())
+            + Collectors.rooms(RoomsTotals(capacity: 1)) + Counts().families(of: .gossip)
             + Sample.status.families(roomsLostToday: 0) + ProcessMetrics.current.families
             + Self.scaler
         let names = collected.map(\.name)

@@ -14,7 +14,7 @@ import Testing
         return (0..<150).filter { second in
             let failed = second < seconds ? failing : 0
             activity.add(
-                ActivityCounts([.resumesDone: 100 - failed, .resumesFailed: failed]),
+                Counts([.resumesDone: 100 - failed, .resumesFailed: failed]),
                 uptime: .seconds(second), at: second)
             let causes = ServiceCauses(resumes: activity.resumes, now: 0).all
             return tracker.update(causes, at: .origin + .seconds(second))
@@ -33,11 +33,11 @@ import Testing
         func seconds(errors: Int, served: Int) -> [Int] {
             var activity = RecentActivity()
             return (0..<100).filter { second in
-                let counts = ActivityCounts([
+                let counts = Counts([
                     .serverErrors: errors, .answersMissed: errors, .answeredInTime: served,
                 ])
                 activity.add(
-                    second == 0 ? counts : ActivityCounts(), uptime: .seconds(second), at: second)
+                    second == 0 ? counts : Counts(), uptime: .seconds(second), at: second)
                 return ServiceCauses(lastMinute: activity.lastMinute, now: 0).all
                     .contains { $0.alarm.name == "server_errors" && $0.alarm.severity == .critical }
             }

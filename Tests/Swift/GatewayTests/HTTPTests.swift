@@ -121,7 +121,7 @@ import Testing
                     WebSocketUpgrade.request(headers: ["Origin: https://a.example"]))
                 #expect(await client.receiveToEnd().hasPrefix("HTTP/1.1 403 "))
             }
-            #expect(listener.total(.refusedOrigin) == 3)
+            #expect(listener.counts[.refusedOrigin] == 3)
         }
         #expect(log.all.count == 1)
         let line = try #require(log.all.first)

@@ -14,7 +14,7 @@ import Testing
                     "GET /healthz HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
                 #expect(await client.receiveToEnd().hasPrefix("HTTP/1.1 200 OK\r\n"))
             }
-            #expect(listener.total(.requests) == 24)
+            #expect(listener.counts[.requests] == 24)
             // The chance that one of the three loops gets all connections is 1 in 10¹¹.
             #expect(listener.counters.filter { $0[.requests] > 0 }.count > 1)
         }

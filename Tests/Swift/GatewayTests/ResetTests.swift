@@ -74,7 +74,7 @@ import Testing
         let other = try await RawClient.connect(to: listener.address)
         try await other.send("GET /healthz HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
         #expect(await other.receiveToEnd().hasPrefix("HTTP/1.1 200 OK\r\n"))
-        #expect(listener.total(.requests) == 3)
+        #expect(listener.counts[.requests] == 3)
         for end in [
             started.input, started.output, needsMore.input, needsMore.output,
         ] {

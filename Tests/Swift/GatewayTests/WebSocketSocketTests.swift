@@ -1,4 +1,5 @@
 import Gateway
+import Link
 import NIOCore
 import TestSupport
 import Testing
@@ -62,7 +63,7 @@ import Testing
     }
 
     @Test(arguments: [
-        (frame(0x2, [1]), WebSocketCloseCode.unacceptableData, GatewayCounters.Event.binaryRefused),
+        (frame(0x2, [1]), WebSocketCloseCode.unacceptableData, Counter.binaryRefused),
         (frame(0x1, [0xC0]), .invalidText, .invalidText),
         (frame(0x3), .protocolError, .protocolErrors),
         (
@@ -70,7 +71,7 @@ import Testing
         ),
     ])
     func `the game's socket closes with the code for what is wrong`(
-        bytes: [UInt8], code: WebSocketCloseCode, event: GatewayCounters.Event
+        bytes: [UInt8], code: WebSocketCloseCode, event: Counter
     ) async throws {
         try await withListener { listener in
             let client = try await upgraded(listener, "/v1/play")
@@ -78,7 +79,7 @@ import Testing
             try await client.send(bytes)
             #expect(await client.receiveFrame() == .close(code))
             #expect(await client.receiveFrame() == nil)
-            #expect(listener.total(event) == 1)
+            #expect(listener.counts[event] == 1)
         }
     }
 
@@ -102,14 +103,14 @@ import Testing
         try await withListener(limits: limits) { listener in
             let client = try await upgraded(listener, "/v1/play", reading: false)
             try await client.send(textFrame("flood"))
-            while listener.total(.slowReaders) == 0 {
+            while listener.counts[.slowReaders] == 0 {
                 try Task.checkCancellation()
                 await Task.yield()
             }
             while listener.connections > 0 { await Task.yield() }
             try await client.startReading()
             _ = await client.receiveToEnd()
-            #expect(listener.total(.slowReaders) == 1)
+            #expect(listener.counts[.slowReaders] == 1)
         }
     }
 
@@ -123,7 +124,7 @@ import Testing
             for _ in 0..<150 {
                 #expect(await client.receiveFrame()?.payload.count == 60_000)
             }
-            #expect(listener.total(.slowReaders) == 0)
+            #expect(listener.counts[.slowReaders] == 0)
         }
     }
 
@@ -151,7 +152,7 @@ import Testing
             #expect(listener.connections == 1)
             try await client.close()
             while listener.connections > 0 { await Task.yield() }
-            #expect(listener.total(.lost) == 1)
+            #expect(listener.counts[.connectionsLost] == 1)
         }
     }
 }

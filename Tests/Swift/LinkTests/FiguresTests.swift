@@ -8,13 +8,13 @@ import Testing
     private static var report: NodeReport {
         var figures = NodeFigures(
             instance: 7, uptimeSeconds: 300,
-            totals: ActivityCounts([.matchesStarted: 5, .matchesAbandoned: 2], stays: [0, 3]))
+            totals: Counts([.matchesStarted: 5, .matchesAbandoned: 2], stays: [0, 3]))
         (figures.commitP99Seconds, figures.longestPauseSeconds) = (0.012, 0.3)
         (figures.spectators, figures.pausedPlayers, figures.connectionsMax) = (4, 8, 100)
         figures.network = NodeFigures.Traffic(read: 24, written: 81)
         var cluster = ClusterFigures(seatsPerServer: 150)
         (cluster.wanted, cluster.starting, cluster.min, cluster.max) = (13, 1, 2, 20)
-        (cluster.shortSeconds, cluster.today) = (60, ActivityCounts([.matchesCompleted: 9]))
+        (cluster.shortSeconds, cluster.today) = (60, Counts([.matchesCompleted: 9]))
         cluster.cost = .init(currency: "EUR", today: 14.35, budget: 32, revenuePerMatch: 0.0065)
         cluster.override = .init(policy: "p", by: "ops", since: 1_000, until: nil)
         return NodeReport(
@@ -67,7 +67,7 @@ import Testing
         #expect(try NodeReport(decoding: newer.span.bytes) == report)
         let bytes: [UInt8] = [40] + Array(repeating: 1, count: 40) + [1, 6]
         var reader = WireReader(bytes.span.bytes)
-        let counts = try ActivityCounts(from: &reader)
+        let counts = try Counts(from: &reader)
         #expect(counts[.returnedWithinWeek] == 1 && counts.stays[0] == 6)
     }
 
@@ -112,7 +112,7 @@ import Testing
         var meter = ActivityMeter()
         func increase(_ node: String, instance: UInt64, up: Int, total: Int, at: Int) -> Int {
             let figures = NodeFigures(
-                instance: instance, uptimeSeconds: up, totals: ActivityCounts([.visitors: total]))
+                instance: instance, uptimeSeconds: up, totals: Counts([.visitors: total]))
             return meter.increase(figures, of: NodeID(name: node), at: .seconds(at))[.visitors]
         }
         #expect(increase("old", instance: 1, up: 900, total: 50, at: 0) == 0)
@@ -129,9 +129,9 @@ import Testing
     }
 
     @Test func `the median stay is interpolated within its bucket`() {
-        #expect(ActivityCounts().medianStaySeconds == nil)
-        #expect(ActivityCounts(stays: [1, 0, 2, 1]).medianStaySeconds == 180)
-        #expect(ActivityCounts(stays: [0, 0, 0, 0, 0, 0, 0, 0, 5]).medianStaySeconds == 7_200)
+        #expect(Counts().medianStaySeconds == nil)
+        #expect(Counts(stays: [1, 0, 2, 1]).medianStaySeconds == 180)
+        #expect(Counts(stays: [0, 0, 0, 0, 0, 0, 0, 0, 5]).medianStaySeconds == 7_200)
     }
 
     @Test func `only old reports of former members are removed`() {

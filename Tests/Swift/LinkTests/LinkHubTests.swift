@@ -27,7 +27,7 @@ import Testing
             #expect(await a.next() == "16 question")
             // A hub sends only on links that it dialled itself, and b dialled none to a.
             #expect(try await !b.send("hello", to: a))
-            #expect(try await b.on { $0.counters.framesUnsent } == 1)
+            #expect(try await b.on { $0.counters[.framesUnsent] } == 1)
         }
     }
 
@@ -64,7 +64,7 @@ import Testing
                 let bound = NIOLoopBound(hub, eventLoop: hub.eventLoop)
                 return hub.eventLoop.submit {
                     let after = bound.value.counters
-                    return (after.flushes - before.flushes, after.framesSent - before.framesSent)
+                    return ((after - before)[.linkWrites], (after - before)[.framesSent])
                 }
             }.get()
             #expect(flushes == 1)
@@ -120,7 +120,7 @@ import Testing
             #expect(
                 await b.next(startingWith: "down")
                     == "down a accepted: closed by the peer: it no longer needs the link")
-            #expect(try await a.on { $0.counters.dialled } == 1)
+            #expect(try await a.on { $0.counters[.linksDialled] } == 1)
         }
     }
 

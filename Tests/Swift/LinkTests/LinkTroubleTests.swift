@@ -18,7 +18,7 @@ import Testing
             let blockade = Blockade(b.hub.eventLoop)
             #expect(await a.next(startingWith: "down") == "down b dialled: silent")
             // The peer is still blocked, so there is no second link yet that could be silent too.
-            #expect(try await a.on { $0.counters.silent } == 1)
+            #expect(try await a.on { $0.counters[.linksSilent] } == 1)
             blockade.lift()
             #expect(await a.next(startingWith: "up") == "up b dialled view 7")
         }
@@ -41,7 +41,7 @@ import Testing
             #expect(await a.next(startingWith: "down") == "down b dialled: the queue is full")
             blockade.lift()
             #expect(await b.next(startingWith: "down") != nil)
-            #expect(try await a.on { $0.counters.overflowed } == 1)
+            #expect(try await a.on { $0.counters[.linksOverflowed] } == 1)
         }
     }
 
@@ -77,7 +77,7 @@ import Testing
             try await b.on { try $0.update(keyring: Keyring(primary: key(1))) }
             #expect(await b.next(startingWith: "down") == "down a accepted: its key is removed")
             #expect(await a.next(startingWith: "down") != nil)
-            #expect(try await b.on { $0.counters.refused } >= 1)
+            #expect(try await b.on { $0.counters[.linksRefused] } >= 1)
         }
     }
 
@@ -111,7 +111,7 @@ import Testing
             _ = await a.next(startingWith: "up")
             try await d.dial(b)
             #expect(await d.next() != nil)
-            #expect(try await b.on { $0.counters.refusedAtLimit } >= 1)
+            #expect(try await b.on { $0.counters[.linksRefusedAtLimit] } >= 1)
             #expect(try await a.on { $0.links.count } == 1)
         }
     }

@@ -121,7 +121,11 @@ enum Tidy {
             if first == UInt8(ascii: "}"), let block = open.last, block.indent == indents[index] {
                 open.removeLast()
                 let count = index - block.body - 1
-                if count > functionLinesMax, isFunction(file.code[block.line]) {
+                // A property that is one `switch self` is a table, whose gaps the compiler finds.
+                let isTable =
+                    contains(file.code[block.line], word: "var")
+                    && file.code[block.body + 1].hasSuffix(" switch self {")
+                if count > functionLinesMax, isFunction(file.code[block.line]), !isTable {
                     let reason = "a function of \(count) lines, above \(functionLinesMax)"
                     findings.append(Finding(path: file.path, line: block.line + 1, reason: reason))
                 }

@@ -77,7 +77,7 @@ import Testing
         }
         #expect(stage.received(ana) == [])
         #expect(stage.table.version == 5)
-        #expect(stage.manager.counters.refusedArrivals == 6)
+        #expect(stage.manager.counters[.refusedArrivals] == 6)
     }
 
     @Test func `bots take the free seats and the match starts after the ok`() {
@@ -95,7 +95,7 @@ import Testing
         #expect(stage.table.position.seats[west.index]?.isBot == true)
         stage.input(ana, .bots)
         #expect(stage.received(ana).last == "error stale")
-        #expect(stage.manager.counters.players == 2)
+        #expect(stage.manager.players == 2)
     }
 
     @Test func `bots_after fills the table when its time has come`() {

@@ -47,8 +47,8 @@ import Testing
         #expect(rules == [bug.rawValue])
         for player in 0..<4 { #expect(stage.received(player) == ["notice", "closed 1000"]) }
         let counters = stage.manager.counters
-        #expect(counters.roomsBroken == 1 && counters.matchesLost == 1)
-        #expect(counters.matchesCompleted == 0 && counters.matchesAbandoned == 0)
+        #expect(counters[.roomsBroken] == 1 && counters[.matchesLost] == 1)
+        #expect(counters[.matchesCompleted] == 0 && counters[.matchesAbandoned] == 0)
         stage.input(stranger, .bots)
         #expect(stage.manager.listing.map(\.code) == [other] && stage.manager.listing[0].bots == 3)
     }

@@ -22,7 +22,7 @@ import Testing
         #expect(delivered.map(\.brief).first?.hasPrefix("\(version + 1): played") == true)
         #expect(delivered[0].event("played")?["seat"] == .int(Int64(seat.index)))
         #expect(stage.table.position.seats[seat.index]?.isBot == false)
-        #expect(stage.manager.counters.players == 4)
+        #expect(stage.manager.players == 4)
         stage.wait(15_000 + TurnTimes.lagReserveMax)
         #expect(stage.table.version == version + 2)
     }
@@ -163,7 +163,7 @@ import Testing
         #expect(stage.manager.roomCount == 1)
         stage.wait(1)
         #expect(stage.manager.roomCount == 0)
-        #expect(stage.manager.counters.players == 0)
+        #expect(stage.manager.players == 0)
         #expect(stage.received(stage.resume(stage.people[0].token)) == ["refused bad_token"])
     }
 

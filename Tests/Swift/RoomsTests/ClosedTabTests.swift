@@ -34,13 +34,13 @@ extension Stage {
         stage.wait(1_000)
         stage.detach(1)
         stage.wait(13_999)
-        #expect(stage.manager.counters.players == 4)
+        #expect(stage.manager.players == 4)
         stage.wait(1)
-        #expect(stage.manager.counters.players == 3)
+        #expect(stage.manager.players == 3)
         stage.wait(1_000)
-        #expect(stage.manager.counters.players == 2 && stage.manager.counters.heldSeats == 4)
+        #expect(stage.manager.players == 2 && stage.manager.heldSeats == 4)
         _ = stage.resume(stage.people[0].token)
-        #expect(stage.manager.counters.players == 3)
+        #expect(stage.manager.players == 3)
     }
 
     @Test func `a player whose socket closed while the link was down goes offline`() {

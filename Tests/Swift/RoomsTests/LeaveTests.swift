@@ -71,7 +71,7 @@ import Testing
         let late = stage.connect()
         stage.attach(late, .join(name: "L", seat))
         #expect(stage.received(late) == ["refused room_full"])
-        #expect(stage.manager.counters.players == 3)
+        #expect(stage.manager.players == 3)
     }
 
     @Test func `after the match a seat stays free and the room ends with its last player`() {
@@ -86,8 +86,8 @@ import Testing
         #expect(stage.received(stage.resume(token)) == ["refused bad_token"])
         for player in 0..<3 { stage.input(player, .leave) }
         #expect(stage.manager.roomCount == 0)
-        #expect(stage.manager.counters.players == 0)
-        #expect(stage.manager.counters.roomsEnded == 1)
+        #expect(stage.manager.players == 0)
+        #expect(stage.manager.counters[.roomsEnded] == 1)
         #expect(stage.received(2).suffix(2) == ["ok at \(version + 4)", "closed 1000"])
     }
 

@@ -23,7 +23,7 @@ import Testing
         // In the end all players leave, and no room is left.
         clients.leaveAll()
         #expect(clients.stage.manager.roomCount == 0, "seed \(seed)")
-        #expect(clients.stage.manager.counters.players == 0, "seed \(seed)")
+        #expect(clients.stage.manager.players == 0, "seed \(seed)")
     }
 
     @Test func `the check for leaks finds a card that should not be there`() throws {

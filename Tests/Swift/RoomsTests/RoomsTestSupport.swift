@@ -199,7 +199,7 @@ final class Stage {
         }
         // The counter always equals the number of players in the rooms.
         let players = manager.rooms.all.values.reduce(0) { $0 + $1.room.state.players.count }
-        #expect(manager.counters.heldSeats == players && manager.counters.players <= players)
+        #expect(manager.heldSeats == players && manager.players <= players)
     }
 
     private func forward(_ frame: RoomFrame, through gateway: GatewayID) {

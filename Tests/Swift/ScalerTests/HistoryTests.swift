@@ -1,6 +1,7 @@
 import Backtest
 import Core
 import Glibc
+import Monitoring
 import Policy
 import TestSupport
 import Testing

@@ -19,12 +19,12 @@ import Testing
         #expect(
             fixture.outcomes.contains(
                 #"drain:auto-4 unknown("auto-4 has not announced that it drains")"#))
-        #expect(fixture.machine.report.counters.terminations == 0)
+        #expect(fixture.machine.report.counters[.terminations] == 0)
         fixture.performsAccepted = true
         fixture.run(60)
         #expect(fixture.outcomes.contains("drain:auto-4 done"))
         #expect(fixture.outcomes.contains("terminate:auto-4 done"))
-        #expect(fixture.machine.report.counters.terminations == 2)
+        #expect(fixture.machine.report.counters[.terminations] == 2)
     }
 
     /// As after a restore of the scaler's state in another directory: the provisioner finds none of

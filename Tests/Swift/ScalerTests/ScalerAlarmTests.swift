@@ -103,7 +103,7 @@ import Testing
 
     private func report(leaves: Int, to fixture: inout ScalerFixture) {
         let figures = NodeFigures(
-            instance: 1, uptimeSeconds: 1_000, totals: ActivityCounts([.seatsLeft: leaves]))
+            instance: 1, uptimeSeconds: 1_000, totals: Counts([.seatsLeft: leaves]))
         let status = NodeReport.Status(
             connections: 0, cpuPermille: nil, memoryBytes: 0, scaler: nil, alarms: [],
             figures: figures, cluster: nil)

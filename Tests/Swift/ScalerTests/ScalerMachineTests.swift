@@ -324,7 +324,7 @@ import Testing
         fixture.turn()
         #expect(fixture.phases == before)
         let counters = fixture.machine.report.counters
-        #expect(counters.valuesRefused == 3 && counters.inputsIgnored == 5)
+        #expect(counters[.inputsIgnored] == 3 + 5)
     }
 
     @Test func `a clock that goes back makes no wait longer`() throws {
@@ -334,7 +334,7 @@ import Testing
         fixture.now = fixture.now - .seconds(86_400)
         fixture.run(24)
         #expect(fixture.takeActions().contains("terminate:auto-1"))
-        #expect(fixture.machine.report.counters.clockSteps == 1)
+        #expect(fixture.machine.report.counters[.clockSteps] == 1)
     }
 
     @Test func `surplus launches that were not requested yet are dropped`() throws {

@@ -42,7 +42,7 @@ import Testing
         #expect(fixture.takeActions() == surplus.map { "terminate:\($0)" })
         fixture.run(5)
         #expect(fixture.phases == ["auto-1 launching", "auto-2 launching"])
-        #expect(fixture.machine.report.counters.launchesFailed == 0)
+        #expect(fixture.machine.report.counters[.launchesFailed] == 0)
         #expect(fixture.outcomes.allSatisfy { $0.hasSuffix(" done") })
     }
 

@@ -127,7 +127,7 @@ import Testing
         state.revision = 99_999
         fixture.machine.handleSharedState(state, from: scaler(1).id)
         #expect(fixture.machine.state == before && fixture.machine.isActing)
-        #expect(fixture.machine.report.counters.statesIgnored == 1)
+        #expect(fixture.machine.report.counters[.inputsIgnored] == 1)
     }
 
     @Test func `a scaler that was replaced unnoticed continues from the newer state`() throws {
@@ -157,7 +157,7 @@ import Testing
         #expect(!fixture.takeActions().contains("terminate:auto-1"))
         fixture.run(6)
         #expect(fixture.takeActions() == ["terminate:auto-1"])
-        #expect(fixture.machine.report.counters.takeOvers == 2)
+        #expect(fixture.machine.report.counters[.takeOvers] == 2)
     }
 
     @Test(arguments: ["sleeps", "is restarted"])
@@ -214,7 +214,7 @@ import Testing
         second.machine.restore(state)
         second.run(7)
         #expect(second.takeActions() == ["launch:auto-3", "launch:auto-4"])
-        #expect(second.machine.report.counters.launchesFailed == 0)
+        #expect(second.machine.report.counters[.launchesFailed] == 0)
     }
 
     @Test func `launches that a shutdown broke do not delay those after the reboot`() throws {

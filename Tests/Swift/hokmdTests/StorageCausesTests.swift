@@ -40,7 +40,7 @@ import Testing
     @Test func `a broken room raises an alarm that names the rule`() {
         var totals = RoomsTotals(capacity: 1)
         #expect(totals.brokenRoomCause(on: "s1")?.alarm.name == nil)
-        (totals.counters.roomsBroken, totals.brokenRule) = (2, "a card has one holder")
+        (totals.counters[.roomsBroken], totals.brokenRule) = (2, "a card has one holder")
         let alarm = totals.brokenRoomCause(on: "s1")?.alarm
         #expect(alarm?.name == "invariant_broken")
         #expect(

@@ -10,7 +10,7 @@ package struct MembershipState: Sendable {
     let region: String
     package internal(set) var now: Instant
     package internal(set) var table: MemberTable
-    var counters = GossipCounters()
+    var counters = Counts()
     var generator: Randomness
     var peers = Peers()
     var keyring: Keyring
@@ -42,7 +42,7 @@ package struct MembershipState: Sendable {
     var isLeaving: Bool { table.entries[0].member.status == .left }
 
     mutating func emit(_ event: GossipEvent) {
-        if !events.append(event) { counters.eventOverflows += 1 }
+        if !events.append(event) { counters[.eventOverflows] += 1 }
     }
 
     // MARK: Members
@@ -172,7 +172,7 @@ package struct MembershipState: Sendable {
     // MARK: Sending
 
     mutating func enqueue(_ packet: consuming OutgoingPacket) {
-        if !outgoing.packets.append(packet) { counters.outboxOverflows += 1 }
+        if !outgoing.packets.append(packet) { counters[.outboxOverflows] += 1 }
     }
 
     /// Creates a ping and stores it as outstanding.
@@ -244,7 +244,7 @@ package struct MembershipState: Sendable {
                 < (join.hasJoined ? 1 : GossipLimits.tablesJoiningMax),
             !outgoing.requests.contains(where: { $0.kind == .table && $0.to == address })
         else { return }
-        counters.exchanges += 1
+        counters[.exchanges] += 1
         request(address, target: target, .table)
     }
 

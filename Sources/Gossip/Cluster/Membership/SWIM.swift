@@ -45,7 +45,7 @@ public struct SWIM: Sendable {
     // MARK: State
 
     public var table: MemberTable { node.table }
-    public var counters: GossipCounters { node.counters }
+    public var counters: Counts { node.counters }
     public var now: Instant { node.now }
     public var own: Member { node.table.own }
     public var keyring: Keyring { node.keyring }
@@ -191,7 +191,7 @@ public struct SWIM: Sendable {
     public mutating func sendFailed(to address: Address, now: Instant) {
         begin(now)
         defer { end() }
-        node.counters.sendErrors += 1
+        node.counters[.sendErrors] += 1
         detector.isolation.recordSendError(now: now)
         detector.awareness.worsen()
         detector.isolation.updateIsolation(node: &node)
@@ -309,7 +309,7 @@ public struct SWIM: Sendable {
         let late = max(nextDeadline, node.now).duration(to: time)
         node.now = time
         guard nextDeadline != .never, late > node.timing.lateness else { return }
-        node.counters.lateWakeups += 1
+        node.counters[.lateWakeups] += 1
         detector.discount(lateness: late, node: &node)
         relays.cancelAll()
     }
@@ -364,7 +364,7 @@ public struct SWIM: Sendable {
                 handle(message, from: source)
             }
         } catch {
-            node.counters.packetsUndecodable += 1
+            node.counters[.packetsUndecodable] += 1
         }
         keyManager.sendKeysIfPrimaryDiffers(source, node: &node)
     }
@@ -562,7 +562,7 @@ public struct SWIM: Sendable {
                 tableSync.compareHash(hash, with: source, node: &node)
             }
         } catch {
-            node.counters.packetsUndecodable += 1
+            node.counters[.packetsUndecodable] += 1
         }
     }
 
@@ -663,7 +663,7 @@ public struct SWIM: Sendable {
             if let part = accusation(against: source.id) { replies.append(part) }
             return packetWriter.sealReply(replies, to: source, into: &reply, node: &node)
         } catch {
-            node.counters.packetsUndecodable += 1
+            node.counters[.packetsUndecodable] += 1
             return false
         }
     }
@@ -716,7 +716,7 @@ extension SWIM {
     package mutating func hasToSend() -> Bool { !node.outgoing.packets.isEmpty }
 
     package mutating func hasOverflowed() -> Bool {
-        node.counters.outboxOverflows + node.counters.eventOverflows > 0
+        node.counters[.outboxOverflows] + node.counters[.eventOverflows] > 0
     }
 
     /// The name of a store that exceeds its limit, or nil if none does.

@@ -102,7 +102,7 @@ public final class GossipService: Sendable {
     public var snapshot: ClusterSnapshot { cell.snapshot }
 
     /// Counts of packets. They are at most a second old.
-    public var counters: GossipCounters { cell.counters }
+    public var counters: Counts { cell.counters }
 
     /// Calls `body` with the current state and then with each change, on `loop` or on the gossip
     /// loop.

@@ -1,136 +1,38 @@
+public import Link
 internal import Synchronization
 
-/// The event counters of one event loop. Only that loop writes them; any thread may read them.
+/// The counters of one event loop. Only that loop writes them; any thread may read them.
 public final class GatewayCounters: Sendable {
-    public enum Event: Int, CaseIterable, Sendable {
-        case connections
-        case requests
-        case upgrades
-        case messages
-        case refusedConnectionLimit
-        case refusedAddressLimit
-        case refusedOverload
-        case refusedOrigin
-        case refusedUpgrade
-        case badRequests
-        case badProxyHeaders
-        case headTimeouts
-        case headsTooLarge
-        case protocolErrors
-        case messagesTooBig
-        case binaryRefused
-        case invalidText
-        case slowReaders
-        case silent
-        case lost
-        case rateLimited
-        case tooManyMessages
-        case idle
-        case heldTooLong
-        case lossNotices
-        case refusedRoomLimit
-        case refusedTryLimit
-        case namesRefused
-        case chatRefused
-        case namesReported
-        /// Every `error` message to a player, also those of rooms.
-        case errorsSent
-        case resumesOk
-        /// The seat or its room no longer exists, which is normal after a match.
-        case resumesBadToken
-        case resumesUnavailable
-        /// Each browser counts once a day.
-        case visitors
-        case visitorsNew
-        case visitorsBackIn1Day
-        /// Includes the visitors who came back after one day.
-        case visitorsBackIn7Days
-        /// Moves and requests for a place, as `AnswerWatch` judges them.
-        case answeredInTime
-        case answersMissed
-        case serverErrors
-        /// Players who gave up their seat with `leave`.
-        case seatsLeft
-
-        public enum Kind {
-            case traffic, refusal
-            /// The event measures how players use the service.
-            case usage
-        }
-
-        public var kind: Kind {
-            switch self {
-            case .connections, .requests, .upgrades, .messages, .lost, .lossNotices: .traffic
-            case .refusedConnectionLimit, .refusedAddressLimit, .refusedOrigin, .refusedUpgrade,
-                .badRequests, .badProxyHeaders, .headTimeouts, .headsTooLarge, .protocolErrors,
-                .messagesTooBig, .binaryRefused, .invalidText, .slowReaders, .silent, .rateLimited,
-                .tooManyMessages, .idle, .heldTooLong, .refusedRoomLimit, .refusedTryLimit,
-                .namesRefused, .chatRefused, .refusedOverload:
-                .refusal
-            case .namesReported, .resumesOk, .resumesBadToken, .resumesUnavailable, .visitors,
-                .visitorsNew, .visitorsBackIn1Day, .visitorsBackIn7Days, .errorsSent,
-                .answeredInTime, .answersMissed, .serverErrors, .seatsLeft:
-                .usage
-            }
-        }
-
-        /// The event's name within a metric's name, such as `refused_origin`.
-        public var name: String {
-            String(describing: self).reduce(into: "") { name, letter in
-                name += letter.isUppercase ? "_" + letter.lowercased() : String(letter)
-            }
-        }
-    }
-
-    /// The capacity of `values`. A test checks that all events fit.
-    static let slots = 64
-    private let values: InlineArray<64, Atomic<UInt64>>
-    private let stayHistogram = Mutex(StayHistogram())
+    private let values = InlineArray<256, Atomic<Int>> { _ in Atomic(0) }
+    /// The ended stays in a room, and their total length.
+    private let stays = Mutex((counts: Counts(), length: Duration.zero))
 
     public init() {
-        values = InlineArray { _ in Atomic(0) }
+        precondition(Counter.allCases.count <= values.count, "each counter needs a slot")
     }
 
-    public subscript(event: Event) -> UInt64 {
-        values[event.rawValue].load(ordering: .relaxed)
+    public subscript(counter: Counter) -> Int { values[counter.rawValue].load(ordering: .relaxed) }
+
+    public var counts: Counts {
+        var counts = stays.withLock { $0.counts }
+        for counter in Counter.allCases { counts[counter] = self[counter] }
+        return counts
     }
 
-    public var stays: StayHistogram { stayHistogram.withLock { $0 } }
+    public var stayLength: Duration { stays.withLock { $0.length } }
 
     /// Counts a closed connection that was in a room for this long.
     public func count(stay: Duration) {
-        stayHistogram.withLock { $0.record(stay) }
+        let earlierBuckets = Counts.stayBounds.prefix { stay > .seconds($0) }.map { _ in 0 }
+        stays.withLock {
+            $0.counts += Counts(stays: earlierBuckets + [1])
+            $0.length += stay
+        }
     }
 
-    /// Adds to a counter. Only the owning event loop may call this, because it uses a load and a
-    /// store, which are cheaper than an atomic addition and sufficient with one writer.
-    public func count(_ event: Event, _ number: UInt64 = 1) {
-        let sum = values[event.rawValue].load(ordering: .relaxed) &+ number
-        values[event.rawValue].store(sum, ordering: .relaxed)
-    }
-}
-
-/// How long players' connections stayed in their rooms.
-public struct StayHistogram: Equatable, Sendable {
-    /// The upper bounds of the buckets: from a short look to a whole evening.
-    public static let boundsSeconds: [UInt64] = [10, 60, 300, 600, 1_200, 1_800, 3_600, 7_200]
-
-    /// The stays in each bucket, not cumulative. The last bucket has no upper bound.
-    public private(set) var counts = [UInt64](repeating: 0, count: boundsSeconds.count + 1)
-    public private(set) var sumMilliseconds: UInt64 = 0
-
-    public init() {}
-
-    public mutating func record(_ stay: Duration) {
-        let bucket = Self.boundsSeconds.firstIndex { stay <= .seconds($0) }
-        counts[bucket ?? Self.boundsSeconds.count] += 1
-        sumMilliseconds += UInt64(max(0, stay / .milliseconds(1)))
-    }
-
-    public static func + (left: Self, right: Self) -> Self {
-        var sum = left
-        sum.counts = zip(left.counts, right.counts).map { $0 + $1 }
-        sum.sumMilliseconds += right.sumMilliseconds
-        return sum
+    /// Only the owning event loop may call this, because it uses a load and a store, which are
+    /// cheaper than an atomic addition and sufficient with one writer.
+    public func count(_ counter: Counter) {
+        values[counter.rawValue].store(self[counter] &+ 1, ordering: .relaxed)
     }
 }

@@ -52,8 +52,10 @@ struct NodeServices: Sendable {
         siteEvents = SiteEvents(queries)
         revocations = RevocationFollower(queries, stateFolder: settings.stateDirectory?.text)
         recent = settings.stateDirectory.map { [history, succession] folder in
-            RecentFile(folder: folder.text, history: history, isHandover: start.inheritance != nil)
-            {
+            RecentFile(
+                folder: folder.text, history: history, keepsHoldings: settings.mode.hasScaler,
+                isHandover: start.inheritance != nil
+            ) {
                 succession.isReplaced
             }
         }

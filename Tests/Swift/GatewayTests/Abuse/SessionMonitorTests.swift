@@ -156,10 +156,10 @@ import Testing
             _ = monitor.screen(.resume(token: "t", version: 0), now: at(0))
             monitor.closed(now: at(waited))
         }
-        #expect(counters[.resumesOk] == 1 && counters[.resumesBadToken] == 1)
-        #expect(counters[.resumesUnavailable] == 2)
-        #expect(counters.stays.counts == [0, 1, 0, 0, 0, 0, 0, 0, 0])
-        #expect(counters.stays.sumMilliseconds == 60_000)
+        #expect(counters[.resumesDone] == 1 && counters[.resumesExpired] == 1)
+        #expect(counters[.resumesFailed] == 2)
+        #expect(counters.counts.stays == [0, 1, 0, 0, 0, 0, 0, 0, 0])
+        #expect(counters.stayLength == .seconds(60))
     }
 
     @Test func `a request that no server answers counts as unavailable`() {
@@ -177,7 +177,7 @@ import Testing
         }
         _ = monitor.screen(.visit(id: "v1", daysSinceLast: 1), now: at(86_400))
         #expect(counters[.visitors] == 5 && counters[.visitorsNew] == 1)
-        #expect(counters[.visitorsBackIn1Day] == 2 && counters[.visitorsBackIn7Days] == 3)
+        #expect(counters[.returnedWithinDay] == 2 && counters[.returnedWithinWeek] == 3)
     }
 
     @Test func `recent values are limited in number and age`() {

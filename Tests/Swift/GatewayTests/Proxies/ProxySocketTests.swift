@@ -34,7 +34,7 @@ import Testing
             let (second, other) = try await status(listener, line("192.0.2.8"))
             let (_, again) = try await status(listener, line("192.0.2.7"))
             #expect([one, other, again] == ["101", "101", "503"])
-            #expect(listener.total(.refusedAddressLimit) == 1)
+            #expect(listener.counts[.refusedAddressLimit] == 1)
             let (third, header) = try await status(
                 listener, [], headers: ["X-Forwarded-For: 203.0.113.1, 192.0.2.9"])
             let (_, repeated) = try await status(
@@ -107,7 +107,7 @@ import Testing
             try await client.send(header + Array("GET /healthz HTTP/1.0\r\n\r\n".utf8))
             let answer = await client.receiveToEnd()
             #expect(answer.hasPrefix("HTTP/1.1 400 ") && answer.contains(reason))
-            #expect(listener.total(.badProxyHeaders) == 1)
+            #expect(listener.counts[.badProxyHeaders] == 1)
         }
         let refusals = log.all.filter { $0.hasPrefix("connection refused") }
         #expect(refusals.count == 1 && refusals[0].contains(reason), "\(log.all)")
@@ -170,7 +170,7 @@ import Testing
             let client = try await RawClient.connect(to: listener.address)
             try await client.send("PROXY TCP9 nobody\r\nGET / HTTP/1.1\r\nHost: a\r\n\r\n")
             #expect(await client.receiveToEnd() == "")
-            #expect(listener.total(.badProxyHeaders) == 1)
+            #expect(listener.counts[.badProxyHeaders] == 1)
         }
         #expect(log.all.last?.contains("malformed") == true)
     }

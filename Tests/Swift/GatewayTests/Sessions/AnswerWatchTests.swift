@@ -17,7 +17,7 @@ import Testing
     }
 
     /// In time, missed, and server errors.
-    private var counts: [UInt64] {
+    private var counts: [Int] {
         [counters[.answeredInTime], counters[.answersMissed], counters[.serverErrors]]
     }
 

@@ -327,7 +327,7 @@ import Testing
         _ = bench.down(lobby)
         #expect(
             bench.after(TableBench.hold)
-                == [.player(.countHeldTooLong), .player(.close(.tryLater))])
+                == [.player(.count(.heldTooLong)), .player(.close(.tryLater))])
     }
 
     @Test func `a player who is seated at once gets joined as the reply`() {

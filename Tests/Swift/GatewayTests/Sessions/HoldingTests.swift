@@ -127,7 +127,7 @@ import Testing
             code: "room_lost")
         #expect(
             bench.after(.milliseconds(500)) == [
-                .send(notice), .player(.countLossNotice), .player(.countHeldTooLong),
+                .send(notice), .player(.count(.lossNotices)), .player(.count(.heldTooLong)),
                 .player(.close(.tryLater)),
             ])
     }
@@ -200,7 +200,7 @@ import Testing
                 == [.send(ServerMessage.pong(re: 9, time: 1_234))])
         #expect(
             bench.after(.milliseconds(1))
-                == [.player(.countHeldTooLong), .player(.close(.tryLater))])
+                == [.player(.count(.heldTooLong)), .player(.close(.tryLater))])
         #expect(bench.up(anna) == [])
     }
 

@@ -13,7 +13,7 @@ import Testing
         let request = #"{"type":"\#(type)","id":1,"room":"\#(bench.room)","name":"Ana"}"#
         var events = bench.player(request)
         if isRefused {
-            #expect(events == [.player(.countOverload), .error(1, .overloaded)])
+            #expect(events == [.player(.count(.refusedOverload)), .error(1, .overloaded)])
             bench.table.setLoad(isOverloaded: false, hasHandshakeQueue: false)
             events = bench.player(request)
         }

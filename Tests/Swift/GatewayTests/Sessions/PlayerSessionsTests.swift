@@ -168,7 +168,7 @@ import Testing
         limits.overload.delayMax = .seconds(600)
         try await withSessions(loops: 2, limits: limits) { listener in
             var players: [RawClient] = []
-            func add(_ count: Int) async throws -> [UInt64] {
+            func add(_ count: Int) async throws -> [Int] {
                 for _ in 0..<count {
                     // A loop counts an upgrade after its response, and closes a socket without a room.
                     let client = try await upgraded(listener, "/v1/play")

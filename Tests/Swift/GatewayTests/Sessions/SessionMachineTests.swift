@@ -193,7 +193,7 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
         bench.now = .origin.advanced(by: .seconds(18))
         #expect(bench.tick() == [])
         bench.now = .origin.advanced(by: .seconds(19))
-        #expect(bench.tick() == [.countIdle, .close(.idle)])
+        #expect(bench.tick() == [.count(.idle), .close(.idle)])
         #expect(bench.player(#"{"type":"ping"}"#) == [])
 
         var seated = Bench()
@@ -208,11 +208,11 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
         for _ in 0..<39 { _ = bench.player(#"{"type":"ping","id":1}"#) }
         #expect(
             bench.player(#"{"type":"ping","id":41}"#)
-                == [.countRateLimited, error(41, .rateLimited)])
+                == [.count(.rateLimited), error(41, .rateLimited)])
         for _ in 0..<39 { _ = bench.player("{") }
         #expect(
             bench.player(#"{"type":"ping"}"#) == [
-                .countTooManyMessages, .toRooms(.detach(id, room)), .close(.tooManyMessages),
+                .count(.tooManyMessages), .toRooms(.detach(id, room)), .close(.tooManyMessages),
             ])
     }
 

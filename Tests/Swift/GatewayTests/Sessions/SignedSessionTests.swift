@@ -115,7 +115,7 @@ import Testing
         _ = bench.server(anna, .refused(bench.id, .noSuchRoom))
         #expect(
             ask("watch", "a.b.c") == [
-                refusal(.malformed), .player(.countTooManyMessages),
+                refusal(.malformed), .player(.count(.tooManyMessages)),
                 .player(.close(.tooManyMessages)),
             ])
     }

@@ -55,7 +55,7 @@ import Testing
         machine.advance(to: now.advanced(by: .milliseconds(5)))
         let deadline = try #require(machine.table[NodeID(name: "n2")]?.suspicion?.deadline)
         #expect(now.duration(to: deadline) < .seconds(10))
-        #expect(machine.counters.lateWakeups == 0)
+        #expect(machine.counters[.lateWakeups] == 0)
     }
 
     /// Only the member's new incarnation was stored, so nodes kept sending to its old address.

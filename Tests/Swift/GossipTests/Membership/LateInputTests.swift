@@ -21,7 +21,7 @@ import Testing
         }
         let deadline = try #require(machine.table[NodeID(name: "n1")]?.suspicion?.deadline)
         #expect(awake.duration(to: deadline) < .seconds(10))
-        #expect(machine.counters.lateWakeups == 1)
+        #expect(machine.counters[.lateWakeups] == 1)
     }
 
     @Test func `a node without a record of a member does not acknowledge its leave`() {

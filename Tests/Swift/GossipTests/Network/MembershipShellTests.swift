@@ -53,7 +53,7 @@ import Testing
             try await nodes[0].wait(for: "the failure") { $0.sees("n1", as: .failed) }
             // A hint about a member that is alive has no effect.
             nodes[0].hint(NodeID(name: "n2"))
-            try await nodes[0].poll(for: "another probe") { $0.counters.probes > 3 }
+            try await nodes[0].poll(for: "another probe") { $0.counters[.probes] > 3 }
             #expect(nodes[0].snapshot.sees("n2", as: .alive))
         }
     }

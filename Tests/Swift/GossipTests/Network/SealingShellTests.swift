@@ -90,7 +90,7 @@ import Testing
             let foreign = try await cluster.start("x2", join: [first.seed]) {
                 $0.cluster = "another"
             }
-            try await first.poll(for: "packets of both") { $0.counters.packetsForeign >= 4 }
+            try await first.poll(for: "packets of both") { $0.counters[.packetsForeign] >= 4 }
             for node in [first, wrong, foreign] { #expect(node.snapshot.members.count == 1) }
             let right = try await cluster.start("n1", join: [first.seed])
             try await right.wait(for: "the right one") { $0.sees("n0", as: .alive) }
@@ -129,10 +129,12 @@ import Testing
                 channel.close(promise: nil)
             }
             try await nodes[0].poll(for: "the counters") {
-                $0.counters.packetsMalformed > 100 && $0.counters.packetsForeign > 100
+                $0.counters[.packetsMalformed] > 100 && $0.counters[.packetsForeign] > 100
             }
             nodes[1].announce([1])
-            try await nodes[0].poll(for: "its probes to go on") { $0.counters.packetsReceived > 9 }
+            try await nodes[0].poll(for: "its probes to go on") {
+                $0.counters[.packetsReceived] > 9
+            }
             #expect(nodes[0].snapshot.sees("n0", "n1", as: .alive))
             #expect(nodes[1].snapshot.sees("n0", "n1", as: .alive))
             #expect(cluster.log.all.count { $0.contains("gossip refused") } == 1)

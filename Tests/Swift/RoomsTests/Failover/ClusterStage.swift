@@ -186,9 +186,9 @@ final class ClusterStage {
 
     func act(_ instance: ServerInstance, _ body: (inout RoomManager) -> Void) {
         guard let server = servers[instance] else { return }
-        let takenOver = server.manager.counters.roomsTakenOver
+        let takenOver = server.manager.counters[.roomsTakenOver]
         body(&server.manager)
-        if server.manager.counters.roomsTakenOver > takenOver {
+        if server.manager.counters[.roomsTakenOver] > takenOver {
             bug?.afterTakeover(at: server.manager)
         }
         carryOut(server)

@@ -53,7 +53,7 @@ import Testing
     private func endRoom(at rank: Int) {
         stage.act(ranked[rank]) { $0.change(code) { $0.end("over") } }
         stage.runUntilIdle(200)
-        #expect(stage.servers[ranked[rank]]?.manager.counters.roomsEnded == 1)
+        #expect(stage.servers[ranked[rank]]?.manager.counters[.roomsEnded] == 1)
     }
 
     /// The room goes on without its first owner, and ends. Then its second owner dies.
@@ -81,7 +81,7 @@ import Testing
         stage.now += absence
         reconnect(0)
         agree(on: 0, 2, 3)
-        #expect(isGone && stage.servers[ranked[0]]?.manager.counters.roomsTakenOver == 0)
+        #expect(isGone && stage.servers[ranked[0]]?.manager.counters[.roomsTakenOver] == 0)
     }
 
     @Test func `a new owner does not continue from a successor that missed the room's end`() {
@@ -89,7 +89,7 @@ import Testing
         cutOff(2)
         stage.act(ranked[1]) { $0.change(code) { $0.end("over") } }
         stage.runUntilIdle(200)
-        #expect(stage.servers[ranked[1]]?.manager.counters.roomsEnded == 0)
+        #expect(stage.servers[ranked[1]]?.manager.counters[.roomsEnded] == 0)
         stage.connect(ranked[0], ranked[2])
         agree(on: 0, 1, 2)
         #expect(isGone)

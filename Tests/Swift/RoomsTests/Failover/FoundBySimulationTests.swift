@@ -99,9 +99,9 @@ import Testing
                 _ = takeovers.add(
                     offer, from: donor, &rooms, manager.copies, cluster, in: &manager.turn)
             }
-            let before = manager.counters.roomsTakenOver
+            let before = manager.counters[.roomsTakenOver]
             _ = takeovers.decide(code, &rooms, &manager.copies, cluster, in: &manager.turn)
-            #expect(manager.counters.roomsTakenOver == before + 1, "\(code)")
+            #expect(manager.counters[.roomsTakenOver] == before + 1, "\(code)")
         }
     }
 

@@ -12,10 +12,10 @@ import Testing
     private let code = RoomCode("ABC234")!
 
     /// Started, completed, abandoned and lost matches.
-    private func counts(_ all: RoomCounters...) -> [Int] { counts(all) }
-    private func counts(_ all: [RoomCounters]) -> [Int] {
-        [\RoomCounters.matchesStarted, \.matchesCompleted, \.matchesAbandoned, \.matchesLost]
-            .map { path in all.reduce(0) { $0 + $1[keyPath: path] } }
+    private func counts(_ all: Counts...) -> [Int] { counts(all) }
+    private func counts(_ all: [Counts]) -> [Int] {
+        [Counter.matchesStarted, .matchesCompleted, .matchesAbandoned, .matchesLost]
+            .map { all.reduce(Counts(), +)[$0] }
     }
 
     /// Starts the match on the owner. The successor has not received it yet.
@@ -101,7 +101,7 @@ import Testing
         let stage = ClusterStage.hosting(code, servers: 3)
         start(on: stage)
         installView(on: stage, draining: stage.owner(of: code))
-        let takeovers = stage.servers.values.map(\.manager.counters.roomsTakenOver).reduce(0, +)
+        let takeovers = stage.servers.values.map(\.manager.counters[.roomsTakenOver]).reduce(0, +)
         #expect(takeovers == 1)
         #expect(counts(stage.servers.values.map(\.manager.counters)) == [1, 0, 0, 0])
     }
@@ -117,6 +117,6 @@ import Testing
         installView(on: stage)
         installView(on: stage, draining: stage.owner(of: code))
         #expect(counts(servers.map(\.manager.counters)) == [1, 0, 0, 1])
-        #expect(servers.map(\.manager.counters.roomsLost).reduce(0, +) == 1)
+        #expect(servers.map(\.manager.counters[.roomsLost]).reduce(0, +) == 1)
     }
 }

@@ -196,7 +196,7 @@ final class DiskStage {
         preferredOwner ?? nodes.first { $0.server?.manager.cluster.isOwner(of: code) == true }!
     }
     var table: Table? { nodes.lazy.compactMap { $0.server?.manager.table(of: self.code) }.first }
-    var counters: RoomCounters { owner.server!.manager.counters }
+    var counters: Counts { owner.server!.manager.counters }
 
     func seatFour(turnSeconds: Int = 0) {
         agree()

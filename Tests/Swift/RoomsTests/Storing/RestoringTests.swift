@@ -33,7 +33,7 @@ import Testing
         #expect(after.position.score == before.position.score)
         #expect(after.position.hakem == before.position.hakem)
         #expect(after.position.handNumber == before.position.handNumber + 4)
-        #expect(after.version > before.version && stage.counters.roomsDealtAnew == 1)
+        #expect(after.version > before.version && stage.counters[.roomsDealtAnew] == 1)
         #expect(stage.players.allSatisfy { $0.notices == ["dealt_anew"] })
         stage.finishHand()
         #expect(stage.isShown)
@@ -173,6 +173,6 @@ import Testing
         stage.restart(node)
         #expect(
             stage.table == nil && stage.storedRooms(of: node).isEmpty
-                && stage.counters.roomsLost == 1)
+                && stage.counters[.roomsLost] == 1)
     }
 }

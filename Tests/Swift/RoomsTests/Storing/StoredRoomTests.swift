@@ -127,7 +127,7 @@ import Testing
         stage.wait(100)
         #expect(new.server?.hasParked == true)
         #expect(store.disks[disks[0].id]?.contents.rooms[stage.code.id]?.isExact == true)
-        #expect(new.server?.manager.counters.roomsTakenOver == 1)
+        #expect(new.server?.manager.counters[.roomsTakenOver] == 1)
         stage.restartAll()
         expect(before, isExact: true)
     }

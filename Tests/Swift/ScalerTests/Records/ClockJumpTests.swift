@@ -1,6 +1,7 @@
 import Core
 import JSON
 import Link
+import Monitoring
 import Policy
 import TestSupport
 import Testing
@@ -52,12 +53,12 @@ import Testing
         #expect(records.timeline.events.values.count { $0.kind == .operator } == 35)
     }
 
-    @Test func `a full rollup keeps its window when the clock jumps`() {
-        var rollup = Rollup(stepMinutes: 1, stepsKept: 80)
+    @Test func `a full series keeps its window when the clock jumps`() {
+        var series = TimeSeries(stepSeconds: 1, stepsKept: 80)
         for minute: Int64 in Array(0..<90) + [500_000] {
-            rollup.add(PeriodFigures(), of: minute, now: minute)
+            series.add(PeriodFigures(), at: minute, now: minute)
         }
-        #expect(rollup.window(at: 89).allSatisfy { rollup.steps[$0] != nil })
+        #expect(series.window(at: 89).allSatisfy { series.steps[$0] != nil })
     }
 
     @Test(.tier(.check), arguments: [true, false])

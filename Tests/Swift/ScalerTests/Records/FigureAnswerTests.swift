@@ -5,6 +5,7 @@ import Policy
 import Testing
 import YAML
 
+@testable import Monitoring
 @testable import Scaler
 
 @Suite struct FigureAnswerTests {
@@ -26,15 +27,11 @@ import YAML
     }
 
     @Test mutating func `the counts of nodes appear within a second, each once`() throws {
-        for completed in [0, 3, 3, 5] {
-            var status = NodeReport.Status(connections: 7, memoryBytes: 0)
-            status.figures = NodeFigures(
-                instance: 1, uptimeSeconds: 900,
-                totals: ActivityCounts([
-                    .matchesCompleted: 40 + completed, .visitors: completed * 2,
-                ]))
-            let report = NodeReport(node: "b1", instance: 1, values: [:], status: status)
-            fixture.records.meter.receive(report, at: fixture.scaler.now)
+        for completed in [0, 3, 0, 2] {
+            var sample = ClusterSample()
+            sample.figures[.connections] = 7
+            sample.figures.counts = Counts([.matchesCompleted: completed, .visitors: completed * 2])
+            _ = fixture.records.add(sample, at: fixture.scaler.now)
             try fixture.run(1)
         }
         let history = try fixture.ask(.history())

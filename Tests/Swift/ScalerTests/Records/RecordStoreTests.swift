@@ -96,6 +96,15 @@ import Testing
         #expect(try fixture.ask(.costs(days: 400))["days"]?[0]?["cost"] == 21.5)
     }
 
+    @Test mutating func `each counter that histories keep outlasts a restart`() throws {
+        let store = RecordStore(folder: folder.path)
+        var figures = minuteFigures(players: 1, servers: 1, policy: fixture.scaler.machine.policy)
+        for counter in Counter.kept { figures.counts[counter] = counter.rawValue + 1 }
+        try store.perform(.minute(monday.minute, figures))
+        let (records, faults) = store.load(policy: fixture.scaler.machine.policy, at: monday)
+        #expect(faults.isEmpty && records.history.days.steps[monday.day]?.counts == figures.counts)
+    }
+
     @Test mutating func `a restart keeps the records, also after a torn line`() throws {
         fixture.scaler.players = 80
         try fixture.run(3)
@@ -185,7 +194,7 @@ import Testing
         #expect(records.history.demand.minutes.count <= 36 * 1_440)
         for (range, points) in [(HistoryRange.day, 720), (.week, 672), (.fiveWeeks, 840)] {
             #expect(try fixture.ask(.history(range))["seats"]?.array?.count == points)
-            #expect(records.history.rollup(of: range).steps.count <= points * 9 / 8)
+            #expect(records.history.series(of: range).steps.count <= points * 9 / 8)
         }
         let answer = try fixture.ask(.events(.fiveWeeks))
         #expect(answer["events"]?.array?.count { $0["text"] == "daily" } == 35)

@@ -253,7 +253,7 @@ final class RoomsActor {
     }
 
     private var takeovers: Int {
-        read { $0.manager.counters.roomsTakenOver + $0.manager.counters.roomsRestored }
+        read { $0.manager.counters[.roomsTakenOver] + $0.manager.counters[.roomsRestored] }
     }
 
     private func checkRooms(now: Instant) {

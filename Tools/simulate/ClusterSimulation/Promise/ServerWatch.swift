@@ -12,7 +12,7 @@ final class ServerWatch {
     private unowned let run: StoreRun
     /// For each room: the state at the latest shown version, and the later ones.
     private var rooms: [UInt64: (version: UInt64, states: [TableState])] = [:]
-    private var counters = RoomCounters()
+    private var counters = Counts()
     /// The latest command in the present view.
     private var latest: (number: UInt64, link: LinkID)?
     /// The saves that have no answer yet, by their numbers.
@@ -82,23 +82,23 @@ final class ServerWatch {
     ) -> [UInt64] {
         let before = exchange(&counters, with: manager.counters)
         run.clients.record(
-            restored: counters.roomsRestored - before.roomsRestored,
-            dealtAnew: counters.roomsDealtAnew - before.roomsDealtAnew)
-        run.clients.oracle.expect(counters.recordsUnusable == 0, .stored, "a record is unusable")
+            restored: counters[.roomsRestored] - before[.roomsRestored],
+            dealtAnew: counters[.roomsDealtAnew] - before[.roomsDealtAnew])
+        run.clients.oracle.expect(counters[.recordsUnusable] == 0, .stored, "a record is unusable")
         let isStoreDown =
             isUnanswered(at: now)
             && run.faults.mayStopCommits(at: run.clients.now)
         hasWaited = false
         for room in rooms.keys where !statuses.contains(where: { $0.instance == room }) {
             let version = rooms.removeValue(forKey: room)?.version ?? 0
-            guard counters.roomsGivenAway == before.roomsGivenAway else { continue }
+            guard counters[.roomsGivenAway] == before[.roomsGivenAway] else { continue }
             run.rooms.ended(room, at: version)
         }
         var restored: [UInt64] = []
         for status in statuses {
             let isNew = rooms[status.instance] == nil
             guard let state = update(status, of: manager) else { continue }
-            if isNew, status.wasRestored, counters.roomsRestored > before.roomsRestored {
+            if isNew, status.wasRestored, counters[.roomsRestored] > before[.roomsRestored] {
                 restored.append(status.instance)
                 run.rooms.restored(status, as: state, in: manager.map.view)
             }

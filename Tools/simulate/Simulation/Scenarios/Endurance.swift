@@ -7,7 +7,7 @@ package struct Endurance: Sendable {
     package var falseDeaths = 0
     /// The number of suspicions of any member. It shows how close the members were to being
     /// reported as failed.
-    package var suspicions: UInt64 = 0
+    package var suspicions = 0
     /// The number of reports that a member failed which was paused, or had been until less than 5 s
     /// before.
     package var pausedDeaths = 0
@@ -62,7 +62,7 @@ package struct Endurance: Sendable {
 
     private mutating func close(_ world: World, nodes count: Int, hours: Double) {
         nodeHours = Double(count) * hours
-        suspicions = world.nodes.map(\.swim.counters.suspicions).reduce(0, +)
+        suspicions = world.nodes.map(\.swim.counters[.suspicions]).reduce(0, +)
         violation = world.violation
     }
 }

@@ -46,9 +46,9 @@ package struct Traffic {
         return 100 * Double(meter.allocations[call.rawValue]) / Double(calls)
     }
 
-    private static func sum(_ world: World) -> (bytes: UInt64, packets: UInt64) {
+    private static func sum(_ world: World) -> (bytes: Int, packets: Int) {
         world.nodes.reduce((0, 0)) {
-            ($0.0 + $1.swim.counters.bytesSent, $0.1 + $1.swim.counters.packetsSent)
+            ($0.0 + $1.swim.counters[.packetBytesSent], $0.1 + $1.swim.counters[.packetsSent])
         }
     }
 }

@@ -54,7 +54,7 @@ struct TableSync: Sendable {
             self.sync = nil
             return
         }
-        node.counters.syncs += 1
+        node.counters[.syncs] += 1
         sync.triesLeft -= 1
         sync.next = node.now.advanced(by: node.timing.sync)
         self.sync = sync

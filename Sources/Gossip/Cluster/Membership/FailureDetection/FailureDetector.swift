@@ -129,7 +129,7 @@ struct FailureDetector: Sendable {
     private mutating func startProbe(_ position: Int, isHinted: Bool, node: inout MembershipState) {
         // A probe into another region lasts several periods, so they pile up in an outage.
         guard probes.count < GossipLimits.probesMax else { return }
-        node.counters.probes += 1
+        node.counters[.probes] += 1
         probes.append(Probe(of: position, isHinted: isHinted, awareness: awareness, node: &node))
         stepProbe(probes.count - 1, node: &node)
     }
@@ -249,7 +249,7 @@ struct FailureDetector: Sendable {
     // MARK: Ending probes
 
     private mutating func concludeFailed(_ probe: Probe, node: inout MembershipState) {
-        node.counters.probesFailed += 1
+        node.counters[.probesFailed] += 1
         // A nack from a helper shows that this node's own connection works. One nack is enough:
         // after a network split the other helpers may be on the far side, and a node that slowed
         // down its probes would detect the split late.
@@ -308,7 +308,7 @@ struct FailureDetector: Sendable {
         guard member.incarnation == incarnation else { return }
         switch member.status {
         case .alive:
-            node.counters.suspicions += 1
+            node.counters[.suspicions] += 1
             node.table.update(position) { $0.member.status = .suspect }
             beginSuspicion(position, by: accuser, isOwn: accuser == node.id, node: &node)
             node.table.annotate(position) { $0.since = node.now }
@@ -372,7 +372,7 @@ struct FailureDetector: Sendable {
     }
 
     mutating func markFailed(_ position: Int, node: inout MembershipState) {
-        node.counters.failures += 1
+        node.counters[.failures] += 1
         node.table.update(position) { entry in
             entry.member.status = .failed
             entry.suspicion = nil

@@ -45,7 +45,7 @@ struct Refuter: Sendable {
     }
 
     private func raiseIncarnation(after counter: UInt32, node: inout MembershipState) {
-        node.counters.refutations += 1
+        node.counters[.refutations] += 1
         node.table.update(0) {
             $0.member.incarnation.counter = Swift.max($0.member.incarnation.counter, counter) &+ 1
         }

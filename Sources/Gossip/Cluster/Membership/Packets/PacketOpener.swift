@@ -37,14 +37,14 @@ struct PacketOpener: Sendable {
         _ packet: RawSpan, from address: Address, isStream: Bool, max: Int,
         detector: inout FailureDetector, node: inout MembershipState
     ) -> OpenedPacket {
-        node.counters.packetsReceived += 1
-        node.counters.bytesReceived += UInt64(packet.byteCount)
+        node.counters[.packetsReceived] += 1
+        node.counters[.packetBytesReceived] += packet.byteCount
         guard packet.byteCount <= max, let header = PacketHeader(packet: packet) else {
             switch PacketHeader.version(of: packet) {
-            case nil, PacketHeader.version: node.counters.packetsMalformed += 1
+            case nil, PacketHeader.version: node.counters[.packetsMalformed] += 1
             // The shell has already answered the notices of this cluster.
-            case VersionNotice.packetVersion: node.counters.packetsForeign += 1
-            default: node.counters.packetsOtherVersion += 1
+            case VersionNotice.packetVersion: node.counters[.packetsForeign] += 1
+            default: node.counters[.packetsOtherVersion] += 1
             }
             return .dropped
         }
@@ -57,12 +57,12 @@ struct PacketOpener: Sendable {
             && place.map { node.peers.all[$0].window.isFresh(header.sequence) } == false)
             || (header.sender == node.id && header.instance <= node.table.ownIncarnation.instance)
         {
-            node.counters.packetsReplayed += 1
+            node.counters[.packetsReplayed] += 1
             return .dropped
         }
         guard let key = node.keyring.key(header.keyID), seal.open(packet, key: key, into: &plain)
         else {
-            node.counters.packetsForeign += 1
+            node.counters[.packetsForeign] += 1
             foreign = (address, header.keyID)
             return .dropped
         }
@@ -118,7 +118,7 @@ struct PacketOpener: Sendable {
                 pingToken = token
             }
         } catch {
-            node.counters.packetsUndecodable += 1
+            node.counters[.packetsUndecodable] += 1
             return .dropped
         }
         switch first {
@@ -160,13 +160,13 @@ struct PacketOpener: Sendable {
     private mutating func makeChallenge(
         for source: PacketSource, known: UInt64, claimed: Address?, node: inout MembershipState
     ) -> OpenedPacket {
-        if source.instance < known { node.counters.packetsFormerInstance += 1 }
-        node.counters.packetsUnproven += 1
+        if source.instance < known { node.counters[.packetsFormerInstance] += 1 }
+        node.counters[.packetsUnproven] += 1
         guard challengeBudget.spend(now: node.now) else {
-            node.counters.challengesRefused += 1
+            node.counters[.challengesRefused] += 1
             return .dropped
         }
-        node.counters.challengesSent += 1
+        node.counters[.challengesSent] += 1
         let cookie = challenge.cookie(
             for: source.id, instance: source.instance, at: source.address, now: node.now)
         // The sender must not choose a later instance if another live member has its name. It

@@ -17,8 +17,8 @@ struct PacketWriter: Sendable {
             guard render(packet, node: &node) else { continue }
             let key = packet.keyID.flatMap { node.keyring.key($0) } ?? node.keyring.primary
             sealContent(with: key, sequence: packet.sequence, into: &buffer, node: &node)
-            node.counters.packetsSent += 1
-            node.counters.bytesSent += UInt64(buffer.count)
+            node.counters[.packetsSent] += 1
+            node.counters[.packetBytesSent] += buffer.count
             if let id = packet.request {
                 return .request(id: id, to: packet.to, timeout: node.timing.streamTimeout)
             }
@@ -35,8 +35,8 @@ struct PacketWriter: Sendable {
         writer.removeAll()
         for message in messages { message.encode(into: &writer) }
         sealContent(with: key, sequence: 0, into: &reply, node: &node)
-        node.counters.packetsSent += 1
-        node.counters.bytesSent += UInt64(reply.count)
+        node.counters[.packetsSent] += 1
+        node.counters[.packetBytesSent] += reply.count
         return true
     }
 

@@ -4,7 +4,7 @@ internal import Logging
 /// Summarises rejected packets for the log: their counts, in at most one line per minute.
 struct RejectionLog {
 
-    private var reported: [String: UInt64] = [:]
+    private var reported: [String: Int] = [:]
     private var foreignFounders: [String: UInt64] = [:]
     private var throttle = LogThrottle<String>(interval: .seconds(60))
 
@@ -16,16 +16,16 @@ struct RejectionLog {
 
     /// Returns the log fields if a line is due and something new was counted.
     mutating func due(
-        _ counters: GossipCounters, _ refusedStreams: UInt64, now: Instant
+        _ counters: Counts, _ refusedStreams: UInt64, now: Instant
     ) -> Logger.Metadata? {
         guard !throttle.suppresses("", now: now) else { return nil }
-        let counts: [(String, UInt64)] = [
-            ("malformed", counters.packetsMalformed), ("foreign", counters.packetsForeign),
-            ("other-version", counters.packetsOtherVersion),
-            ("undecodable", counters.packetsUndecodable),
-            ("challenges-refused", counters.challengesRefused),
-            ("outbox-overflows", counters.outboxOverflows),
-            ("event-overflows", counters.eventOverflows), ("streams", refusedStreams),
+        let counts: [(String, Int)] = [
+            ("malformed", counters[.packetsMalformed]), ("foreign", counters[.packetsForeign]),
+            ("other-version", counters[.packetsOtherVersion]),
+            ("undecodable", counters[.packetsUndecodable]),
+            ("challenges-refused", counters[.challengesRefused]),
+            ("outbox-overflows", counters[.outboxOverflows]),
+            ("event-overflows", counters[.eventOverflows]), ("streams", Int(refusedStreams)),
         ]
         var line: Logger.Metadata = [:]
         for (name, count) in counts where count > (reported[name] ?? 0) {

@@ -53,9 +53,10 @@ final class StatusLog {
         driver.log.debug(
             "gossip traffic",
             metadata: [
-                "packets-sent": "\(counters.packetsSent)", "bytes-sent": "\(counters.bytesSent)",
-                "packets-received": "\(counters.packetsReceived)",
-                "bytes-received": "\(counters.bytesReceived)",
+                "packets-sent": "\(counters[.packetsSent])",
+                "bytes-sent": "\(counters[.packetBytesSent])",
+                "packets-received": "\(counters[.packetsReceived])",
+                "bytes-received": "\(counters[.packetBytesReceived])",
                 "members": "\(driver.swim.table.presentCount)",
             ])
     }

@@ -59,15 +59,15 @@ final class SnapshotPublisher {
 
 /// Holds the current snapshot for other threads.
 final class SnapshotCell: Sendable {
-    private let content: Mutex<(ClusterSnapshot, GossipCounters)>
+    private let content: Mutex<(ClusterSnapshot, Counts)>
 
     init(_ snapshot: ClusterSnapshot) {
-        content = Mutex((snapshot, GossipCounters()))
+        content = Mutex((snapshot, Counts()))
     }
 
     var snapshot: ClusterSnapshot { content.withLock { $0.0 } }
-    var counters: GossipCounters { content.withLock { $0.1 } }
+    var counters: Counts { content.withLock { $0.1 } }
 
     func set(_ snapshot: ClusterSnapshot) { content.withLock { $0.0 = snapshot } }
-    func set(_ counters: GossipCounters) { content.withLock { $0.1 = counters } }
+    func set(_ counters: Counts) { content.withLock { $0.1 = counters } }
 }

@@ -7,14 +7,14 @@ package import Link
 package struct ServiceCauses {
     /// The resumes of the last half minute.
     var resumes: (done: Int, failed: Int)
-    var lastMinute: ActivityCounts
+    var lastMinute: Counts
     var slowest: (node: String, seconds: Double)?
     var override: ClusterFigures.Override?
     /// In milliseconds since 1970.
     var now: Int64
 
     package init(
-        resumes: (done: Int, failed: Int) = (0, 0), lastMinute: ActivityCounts = ActivityCounts(),
+        resumes: (done: Int, failed: Int) = (0, 0), lastMinute: Counts = Counts(),
         slowest: (node: String, seconds: Double)? = nil, override: ClusterFigures.Override? = nil,
         now: Int64
     ) {

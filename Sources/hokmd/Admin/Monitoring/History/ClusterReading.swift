@@ -49,18 +49,34 @@ package struct ClusterReading {
         return capacities.reduce(0) { $0 + ([$1, planned].compactMap { $0 }.min() ?? 0) }
     }
 
-    func sample(seatsPerServer: Int?) -> LiveHistory.Sample {
-        var sample = LiveHistory.Sample()
-        sample.players = load.players
-        sample.waiting = load.queue
-        sample.rooms = load.rooms
-        sample.servers = readyServers
-        sample.seats = seats(perServer: seatsPerServer)
-        sample.connections = statuses.reduce(0) { $0 + $1.status.connections }
-        sample.cpu = statuses.filter { $0.member.modes.contains(.server) }
-            .compactMap(\.status.cpuPermille).map { Double($0) / 1_000 }
-        sample.commitP99Seconds = slowest?.seconds
-        sample.longestPauseSeconds = figures.map(\.longestPauseSeconds).max() ?? 0
+    /// The figures of all nodes together. Only the CPU of servers counts.
+    func sample(seatsPerServer: Int?) -> PeriodFigures {
+        var sample = PeriodFigures()
+        for (member, status) in statuses {
+            var node = PeriodFigures(status)
+            if !member.modes.contains(.server) { node[.cpu] = nil }
+            node[.cpuMax] = node[.cpu]
+            sample.add(node: node)
+        }
+        for figure in [Figure.players, .playersMax] { sample[figure] = Double(load.players) }
+        for figure in [Figure.waiting, .waitingMax] { sample[figure] = Double(load.queue) }
+        sample[.rooms] = Double(load.rooms)
+        sample[.servers] = Double(readyServers)
+        sample[.seats] = Double(seats(perServer: seatsPerServer))
         return sample
+    }
+}
+
+extension PeriodFigures {
+    /// The figures in a node's status.
+    init(_ status: NodeReport.Status?) {
+        self.init()
+        self[.connections] = Double(status?.connections ?? 0)
+        self[.cpu] = status?.cpuPermille.map { Double($0) / 1_000 }
+        self[.memoryBytes] = status.map { Double($0.memoryBytes) }
+        self[.commitP99] = status?.figures?.commitP99Seconds
+        self[.pauseMax] = status?.figures?.longestPauseSeconds ?? 0
+        self[.networkIn] = status?.figures?.network.map { Double($0.read) }
+        self[.networkOut] = status?.figures?.network.map { Double($0.written) }
     }
 }

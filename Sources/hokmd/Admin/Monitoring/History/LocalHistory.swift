@@ -1,17 +1,27 @@
 internal import Gossip
 package import Link
 
+/// What a node has found in the cluster's reports since its previous sample.
+package struct ClusterSample: Sendable {
+    /// Their counts do not include the outage.
+    package var figures = PeriodFigures()
+    /// The rooms among these counts that ended with their servers, and that no server has counted.
+    package var roomsFoundLost = 0
+    package var outage: Outage?
+}
+
 /// What a node keeps in memory about its own past and that of its cluster.
 package struct LocalHistory {
     package let formerRun: FormerRun?
     private(set) var live: LiveHistory
-    private(set) var own = NodeHistory()
+    private(set) var ownHour = TimeSeries(stepSeconds: 5, stepsKept: 720)
+    private(set) var ownDay = TimeSeries(stepSeconds: 60, stepsKept: 1_440)
     package private(set) var activity = RecentActivity()
     private var meter = ActivityMeter()
-    private var losses = RoomLossMeter()
+    var losses = RoomLossMeter()
     /// From the last active scaler, so that the seats do not jump while no scaler acts.
     private var seatsPerServer: Int?
-    private var lastUptime = Duration.zero
+    private(set) var lastUptime = Duration.zero
     private var outages: OutageMeter
     /// Whether the cluster had players when it last served. A stop sends them away.
     private(set) var hasPlayers: Bool
@@ -28,47 +38,61 @@ package struct LocalHistory {
 
     /// Adds a sample. Called once a second.
     ///
-    /// - Parameter seconds: the time in seconds since 1970.
-    /// - Returns: an outage that this sample has found.
+    /// - Parameters:
+    ///   - seconds: the time in seconds since 1970.
+    ///   - steadyTime: the time since 1970 at the node's start, plus its uptime.
     mutating func record(
-        _ snapshot: ClusterSnapshot, _ reports: ReportStore, uptime: Duration, at seconds: Int
-    ) -> Outage? {
+        _ snapshot: ClusterSnapshot, _ reports: ReportStore, uptime: Duration, at seconds: Int,
+        steadyTime: Duration
+    ) -> ClusterSample {
         defer { lastUptime = uptime }
-        let summary = NodeSummary(
-            snapshot.own, load: reports.load(of: snapshot.own.id), status: reports.own?.status)
-        own.add(summary, uptime: uptime)
+        recordOwn(reports.own?.status, reports.load(of: snapshot.own.id), uptime: uptime)
         let reading = ClusterReading(snapshot, reports)
         seatsPerServer = reading.scaling?.seatsPerServer ?? seatsPerServer
-        var sample = reading.sample(seatsPerServer: seatsPerServer)
-        sample.seconds = (uptime - lastUptime) / .seconds(1)
+        var figures = reading.sample(seatsPerServer: seatsPerServer)
+        figures.setLength(seconds: (uptime - lastUptime) / .seconds(1))
+        figures.counts = increase(snapshot, reports, at: steadyTime)
+        for node in reading.figures { losses.receive(node.store, at: steadyTime) }
+        let present = snapshot.seesMajority ? Set(snapshot.present.map(\.id)) : nil
+        let lost = losses.settle(&figures.counts, present: present, at: steadyTime)
+        let outage = findOutage(snapshot, reading, uptime: uptime, at: seconds)
+        let sample = ClusterSample(figures: figures, roomsFoundLost: lost, outage: outage)
+        figures[.pauseMax] = max(figures[.pauseMax] ?? 0, outage?.pauseSeconds ?? 0)
+        figures.counts[.secondsDown] = min(outage?.seconds ?? 0, seconds % 86_400 + 1)
+        activity.add(figures.counts, uptime: uptime, at: seconds)
+        figures.counts[.secondsDown] = min(outage?.seconds ?? 0, 3_600)
+        // A node that receives no reports leaves a gap, because zero would be wrong.
+        live.add(figures, isGap: snapshot.view == nil || reading.load.capacity == 0, uptime: uptime)
+        return sample
+    }
+
+    mutating func recordOwn(
+        _ status: NodeReport.Status?, _ load: NodeReport.Load?, uptime: Duration
+    ) {
+        var figures = PeriodFigures(status)
+        figures[.players] = Double(load?.players ?? 0)
+        figures[.rooms] = Double(load?.rooms ?? 0)
+        let now = uptime.components.seconds
+        ownHour.add(figures, at: now, now: now)
+        ownDay.add(figures, at: now, now: now)
+    }
+
+    /// What the nodes have counted since the previous call.
+    private mutating func increase(
+        _ snapshot: ClusterSnapshot, _ reports: ReportStore, at time: Duration
+    ) -> Counts {
+        var counts = Counts()
         // Includes members that are gone: their last report may not be counted yet.
         for member in snapshot.members {
             let isOwn = member.id == snapshot.own.id
-            let figures =
-                isOwn ? reports.own?.status.figures : reports.status(of: member.id)?.figures
-            guard let figures else { continue }
-            sample.activity += meter.increase(figures, of: member.id, at: uptime)
+            let status = isOwn ? reports.own?.status : reports.status(of: member.id)
+            guard let figures = status?.figures else { continue }
+            counts += meter.increase(figures, of: member.id, at: time)
             // The report of a member that is gone would be accounted for again and again.
             guard member.status.isPresent, let load = reports.load(of: member.id) else { continue }
-            losses.receive(figures, rooms: load.rooms, of: member.id, at: uptime)
+            losses.receive(figures, rooms: load.rooms, of: member.id, at: time)
         }
-        for figures in reading.figures { losses.receive(figures.store, at: uptime) }
-        let present = snapshot.seesMajority ? Set(snapshot.present.map(\.id)) : nil
-        losses.settle(&sample.activity, present: present, at: uptime)
-        let outage = findOutage(snapshot, reading, uptime: uptime, at: seconds)
-        if let outage {
-            sample.activity[.secondsDown] = min(outage.seconds, seconds % 86_400 + 1)
-            sample.longestPauseSeconds = max(sample.longestPauseSeconds, outage.pauseSeconds)
-        }
-        activity.add(sample.activity, uptime: uptime, at: seconds)
-        sample.activity[.secondsDown] = min(outage?.seconds ?? 0, 3_600)
-        // A node that receives no reports leaves a gap, because zero would be wrong.
-        if snapshot.view != nil, reading.load.capacity > 0 {
-            live.add(sample, uptime: uptime)
-        } else {
-            live.count(sample, uptime: uptime)
-        }
-        return outage
+        return counts
     }
 
     private mutating func findOutage(
@@ -94,7 +118,7 @@ package struct LocalHistory {
     }
 
     /// The cluster's seats and today's counts, also while no scaler acts.
-    package func overview(_ reading: ClusterReading) -> (seats: Int, today: ActivityCounts) {
+    package func overview(_ reading: ClusterReading) -> (seats: Int, today: Counts) {
         (reading.seats(perServer: seatsPerServer), reading.scaling?.today ?? activity.today)
     }
 }

@@ -3,9 +3,9 @@ package import Link
 /// Sums up the cluster's activity as this node saw it: for today, and for the last minute.
 package struct RecentActivity: Sendable {
     /// Since midnight UTC, or since the node's start if that was later.
-    private(set) var today = ActivityCounts()
+    private(set) var today = Counts()
     private var day = 0
-    private var recent: [(uptime: Duration, activity: ActivityCounts)] = []
+    private var recent: [(uptime: Duration, activity: Counts)] = []
 
     /// Shorter than the delay of `players_locked_out`, so that one burst does not raise it.
     private static let resumeWindow = Duration.seconds(30)
@@ -13,10 +13,10 @@ package struct RecentActivity: Sendable {
     private static let window = Duration.seconds(60)
 
     /// - Parameter seconds: the time in seconds since 1970.
-    mutating func add(_ activity: ActivityCounts, uptime: Duration, at seconds: Int) {
+    mutating func add(_ activity: Counts, uptime: Duration, at seconds: Int) {
         if seconds / 86_400 != day {
             day = seconds / 86_400
-            today = ActivityCounts()
+            today = Counts()
         }
         today += activity
         recent.removeAll { uptime - $0.uptime >= Self.window }
@@ -29,11 +29,11 @@ package struct RecentActivity: Sendable {
         return (counts[.resumesDone], counts[.resumesFailed])
     }
 
-    package var lastMinute: ActivityCounts { sum(within: Self.window) }
+    package var lastMinute: Counts { sum(within: Self.window) }
 
-    private func sum(within period: Duration) -> ActivityCounts {
+    private func sum(within period: Duration) -> Counts {
         let now = recent.last?.uptime ?? .zero
         return recent.filter { now - $0.uptime < period }
-            .reduce(ActivityCounts()) { $0 + $1.activity }
+            .reduce(Counts()) { $0 + $1.activity }
     }
 }

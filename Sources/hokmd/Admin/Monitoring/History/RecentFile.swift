@@ -16,10 +16,13 @@ package final class RecentFile: Sendable {
     private let isReplaced: @Sendable () -> Bool
     private let queue = DispatchQueue(label: "recent")
     private let isClosed = Atomic(false)
+    private let holdings: Mutex<HoldingsFile?>
 
     private static let format: UInt8 = 1
     private static let beatInterval = DispatchTimeInterval.seconds(2)
     private static let beatsPerWrite = 15
+    /// Each write waits for the disk. After a power cut, the stored holdings are this much too old.
+    private static let beatsPerHoldings = 2
     /// A disk that hangs must not delay a stop.
     private static let closingMax = DispatchTimeInterval.milliseconds(300)
     /// A longer gap is rather the jump of a clock, and no record covers it.
@@ -28,16 +31,20 @@ package final class RecentFile: Sendable {
     /// Continues the node's history, and saves it from now on. It blocks.
     ///
     /// - Parameters:
+    ///   - keepsHoldings: whether the node also keeps a `HoldingsFile`.
     ///   - isHandover: whether the former process still runs.
     ///   - isReplaced: whether a later process has the file now.
     package init(
-        folder: String, history: SharedHistory, isHandover: Bool,
+        folder: String, history: SharedHistory, keepsHoldings: Bool, isHandover: Bool,
         isReplaced: @escaping @Sendable () -> Bool
     ) {
         path = "\(folder)/\(Self.name)"
         self.history = history
         self.isReplaced = isReplaced
-        if let former = try? load(isHandover: isHandover) { history.restore(former) }
+        let file = keepsHoldings ? HoldingsFile(in: folder) : nil
+        holdings = Mutex(file)
+        if let former = try? load(isHandover: isHandover) { history.restore { $0 = former } }
+        if let losses = file?.load() { history.restore { $0.losses = losses } }
         beat(0)
     }
 
@@ -46,8 +53,10 @@ package final class RecentFile: Sendable {
         isClosed.store(true, ordering: .relaxed)
         let done = DispatchSemaphore(value: 0)
         queue.async { [self] in
-            if !isReplaced() { write(hasStopped: true) }
-            done.signal()
+            defer { done.signal() }
+            guard !isReplaced() else { return }
+            write(hasStopped: true)
+            saveHoldings()
         }
         _ = done.wait(timeout: .now() + Self.closingMax)
     }
@@ -79,6 +88,7 @@ package final class RecentFile: Sendable {
             } else {
                 touch()
             }
+            if count.isMultiple(of: Self.beatsPerHoldings) { saveHoldings() }
             beat(count + 1, hadPlayers: hasPlayers)
         }
     }
@@ -92,6 +102,12 @@ package final class RecentFile: Sendable {
         // The next beat tries again, and the store reports a disk that fails.
         try? AtomicFile.write(writer.bytes, to: path, draft: path + ".new")
         touch()
+    }
+
+    private func saveHoldings() {
+        let current = history.read { $0.losses.holdings }
+        // A later beat tries again, and the store reports a disk that fails.
+        try? holdings.withLock { try $0?.save(current) }
     }
 
     /// Uses this process's clock, which may differ from that of a file server.

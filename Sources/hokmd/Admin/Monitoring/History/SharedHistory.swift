@@ -1,4 +1,5 @@
 package import Gossip
+internal import JSON
 package import Link
 internal import Platform
 internal import Synchronization
@@ -7,6 +8,7 @@ internal import Synchronization
 package final class SharedHistory: Sendable {
     private let node: String
     private let began = ContinuousClock.now
+    private let beganAt = Duration.nanoseconds(SystemClock.nanoseconds)
     private let state = Mutex(LocalHistory())
 
     package init(node: String) { self.node = node }
@@ -18,24 +20,32 @@ package final class SharedHistory: Sendable {
         state.withLock { body($0) }
     }
 
-    func restore(_ history: LocalHistory) { state.withLock { $0 = history } }
+    func restore(_ body: (inout LocalHistory) -> Void) { state.withLock { body(&$0) } }
 
-    /// Adds a sample, and returns an outage that it has found. Call it once a second.
-    package func record(_ snapshot: ClusterSnapshot, _ reports: ReportStore) -> Outage? {
-        let now = Int(SystemClock.nanoseconds / 1_000_000_000)
-        return state.withLock { $0.record(snapshot, reports, uptime: uptime, at: now) }
+    /// Adds a sample. Call it once a second.
+    package func record(_ snapshot: ClusterSnapshot, _ reports: ReportStore) -> ClusterSample {
+        let uptime = uptime
+        return state.withLock {
+            $0.record(
+                snapshot, reports, uptime: uptime, at: Int(SystemClock.seconds),
+                steadyTime: beganAt + uptime)
+        }
     }
 
     /// The cluster's last hour, as JSON.
-    package var lastHour: [UInt8] { read(\.live).json(source: node, startedAt: startedAt) }
+    package var lastHour: [UInt8] { read(\.live).json(source: node, startedAt: startedAt).bytes }
 
     /// This node's last hour or day, as JSON.
-    package func ofNode(isLive: Bool) -> [UInt8] {
-        read(\.own).json(isLive: isLive, source: node, startedAt: startedAt)
+    package func ofNode(_ range: HistoryRange) -> [UInt8] {
+        let (series, time) = read { (range == .live ? $0.ownHour : $0.ownDay, $0.lastUptime) }
+        return series.json(
+            Figure.ofNode, range: range, source: node, now: time.components.seconds,
+            origin: startedAt
+        ).bytes
     }
 
-    /// In seconds since 1970.
-    private var startedAt: Int {
-        Int((.nanoseconds(SystemClock.nanoseconds) - uptime) / .seconds(1))
+    /// In seconds since 1970, by the system clock as it is now.
+    private var startedAt: Int64 {
+        (.nanoseconds(SystemClock.nanoseconds) - uptime).components.seconds
     }
 }

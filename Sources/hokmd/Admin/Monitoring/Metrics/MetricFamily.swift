@@ -1,3 +1,5 @@
+package import Link
+
 /// One metric with its name, type and current values.
 package struct MetricFamily: Equatable, Sendable {
     package enum Kind: String, Equatable, Sendable {
@@ -55,5 +57,19 @@ package struct MetricFamily: Equatable, Sendable {
         self.init(
             name, kind, help,
             samples: values.map { Sample($0.1, labels: [Label(label, $0.0)]) })
+    }
+}
+
+extension Counts {
+    /// The metrics of all counters of this part of a node.
+    package func families(of part: CounterRow.Part) -> [MetricFamily] {
+        var families: [String: MetricFamily] = [:]
+        for counter in Counter.allCases where counter.row.part == part {
+            let row = counter.row
+            let labels = row.label.map { [MetricFamily.Label($0.name, $0.value)] } ?? []
+            families[row.metric, default: MetricFamily(row.metric, .counter, row.help, samples: [])]
+                .samples.append(MetricFamily.Sample(Double(self[counter]), labels: labels))
+        }
+        return Array(families.values)
     }
 }

@@ -70,6 +70,6 @@ struct RoomLoss {
         let status = id == before.own.id ? reports.own?.status : reports.status(of: id)
         guard let totals = status?.figures?.totals else { return 0 }
         // After a recovery the store returns its rooms at once.
-        return totals[.roomsMoved] + totals[.roomsRestored]
+        return totals[.roomsTakenOver] + totals[.roomsRestored]
     }
 }

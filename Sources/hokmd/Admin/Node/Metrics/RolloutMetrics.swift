@@ -12,7 +12,6 @@ enum RolloutMetrics {
             return MetricFamily(
                 name, .gauge, help, by: "side", sides.map { ($0, Double($1.map(value) ?? 0)) })
         }
-        let counters = report.counters
         return [
             MetricFamily(
                 "hokmd_rollout_phase", .gauge, "1 for the phase of the latest rollout.",
@@ -27,15 +26,6 @@ enum RolloutMetrics {
             bySide(
                 "hokmd_rollout_servers", "Ready servers of each version in a rollout.", \.servers),
             bySide("hokmd_rollout_rooms", "Rooms on each version in a rollout.", \.rooms),
-            MetricFamily(
-                "hokmd_rollouts_started_total", .counter, "Rollouts that were started.",
-                Double(counters.rolloutsStarted)),
-            MetricFamily(
-                "hokmd_rollouts_ended_total", .counter, "Rollouts that have ended.", by: "outcome",
-                [
-                    ("completed", Double(counters.rolloutsCompleted)),
-                    ("rolled-back", Double(counters.rolloutsRolledBack)),
-                ]),
         ]
     }
 }

@@ -55,7 +55,7 @@ struct GetNodeHistory: RoutedCall, NodeCall {
     var range = HistoryRange.day
 
     func answer(on node: AdminNode) -> CallReply {
-        CallReply(node.history.ofNode(isLive: range == .live))
+        CallReply(node.history.ofNode(range))
     }
 }
 

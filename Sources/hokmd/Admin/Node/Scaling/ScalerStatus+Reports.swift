@@ -47,18 +47,6 @@ extension ScalerStatus {
     ///   - loads: how many policy files were accepted.
     ///   - refusals: how many policy files were refused.
     static func families(of report: ScalerReport, loads: Int, refusals: Int) -> [MetricFamily] {
-        let counters = report.counters
-        let totals: [(String, String, Int)] = [
-            ("decisions", "Decisions, also those to do nothing.", counters.decisions),
-            ("replacements", "Servers that died and were replaced.", counters.replaced),
-            ("rollbacks", "Versions that were given up.", counters.rollBacks),
-            ("takeovers", "How often this node's scaler began to act.", counters.takeOvers),
-            ("orphans", "Listed servers that the scaler had no record of.", counters.orphans),
-            ("launches", "Launches that were requested.", counters.launches),
-            ("launch_failures", "Servers that did not become ready.", counters.launchesFailed),
-            ("drains", "Servers that were asked to give their rooms away.", counters.drains),
-            ("terminations", "Servers that were ended.", counters.terminations),
-        ]
         return [
             MetricFamily(
                 "hokmd_scaler_acting", .gauge, "Whether this node's scaler acts.",
@@ -81,10 +69,7 @@ extension ScalerStatus {
                 "hokmd_policy_loads_total", .counter, "Policy files that were read.",
                 by: "outcome",
                 [("loaded", Double(loads)), ("refused", Double(refusals))]),
-        ]
-            + totals.map { name, help, count in
-                MetricFamily("hokmd_scaler_\(name)_total", .counter, help, Double(count))
-            } + RolloutMetrics.families(of: report)
+        ] + report.counters.families(of: .scaler) + RolloutMetrics.families(of: report)
     }
 
     private func age(_ since: Moment, _ now: Moment) -> Int {

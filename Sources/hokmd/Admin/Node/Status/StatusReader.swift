@@ -62,9 +62,9 @@ struct StatusReader {
         let reading = ClusterReading(gossip.snapshot, reports)
         let today = history.read { $0.overview(reading).today }
         var families = await status().families(roomsLostToday: today[.roomsLost])
-        families += Collectors.gossip(gossip.counters)
+        families += gossip.counters.families(of: .gossip)
         families += scaler?.status?.families ?? []
-        families += scaler?.status?.figures.map(UsageCollectors.scaler) ?? []
+        families += scaler?.status?.figures.map(Collectors.scaler) ?? []
         families += TrafficTotals.current.families
         if let listener = parts.listener {
             families += Collectors.gateway(
@@ -90,7 +90,7 @@ struct StatusReader {
         guard let totals = await parts.totals else { return }
         reports.store(
             NodeReport.Load(
-                players: totals.counters.players, capacity: totals.capacity,
+                players: totals.players, capacity: totals.capacity,
                 weight: parts.weight, rooms: totals.rooms,
                 unreplicatedRooms: totals.unreplicatedRooms, pausedRooms: totals.pausedRooms,
                 queue: totals.queueLength), of: gossip.snapshot.own.id)

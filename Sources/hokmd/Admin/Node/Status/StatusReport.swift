@@ -157,7 +157,7 @@ package struct StatusReport: CallAnswer, Codable {
     package var backupAgeSeconds: Int?
 
     /// Sets the dashboard's headline numbers.
-    mutating func addOverview(_ reading: ClusterReading, seats: Int, today: ActivityCounts) {
+    mutating func addOverview(_ reading: ClusterReading, seats: Int, today: Counts) {
         let scaling = reading.scaling
         let ready = reading.readyServers
         self.seats = min(seats, reading.connectionsMax ?? seats)

@@ -1,4 +1,5 @@
 public import Core
+internal import Link
 internal import Synchronization
 
 /// The word filter, the quotas of addresses and the recent visitors, which all event loops of a
@@ -53,8 +54,7 @@ struct VisitorTally {
     private var seen = RecentValues<Int, Void>(lifetime: .seconds(3_600), countMax: 98_000)
 
     /// Returns the counters that the visit increases.
-    mutating func count(_ id: String, daysSinceLast: Int?, now: Instant) -> [GatewayCounters.Event]
-    {
+    mutating func count(_ id: String, daysSinceLast: Int?, now: Instant) -> [Counter] {
         var hasher = Hasher()
         hasher.combine(id)
         hasher.combine(daysSinceLast)
@@ -63,8 +63,8 @@ struct VisitorTally {
         seen.set((), for: key, now: now)
         switch daysSinceLast {
         case nil: return [.visitors, .visitorsNew]
-        case 1: return [.visitors, .visitorsBackIn1Day, .visitorsBackIn7Days]
-        case (2...7)?: return [.visitors, .visitorsBackIn7Days]
+        case 1: return [.visitors, .returnedWithinDay, .returnedWithinWeek]
+        case (2...7)?: return [.visitors, .returnedWithinWeek]
         default: return [.visitors]
         }
     }

@@ -1,4 +1,5 @@
 internal import Core
+internal import Link
 internal import PlayerProtocol
 internal import Synchronization
 
@@ -130,9 +131,9 @@ struct SessionMonitor {
         phase =
             refusal == nil ? .inRoom(request == .byLink ? .byCode : request, since: now) : .outside
         switch (request, refusal) {
-        case (.resume, nil): counters.count(.resumesOk)
-        case (.resume, .unavailable): counters.count(.resumesUnavailable)
-        case (.resume, _): counters.count(.resumesBadToken)
+        case (.resume, nil): counters.count(.resumesDone)
+        case (.resume, .unavailable): counters.count(.resumesFailed)
+        case (.resume, _): counters.count(.resumesExpired)
         case (.byCode, .noSuchRoom), (.newRoom, nil), (.byLink, _): break
         case (.byCode, _): withQuotas { $0.wrongCodes.count(-1, of: $1, now: now) }
         case (.newRoom, .some): withQuotas { $0.rooms.count(-1, of: $1, now: now) }
@@ -179,7 +180,7 @@ struct SessionMonitor {
         return nil
     }
 
-    private func report(_ reason: RefusalLog.Reason, _ event: GatewayCounters.Event, now: Instant) {
+    private func report(_ reason: RefusalLog.Reason, _ event: Counter, now: Instant) {
         counters.count(event)
         refusals.log(reason, from: address, now: now)
     }

@@ -1,4 +1,5 @@
 internal import Core
+internal import Link
 internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
@@ -283,7 +284,7 @@ extension HTTPHandler {
         loop.refusals.log(reason, from: client.address, now: loop.now, metadata)
     }
 
-    private func logRefusal(_ event: GatewayCounters.Event, _ head: HTTPRequestHead) {
+    private func logRefusal(_ event: Counter, _ head: HTTPRequestHead) {
         func field(_ name: String) -> Logger.MetadataValue {
             "\(head.headers[name].joined(separator: ", ").prefix(200))"
         }

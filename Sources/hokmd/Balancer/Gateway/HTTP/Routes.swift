@@ -50,7 +50,7 @@ public struct Routes: Sendable {
         /// Send this 101 response and switch to WebSocket.
         case upgrade(Service, HTTPResponse)
         /// A refused upgrade. It is a case of its own because it is counted.
-        case refuse(HTTPResponse, GatewayCounters.Event)
+        case refuse(HTTPResponse, Counter)
         /// Send the result of `response(toChallenge:)`.
         case challenge(token: String)
     }

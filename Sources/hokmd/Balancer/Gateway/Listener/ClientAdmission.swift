@@ -1,4 +1,5 @@
 internal import Core
+internal import Link
 internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
@@ -32,7 +33,7 @@ final class ClientAdmission {
         address = Address(peer)
         origin = Admission.origin(of: address, limits: loop.limits)
         decision = admission.admit(origin)
-        if decision == .admitted { loop.counters.count(.connections) } else { wait() }
+        if decision == .admitted { loop.counters.count(.connectionsAccepted) } else { wait() }
     }
 
     /// Whether the current address belongs to a trusted proxy, which may name the client.
@@ -70,7 +71,7 @@ final class ClientAdmission {
     func admit() {
         ended()
         decision = admission.adopt(origin)
-        loop.counters.count(.connections)
+        loop.counters.count(.connectionsAccepted)
     }
 
     /// Handles the end of the connection.
@@ -105,7 +106,7 @@ final class ClientAdmission {
         oldest.socket.close()
     }
 
-    private func report(_ reason: RefusalLog.Reason, _ event: GatewayCounters.Event, limit: Int) {
+    private func report(_ reason: RefusalLog.Reason, _ event: Counter, limit: Int) {
         loop.counters.count(event)
         loop.refusals.log(reason, from: address, now: loop.now, ["limit": "\(limit)"])
     }

@@ -112,13 +112,8 @@ public final class PlayerListener: Sendable {
     /// The counters of each event loop.
     public var counters: [GatewayCounters] { ports.map(\.counters) }
 
-    /// The count of an event over all loops.
-    public func total(_ event: GatewayCounters.Event) -> UInt64 {
-        ports.reduce(0) { $0 + $1.counters[event] }
-    }
-
-    /// The lengths of stay over all loops.
-    public var stays: StayHistogram { ports.reduce(StayHistogram()) { $0 + $1.counters.stays } }
+    /// The sum over all event loops.
+    public var counts: Counts { counters.reduce(Counts()) { $0 + $1.counts } }
 
     /// The number of open connections, which `GatewayLimits.connectionsMax` limits.
     public var connections: Int { admission.connections }

@@ -130,16 +130,12 @@ extension PlayerSession: SessionSocket {
         case .watchPresence: connection?.watchPresence()
         case .pauseReading: connection?.pauseReading()
         case .resumeReading: connection?.resumeReading()
-        case .countRateLimited: connection?.loop.counters.count(.rateLimited)
-        case .countTooManyMessages: connection?.loop.counters.count(.tooManyMessages)
-        case .countOverload:
+        case .count(let counter):
             guard let connection else { return }
-            connection.loop.counters.count(.refusedOverload)
+            connection.loop.counters.count(counter)
+            guard counter == .refusedOverload else { return }
             connection.loop.refusals.log(
                 .overload, from: connection.peer.address, now: connection.loop.now)
-        case .countIdle: connection?.loop.counters.count(.idle)
-        case .countHeldTooLong: connection?.loop.counters.count(.heldTooLong)
-        case .countLossNotice: connection?.loop.counters.count(.lossNotices)
         case .echo, .toServer, .withdraw:
             preconditionFailure("this effect does not apply to a player's socket")
         }

@@ -63,10 +63,8 @@ extension RoomEchoSession: SessionSocket {
         case .resumeReading: connection?.resumeReading()
         case .close(let code):
             connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
-        case .countHeldTooLong: connection?.loop.counters.count(.heldTooLong)
-        case .send, .toServer, .withdraw, .countRateLimited, .countTooManyMessages, .countIdle,
-            .countOverload,
-            .countLossNotice, .countAnswer, .measure, .watchPresence:
+        case .count(let counter): connection?.loop.counters.count(counter)
+        case .send, .toServer, .withdraw, .countAnswer, .measure, .watchPresence:
             preconditionFailure("this effect does not apply to an echo socket")
         }
     }

@@ -74,7 +74,7 @@ struct EchoMachine {
 
     func tick(now: Instant, effects: inout [SessionEffect]) {
         guard deadline <= now else { return }
-        effects += [.countHeldTooLong, .close(.tryLater)]
+        effects += [.count(.heldTooLong), .close(.tryLater)]
     }
 
     private func send(_ message: Message, to node: NodeID, effects: inout [SessionEffect]) {

@@ -1,5 +1,6 @@
 public import Core
 public import Game
+public import Link
 public import PlayerProtocol
 public import RoomMessages
 
@@ -20,17 +21,7 @@ public enum SessionEffect: Equatable, Sendable {
     case watchPresence
     /// Sends an echo client's message back to it.
     case echo([UInt8], isBinary: Bool)
-    /// Counts a message that was refused by the rate limit.
-    case countRateLimited
-    /// Counts a socket that is closed because its client went on above the rate limit.
-    case countTooManyMessages
-    case countIdle
-    /// Counts a request that the `NewcomerGate` refused.
-    case countOverload
-    /// Counts a socket that is closed because its room was unreachable for too long.
-    case countHeldTooLong
-    /// Counts a notice to a player that the room is lost.
-    case countLossNotice
+    case count(Counter)
     /// Counts the answer to a request for a place in a room.
     case countAnswer(refusal: ErrorCode?)
     /// Reports a step of a request to the `AnswerWatch`.

@@ -79,7 +79,7 @@ public struct SessionMachine {
         if case .closed = state { return }
         let verdict = rate.count(at: now)
         guard verdict != .excessive else {
-            effects.append(.countTooManyMessages)
+            effects.append(.count(.tooManyMessages))
             return close(.tooManyMessages, effects: &effects)
         }
         if case .fresh = state { state = .fresh(until: now.advanced(by: Self.idleMax)) }
@@ -87,7 +87,7 @@ public struct SessionMachine {
             let readsAuth = authenticator.mode != .off
             var message = try PlayerMessage(json: text, readsAuth: readsAuth)
             guard verdict == .allowed else {
-                effects.append(.countRateLimited)
+                effects.append(.count(.rateLimited))
                 return refuse(message.id, .rateLimited, effects: &effects)
             }
             do throws(AuthRefusal) {
@@ -100,7 +100,7 @@ public struct SessionMachine {
                     .send(
                         ServerMessage.error(re: message.id, code: error.code, text: error.message)))
                 guard message.auth != nil, !allowsBadToken() else { return }
-                effects.append(.countTooManyMessages)
+                effects.append(.count(.tooManyMessages))
                 return close(.tooManyMessages, effects: &effects)
             }
             handle(
@@ -108,7 +108,7 @@ public struct SessionMachine {
                 effects: &effects, screen: screen)
         } catch {
             guard verdict == .refused else { return effects.append(.send(error.json())) }
-            effects.append(.countRateLimited)
+            effects.append(.count(.rateLimited))
             refuse(error.id, .rateLimited, effects: &effects)
         }
     }
@@ -120,7 +120,7 @@ public struct SessionMachine {
         switch state {
         case .fresh(let until):
             guard until <= now else { return }
-            effects.append(.countIdle)
+            effects.append(.count(.idle))
             close(.idle, effects: &effects)
         case .attaching(let attaching):
             guard now < attaching.attempt.since.advanced(by: hold) else {
@@ -230,7 +230,7 @@ public struct SessionMachine {
         switch message.body {
         case .create where isRefusing, .quick where isRefusing, .watch where isRefusing,
             .join where isRefusing && message.profile.table?.options != nil:
-            effects += [.measure(.placeAsked), .countOverload]
+            effects += [.measure(.placeAsked), .count(.refusedOverload)]
             return refusePlace(message.id, .overloaded, now: now, effects: &effects)
         case .create(let name, let options):
             room = router.placeNewRoom(using: &generator)
@@ -691,7 +691,7 @@ public struct SessionMachine {
         _ rejoining: SessionState.Rejoining, effects: inout [SessionEffect]
     ) {
         if rejoining.attempt.wasLost {
-            effects += [.send(Self.lossNotice), .countLossNotice]
+            effects += [.send(Self.lossNotice), .count(.lossNotices)]
         }
         closeAfterHold(effects: &effects)
     }
@@ -702,7 +702,7 @@ public struct SessionMachine {
 
     /// Closes the socket. The seat's token stays valid, so that the client can resume later.
     private mutating func closeAfterHold(effects: inout [SessionEffect]) {
-        effects.append(.countHeldTooLong)
+        effects.append(.count(.heldTooLong))
         close(.tryLater, effects: &effects)
     }
 

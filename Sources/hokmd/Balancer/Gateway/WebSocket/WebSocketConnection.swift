@@ -169,7 +169,7 @@ extension WebSocketConnection: Flushable {
         socket = nil
         outbound = ByteBuffer()
         loop.remove(self)
-        if machine.isOpen { loop.counters.count(.lost) }
+        if machine.isOpen { loop.counters.count(.connectionsLost) }
         machine.transportEnded()
         reportEnd()
         owner = nil

@@ -70,7 +70,7 @@ extension RoomsTotals {
     /// The bug stays in the program, so the alarm stays until the node restarts.
     func brokenRoomCause(on node: String) -> AlarmCause? {
         guard let brokenRule else { return nil }
-        let rooms = Quantities.counted(counters.roomsBroken, "room")
+        let rooms = Quantities.counted(counters[.roomsBroken], "room")
         return .advising(
             .invariantBroken,
             "A bug has ended \(rooms) on \(node). The broken rule: \(brokenRule).",

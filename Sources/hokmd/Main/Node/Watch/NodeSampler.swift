@@ -29,8 +29,8 @@ final class NodeSampler {
     private let needs: Needs
     private let groups = ControlGroups()
     private var window = FiguresWindow()
-    /// The outage before this node's start, until its scaler runs.
-    private var earlyOutage: Outage?
+    /// The samples with an outage or a loss, until this node's scaler runs.
+    private var earlySamples: [ClusterSample] = []
     private var latency: LatencyWindow
     private var writeTimes: LatencyWindow
     private var trailing = (requests: TrailingTotal(), errors: TrailingTotal())
@@ -80,7 +80,7 @@ final class NodeSampler {
         values[.responseTime] = latency.add(needs.counted.commits.counts)
         let connections = needs.game.listener?.connections
         values[.connections] =
-            connections.map(Double.init) ?? rooms.map { Double($0.counters.players) }
+            connections.map(Double.init) ?? rooms.map { Double($0.players) }
         if let rooms { measure(rooms, into: &values) }
         let snapshot = needs.gossip.snapshot
         let own = snapshot.own
@@ -95,12 +95,12 @@ final class NodeSampler {
                     cpu: values[.cpu], process: process, alarms: needs.alarms.update(rooms).ofNode,
                     figures: figures)))
         needs.reports.removeAll(olderThan: .seconds(60), except: Set(snapshot.members.map(\.id)))
-        let outage = needs.history.record(snapshot, needs.reports)
-        guard let scaler = needs.scaler?.service else {
-            earlyOutage = earlyOutage ?? outage
-            return
+        let sample = needs.history.record(snapshot, needs.reports)
+        if let scaler = needs.scaler?.service {
+            for each in exchange(&earlySamples, with: []) + [sample] { scaler.record(each) }
+        } else if needs.scaler != nil, sample.outage != nil || sample.roomsFoundLost > 0 {
+            earlySamples.append(sample)
         }
-        for case let each? in [earlyOutage.take(), outage] { scaler.record(each) }
     }
 
     /// - Parameter commitP99: in seconds; 0 if there was no commit.
@@ -110,7 +110,7 @@ final class NodeSampler {
         let listener = needs.game.listener
         var figures = NodeFigures(
             instance: own.instance, uptimeSeconds: Int(needs.history.uptime / .seconds(1)),
-            totals: ActivityCounts(rooms: rooms?.counters ?? RoomCounters(), gateway: listener))
+            totals: ((rooms?.counters ?? Counts()) + (listener?.counts ?? Counts())).kept)
         figures.commitP99Seconds = commitP99 == 0 ? nil : commitP99
         figures.machine = MachineMetrics.bootID
         figures.downSeconds = needs.history.read { $0.formerRun?.downSeconds }
@@ -162,15 +162,15 @@ final class NodeSampler {
 
     private func measure(_ rooms: RoomsTotals, into values: inout [Metric: Double]) {
         let counters = rooms.counters
-        values[.players] = Double(counters.players)
+        values[.players] = Double(rooms.players)
         values[.rooms] = Double(rooms.rooms)
-        values[.roomsCreated] = Double(counters.roomsOpened)
+        values[.roomsCreated] = Double(counters[.roomsOpened])
         values[.queueLength] = Double(rooms.queueLength)
-        values[.requests] = trailing.requests.add(Double(counters.inputs))
+        values[.requests] = trailing.requests.add(Double(counters[.inputs]))
         // Problems for players that the servers caused, and not the players.
         let errors =
-            counters.pauses + counters.roomsWithStaleCopies + counters.recordsUnusable
-            + Int(clamping: counters.copiesUnreadable)
+            counters[.pauses] + counters[.roomsWithStaleCopies] + counters[.recordsUnusable]
+            + counters[.copiesUnreadable]
         values[.errors] = trailing.errors.add(Double(errors))
     }
 }

@@ -1,4 +1,5 @@
 import Gateway
+import Link
 import Logging
 import Synchronization
 
@@ -7,7 +8,7 @@ import Synchronization
 final class CounterReport: Sendable {
     private let listener: PlayerListener
     private let logger: Logger
-    private let reported = Mutex<[GatewayCounters.Event: UInt64]>([:])
+    private let reported = Mutex(Counts())
 
     init(listener: PlayerListener, log: Logger) {
         self.listener = listener
@@ -16,16 +17,12 @@ final class CounterReport: Sendable {
 
     /// Writes one line with the new refusals, or none if there were none.
     func log() {
-        let refusals = reported.withLock { reported in
-            var refusals: Logger.Metadata = [:]
-            for event in GatewayCounters.Event.allCases
-            where event.kind == .refusal || event == .lossNotices {
-                let total = listener.total(event)
-                let since = total - (reported[event] ?? 0)
-                reported[event] = total
-                if since > 0 { refusals[event.name] = "\(since)" }
-            }
-            return refusals
+        let counts = listener.counts
+        let new = counts - reported.withLock { exchange(&$0, with: counts) }
+        var refusals: Logger.Metadata = [:]
+        for counter in Counter.allCases where new[counter] > 0 {
+            let name = counter == .lossNotices ? "loss_notices" : counter.row.refusalReason
+            if let name { refusals[name] = "\(new[counter])" }
         }
         if !refusals.isEmpty { logger.notice("refused", metadata: refusals) }
     }

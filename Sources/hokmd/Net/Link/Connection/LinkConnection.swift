@@ -81,7 +81,7 @@ extension LinkConnection: StreamReader {
 
     func received(_ bytes: UnsafeRawBufferPointer) {
         guard !machine.hasEnded else { return }
-        hub.counters.bytesReceived += UInt64(bytes.count)
+        hub.counters[.linkBytesReceived] += bytes.count
         let now = hub.now
         machine.receivedBytes(now: now)
         do throws(FrameReader.TooLong) {
@@ -235,7 +235,9 @@ extension LinkConnection: Flushable {
     func flush() {
         guard let socket, !machine.hasEnded else { return }
         socket.write(outbound)
-        hub.counters.countFlush(bytes: outbound.readableBytes, frames: waitingFrames)
+        hub.counters[.linkWrites] += 1
+        hub.counters[.framesSent] += waitingFrames
+        hub.counters[.linkBytesSent] += outbound.readableBytes
         outbound.empty(keepingAtMost: Self.retainedBytesMax)
         waitingBytes = 0
         waitingFrames = 0

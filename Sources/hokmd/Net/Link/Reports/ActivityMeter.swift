@@ -7,7 +7,7 @@ public struct ActivityMeter: Equatable, Sendable {
     private struct Reading: Equatable {
         var instance: UInt64
         var uptimeSeconds: Int
-        var totals: ActivityCounts
+        var totals: Counts
         var at: Duration
     }
 
@@ -27,7 +27,7 @@ public struct ActivityMeter: Equatable, Sendable {
     /// - Parameter now: the time since any fixed moment.
     public mutating func increase(
         _ figures: NodeFigures, of node: NodeID, at now: Duration
-    ) -> ActivityCounts {
+    ) -> Counts {
         let began = began ?? now
         self.began = began
         var reading = Reading(
@@ -37,15 +37,15 @@ public struct ActivityMeter: Equatable, Sendable {
             readings = readings.filter { now - $0.value.at < Self.keptFor }
             readings[node] = reading
             let isNew = .seconds(figures.uptimeSeconds) <= min(now - began, Self.keptFor)
-            return isNew ? figures.totals : ActivityCounts()
+            return isNew ? figures.totals : Counts()
         }
-        guard figures.instance >= last.instance else { return ActivityCounts() }
+        guard figures.instance >= last.instance else { return Counts() }
         // A node can adopt a newer instance number without a restart, and keeps its totals then.
         let hasRestarted =
             figures.instance > last.instance
             && (figures.uptimeSeconds < last.uptimeSeconds
-                || last.totals - figures.totals != ActivityCounts())
-        let counted = hasRestarted ? ActivityCounts() : last.totals
+                || last.totals - figures.totals != Counts())
+        let counted = hasRestarted ? Counts() : last.totals
         let increase = figures.totals - counted
         reading.totals = counted + increase
         readings[node] = reading

@@ -75,7 +75,7 @@ public struct ClusterFigures: Equatable, Sendable {
     /// For how long seats were short, since the scaler's process started.
     public var shortSeconds = 0
     /// The cluster's counts since midnight UTC.
-    public var today = ActivityCounts()
+    public var today = Counts()
     /// Nil if the policy has no price.
     public var cost: Cost?
     public var override: Override?
@@ -120,7 +120,7 @@ public struct ClusterFigures: Equatable, Sendable {
         min = try reader.figure()
         max = try reader.figure()
         shortSeconds = try reader.figure()
-        today = try ActivityCounts(from: &reader)
+        today = try Counts(from: &reader)
         if try reader.count(max: 1) == 1 {
             cost = Cost(
                 currency: try reader.digestText(),

@@ -63,7 +63,7 @@ public struct NodeFigures: Equatable, Sendable {
     public var instance: UInt64
     public var uptimeSeconds: Int
     /// Counts since the node's start. `ActivityMeter` converts them into increments.
-    public var totals: ActivityCounts
+    public var totals: Counts
     /// The 99th percentile of the last ten seconds; nil if there was no commit.
     public var commitP99Seconds: Double?
     /// The longest pause or failover of a room that ended in the last ten seconds.
@@ -92,7 +92,7 @@ public struct NodeFigures: Equatable, Sendable {
     /// Nil unless the node is a primary that can't commit.
     public var advice: Advice?
 
-    public init(instance: UInt64, uptimeSeconds: Int, totals: ActivityCounts = ActivityCounts()) {
+    public init(instance: UInt64, uptimeSeconds: Int, totals: Counts = Counts()) {
         self.instance = instance
         self.uptimeSeconds = uptimeSeconds
         self.totals = totals
@@ -149,7 +149,7 @@ public struct NodeFigures: Equatable, Sendable {
     init(from reader: inout WireReader) throws(WireError) {
         instance = try reader.fixed()
         uptimeSeconds = try reader.figure()
-        totals = try ActivityCounts(from: &reader)
+        totals = try Counts(from: &reader)
         commitP99Seconds = try reader.amount()
         longestPauseSeconds = try reader.amount() ?? 0
         spectators = try reader.figure()

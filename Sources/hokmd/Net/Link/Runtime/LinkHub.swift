@@ -27,7 +27,7 @@ public final class LinkHub {
     public var onEvent: (LinkEvent) -> Void = { _ in }
     /// The same for each frame, with its payload, its link and its sender.
     public var onFrame: (FrameType, RawSpan, LinkID, NodeID) -> Void = { _, _, _, _ in }
-    public internal(set) var counters = LinkCounters()
+    public internal(set) var counters = Counts()
 
     private var registry: LinkRegistry
     /// All links that have not ended, whether established or not.
@@ -200,18 +200,17 @@ extension LinkHub {
         let connection = LinkConnection(
             id: id, role: .dialled(node), isPatient: isPatient, hub: self)
         connections[id] = connection
-        counters.dialled += 1
+        counters[.linksDialled] += 1
         sockets.connect(connection, to: address, timeout: timeScale.amount(timing.connectMax))
     }
 
     private func accept(_ channel: OpeningChannel) {
         guard let id = registry.accept() else {
-            counters.refusedAtLimit += 1
+            counters[.linksRefusedAtLimit] += 1
             return channel.close(mode: .all, promise: nil)
         }
         let connection = LinkConnection(id: id, role: .accepted, isPatient: true, hub: self)
         connections[id] = connection
-        counters.accepted += 1
         connection.open(channel)
     }
 }
@@ -233,7 +232,7 @@ extension LinkHub {
 
     func linkEstablished(_ link: Link) {
         registry.established(link.id, with: LinkEndpoint(link.peer), now: now)
-        counters.up += 1
+        counters[.linksUp] += 1
         log.up(link)
         updatePings(of: link)
         if let queries { queries.service.linkUp(link, hub: queries.hub) }
@@ -241,7 +240,6 @@ extension LinkHub {
     }
 
     func received(_ type: FrameType, _ payload: RawSpan, on link: LinkID, from node: NodeID) {
-        counters.framesReceived += 1
         guard type == .query, let queries else { return onFrame(type, payload, link, node) }
         // A query that can't be decoded times out. Closing the link would pause games.
         guard let frame = try? QueryFrame(decoding: payload) else { return }
@@ -253,7 +251,10 @@ extension LinkHub {
         connections[connection.id] = nil
         registry.ended(connection.id, ending, now: now, using: &generator)
         if connection.role != .accepted { wake(at: registry.deadline) }
-        counters.count(ending, role: connection.role, wasUp: link != nil)
+        if ending == .silent { counters[.linksSilent] += 1 }
+        if ending == .overflow { counters[.linksOverflowed] += 1 }
+        let attempt: Counter = connection.role == .accepted ? .linksRefused : .linksFailed
+        counters[link == nil ? attempt : .linksDown] += 1
         if case .versions(let ours, let theirs, let peer) = ending {
             onEvent(.incompatible(peer: peer, ours: ours, theirs: theirs))
         }
@@ -339,7 +340,7 @@ extension LinkHub {
         _ type: FrameType, _ payload: RawSpan, on connection: LinkConnection?
     ) -> Bool {
         if connection?.send(type, payload) == true { return true }
-        counters.framesUnsent += 1
+        counters[.framesUnsent] += 1
         return false
     }
 }

@@ -105,8 +105,8 @@ struct ActionTracker: Sendable {
         context.effects.append(.perform(pending.action))
         context.mustShare = true
         switch kind {
-        case .launch: context.counters.launches += 1
-        case .drain: context.counters.drains += 1
+        case .launch: context.counters[.launches] += 1
+        case .drain: context.counters[.drains] += 1
         case .terminate: break
         case .rollBack: preconditionFailure("a roll-back is only audited")
         }
@@ -118,7 +118,7 @@ struct ActionTracker: Sendable {
         _ action: ScalerAction.ID, _ isWritten: Bool, _ context: inout ScalerContext
     ) {
         guard var pending = actions[action], case .auditing = pending.stage else {
-            context.counters.inputsIgnored += 1
+            context.counters[.inputsIgnored] += 1
             return
         }
         auditFails = !isWritten
@@ -134,7 +134,7 @@ struct ActionTracker: Sendable {
         to action: ScalerAction.ID, _ answer: ScalerAction.Answer, _ context: inout ScalerContext
     ) {
         guard var pending = actions[action], case .performing = pending.stage else {
-            context.counters.inputsIgnored += 1
+            context.counters[.inputsIgnored] += 1
             return
         }
         switch answer {
@@ -210,7 +210,7 @@ struct ActionTracker: Sendable {
         else { return }
         pending.outcome = outcome
         if pending.action.id.kind == .terminate, outcome == .done {
-            context.counters.terminations += 1
+            context.counters[.terminations] += 1
         }
         context.effects.append(.conclude(pending.attempted, outcome, place: pending.place))
     }

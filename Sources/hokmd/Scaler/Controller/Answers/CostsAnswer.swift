@@ -80,12 +80,12 @@ struct CostsAnswer {
         let now = snapshot.now
         let prices = snapshot.machine.policy.cost
         let today = snapshot.records.summary(of: snapshot.machine).cost
-        let week = history.week.total(at: now.minute)
+        let week = history.week.total(at: now.seconds)
         let matches = Double(week.counts[.matchesCompleted])
         // The days also contain what was spent while this scaler did not run.
         let daily = (now.day - 6...now.day).compactMap { history.days.steps[$0]?[.cost] }
         // The stored minutes of 0.1.0 have no matches, so their cost must not be divided by them.
-        let counted = history.week.window(at: now.minute).compactMap { history.week.steps[$0] }
+        let counted = history.week.window(at: now.seconds).compactMap { history.week.steps[$0] }
             .filter { $0[.pauseMax] != nil }.compactMap { $0[.cost] }
         return CostsReport(
             source: snapshot.source, currency: prices?.currency,
@@ -107,7 +107,7 @@ struct CostsAnswer {
         guard let figures = history.days.steps[number] else { return nil }
         let counts = figures.counts
         return CostsReport.Day(
-            day: Moment(minute: number * history.days.stepMinutes).date,
+            day: Moment(seconds: number * history.days.stepSeconds).date,
             cost: rounded(figures[.cost]),
             playerHours: rounded(figures[.playerHours], digits: 2),
             matchesStarted: counts[.matchesStarted], matchesCompleted: counts[.matchesCompleted],

@@ -11,40 +11,20 @@ struct HistoryAnswer {
     private var history: FigureHistory { snapshot.records.history }
     private var now: Int64 { snapshot.now.minute }
 
-    private static let series: [(name: String, figure: Figure, digits: Int)] = [
-        ("players", .players, 1), ("players_max", .playersMax, 0), ("seats", .seats, 0),
-        ("waiting", .waitingMax, 0), ("servers", .servers, 1), ("rooms", .rooms, 1),
-        ("connections", .connections, 1), ("cpu", .cpu, 3), ("cpu_max", .cpuMax, 3),
-        ("commit_p99_seconds", .commitP99, 5),
-    ]
     private static let forecastMinutes: Int64 = 120
 
     func json(_ range: HistoryRange) -> JSONValue {
-        let rollup = history.rollup(of: range)
-        let window = rollup.window(at: now)
-        let length = rollup.stepMinutes
-        let first = window.first { rollup.steps[$0] != nil } ?? window.upperBound
-        let steps = (first...window.upperBound).map { rollup.steps[$0] }
-        let weekAgo = (first...window.upperBound).map {
+        let series = history.series(of: range)
+        let time = snapshot.now.seconds
+        let length = series.stepSeconds / 60
+        let weekAgo = series.recorded(at: time).map {
             history.demand.slice(from: $0 * length - DemandHistory.minutesPerWeek, count: length)
         }
-        let json: JSONValue = [
-            "range": .string(range.rawValue), "source": .string(snapshot.source),
-            "start": .time(Moment(minute: first * length)), "step_seconds": .int(length * 60),
-            "totals": totals(of: rollup), "forecast": forecast(stepMinutes: length),
-            "week_ago": .array(weekAgo.map { .figure($0.meanPlayers, digits: 1) }),
-            "refused": .array(steps.map { .figure($0.flatMap(Self.refusedPerMinute), digits: 2) }),
-        ]
-        let series = Self.series.map { name, figure, digits in
-            (name, JSONValue.array(steps.map { .figure($0?[figure], digits: digits) }))
-        }
-        return json.adding(series)
-    }
-
-    private static func refusedPerMinute(_ figures: PeriodFigures) -> Double? {
-        // The stored minutes of 0.1.0 have neither pauses nor counts.
-        guard figures[.pauseMax] != nil, let seconds = figures[.seconds] else { return nil }
-        return Double(figures.counts[.refused]) * 60 / max(seconds, 60)
+        return series.json(Figure.ofCluster, range: range, source: snapshot.source, now: time)
+            .adding([
+                ("totals", totals(of: series)), ("forecast", forecast(stepMinutes: length)),
+                ("week_ago", .array(weekAgo.map { .figure($0.meanPlayers, digits: 1) })),
+            ])
     }
 
     private func forecast(stepMinutes: Int64) -> JSONValue {
@@ -60,21 +40,17 @@ struct HistoryAnswer {
         ]
     }
 
-    private func totals(of rollup: Rollup) -> JSONValue {
-        let total = rollup.total(at: now)
-        let start = Moment(minute: rollup.window(at: now).lowerBound * rollup.stepMinutes)
+    private func totals(of series: TimeSeries) -> JSONValue {
+        let time = snapshot.now.seconds
+        let start = Moment(seconds: series.window(at: time).lowerBound * series.stepSeconds)
         let events = snapshot.records.timeline.events.values.filter { $0.at >= start }
         let changes = events.compactMap(\.change)
         let starts = changes.filter { $0.state == .ready }.compactMap(\.seconds).sorted()
-        let json: JSONValue = [
-            "pause_max_seconds": .figure(total[.pauseMax], digits: 3),
-            "short_minutes": .figure(total[.shortSeconds].map { $0 / 60 }, digits: 2),
-            "last_short_at": .time(history.lastShortMinute.map(Moment.init(minute:))),
-            "scalings": .count(changes.count),
-            "launches_failed": .count(events.count { $0.id.hasPrefix(ScalingWatch.launchFailure) }),
-            "ready_seconds": .figure(starts.isEmpty ? nil : starts[starts.count / 2], digits: 1),
-            "turned_away_reason": .text(total.counts.turnedAwayReason),
-        ]
-        return json.adding(total.counts.totals.map { ("\($0.name)", .figure($0.value)) })
+        let failures = events.count { $0.id.hasPrefix(ScalingWatch.launchFailure) }
+        return series.total(at: time).totals.adding([
+            ("last_short_at", .time(history.lastShortMinute.map(Moment.init(minute:)))),
+            ("scalings", .count(changes.count)), ("launches_failed", .count(failures)),
+            ("ready_seconds", .figure(starts.isEmpty ? nil : starts[starts.count / 2], digits: 1)),
+        ])
     }
 }

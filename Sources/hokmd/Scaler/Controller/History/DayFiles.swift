@@ -12,18 +12,37 @@ struct DayFiles: Sendable {
         let prefix: String
         let header: [UInt8]
         let recordBytes: Int
+        /// For twice the minutes of a day: after the clock was set back, some are recorded again.
+        let bytesMax: Int
 
         /// - Parameter series: the number of measured values in a record.
-        init(prefix: String, magic: String, series: Int, recordBytes: Int) {
+        init(
+            prefix: String, magic: String, series: Int, recordBytes: Int, recordsPerMinute: Int = 1
+        ) {
             self.prefix = prefix
             self.recordBytes = recordBytes
             header =
                 Array(magic.utf8)
                 + [1, series, recordBytes & 0xFF, recordBytes >> 8].map { UInt8($0) }
+            bytesMax = header.count + 2 * 1_440 * recordsPerMinute * recordBytes
         }
 
-        /// Twice the minutes of a day: after the clock was set back, some are recorded again.
-        var bytesMax: Int { header.count + 2 * 1_440 * recordBytes }
+        /// The words in little-endian order, followed by their CRC-32.
+        static func record(of words: [UInt32]) -> [UInt8] {
+            let bytes = words.map(\.littleEndian).withUnsafeBytes { Array($0) }
+            let checksum = CRC32.checksum(bytes[...]).littleEndian
+            return bytes + withUnsafeBytes(of: checksum) { Array($0) }
+        }
+
+        /// The words of a record; nil if it is damaged.
+        static func words(in record: ArraySlice<UInt8>) -> [UInt32]? {
+            var words = record.withUnsafeBytes { raw in
+                stride(from: 0, through: raw.count - 4, by: 4).map {
+                    UInt32(littleEndian: raw.loadUnaligned(fromByteOffset: $0, as: UInt32.self))
+                }
+            }
+            return words.popLast() == CRC32.checksum(record.dropLast(4)) ? words : nil
+        }
 
         /// The format of a file that a newer release wrote; nil for any other file.
         func newerFormat(of bytes: [UInt8]) -> Int? {

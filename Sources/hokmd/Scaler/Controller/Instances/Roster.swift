@@ -188,7 +188,7 @@ struct Roster: Sendable {
                 var instance = orphan(listed, policy, at: context.now)
                 rollouts.classify(&instance)
                 insert(instance, &context)
-                context.counters.orphans += 1
+                context.counters[.orphans] += 1
                 if members[listed.id.name]?.state == .ready, !instance.isRetired { adopted += 1 }
             }
             apply(listing, &context)
@@ -301,7 +301,7 @@ struct Roster: Sendable {
     }
 
     private mutating func lose(_ id: InstanceID, _ reason: String, _ context: inout ScalerContext) {
-        context.counters.replaced += 1
+        context.counters[.replaced] += 1
         enter(id, .lost, reason, &context)
         inventory.scheduleRequest(by: context.now)
     }

@@ -78,7 +78,7 @@ struct Inventory: Sendable {
     /// - Returns: when the request was sent; nil if it is no longer open.
     private mutating func close(_ request: UInt64, _ context: inout ScalerContext) -> Moment? {
         if request == lastRequest, let requestedAt = openSince.take() { return requestedAt }
-        context.counters.inputsIgnored += 1
+        context.counters[.inputsIgnored] += 1
         return nil
     }
 

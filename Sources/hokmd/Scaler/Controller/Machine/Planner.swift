@@ -75,7 +75,7 @@ struct Planner: Sendable {
     /// - Parameter present: the number of servers that are ready or starting.
     mutating func decide(_ metrics: ClusterMetrics, present: Int, _ context: inout ScalerContext) {
         let decision = engine.decide(metrics: metrics, at: context.now)
-        context.counters.decisions += 1
+        context.counters[.decisions] += 1
         if decisions.add(decision, present: present, interval: context.settings.recordEvery) {
             context.effects.append(.record(decision))
         }
@@ -102,7 +102,7 @@ struct Planner: Sendable {
     mutating func countFailure(
         of instance: Instance, _ goal: Goal, _ roster: Roster, _ context: inout ScalerContext
     ) {
-        context.counters.launchesFailed += 1
+        context.counters[.launchesFailed] += 1
         guard failedAt.map({ instance.launchedAt > $0 }) ?? true else { return }
         engine.launchFailed(
             present: goal.count(roster).planned, external: goal.external.withinLimits,

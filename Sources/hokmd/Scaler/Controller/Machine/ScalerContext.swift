@@ -1,4 +1,5 @@
 internal import Core
+internal import Link
 
 /// The time and the settings that all parts of `ScalerMachine` read, and the output that they write.
 struct ScalerContext: Sendable {
@@ -8,5 +9,5 @@ struct ScalerContext: Sendable {
     /// Whether the state has a change that the other scalers must receive immediately.
     var mustShare = false
     /// Totals since the scaler started.
-    var counters = ScalerCounters()
+    var counters = Counts()
 }

@@ -84,7 +84,7 @@ package struct ScalerMachine: Sendable {
     package mutating func receive(
         _ values: [Metric: Double], from node: String, instance: UInt64 = 0, at moment: Moment
     ) {
-        context.counters.valuesRefused += values.values.count { !($0.isFinite && $0 >= 0) }
+        context.counters[.inputsIgnored] += values.values.count { !($0.isFinite && $0 >= 0) }
         planner.collector.receive(values, from: node, instance: instance, at: moment)
     }
 
@@ -280,7 +280,7 @@ package struct ScalerMachine: Sendable {
         guard let cluster, cluster.own.id != scaler else { return }
         leadership.receivedState(isFromPreceding: cluster.precedesOwn(scaler), at: now)
         guard other.revision > shared.revision else {
-            context.counters.statesIgnored += 1
+            context.counters[.inputsIgnored] += 1
             return
         }
         // Another scaler was active while this one was suspended, or believed the other one gone.
@@ -315,7 +315,7 @@ package struct ScalerMachine: Sendable {
             planner.startActing(at: now)
             rollouts.startActing()
             roster.startActing(at: now)
-            context.counters.takeOvers += 1
+            context.counters[.takeOvers] += 1
             context.mustShare = true
         }
     }
@@ -337,7 +337,7 @@ package struct ScalerMachine: Sendable {
         let isJump = gap < .zero || gap > ScalerLimits.clockJumpMin
         selection.override?.clock.advance(by: isJump ? .zero : gap, shown: gap)
         if (.zero...ScalerLimits.gapMax).contains(gap) { return }
-        context.counters.clockSteps += 1
+        context.counters[.clockSteps] += 1
         guard gap > .zero else { return clampTimesToNow() }
         mapTimes { $0 + gap }
         planner.shiftWaits(by: gap)

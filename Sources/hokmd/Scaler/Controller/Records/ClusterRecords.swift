@@ -2,6 +2,7 @@ internal import Calls
 internal import Core
 internal import JSON
 internal import Link
+internal import Monitoring
 internal import Policy
 
 /// What a scaler records about the cluster for operators: figures, costs and events.
@@ -16,7 +17,6 @@ struct ClusterRecords: Sendable {
         /// Replaces the files of days and events, which removes their expired lines.
         case daily(days: [JSONValue], Timeline)
         case versions(JSONValue)
-        case rooms([JSONValue])
     }
 
     var history = FigureHistory()
@@ -26,7 +26,8 @@ struct ClusterRecords: Sendable {
     /// The earliest time that it may be; nil if the scaler's time is certain.
     var earliest: Moment?
     private var scalings = ScalingWatch()
-    private var holdings = RoomHoldings()
+    /// The rooms that were found lost with their servers since the last measurement.
+    private var roomsFoundLost = 0
     private var open: (minute: Int64, figures: PeriodFigures)?
     /// What the policy has counted against the budget, as of the last measurement.
     private var budgetUse: (day: Int64, spent: Double) = (0, 0)
@@ -47,14 +48,13 @@ struct ClusterRecords: Sendable {
             budgetUse = (machine.engine.state.day, machine.engine.state.spent)
             history.demand.serverLimit = machine.planner.sizer.limit
             recordLostRooms(machine)
-            writes += holdings.takeChange(of: meter.losses, at: now).map { [.rooms($0)] } ?? []
         }
         return writes + takeChanges(at: now)
     }
 
     private mutating func recordLostRooms(_ machine: ScalerMachine) {
         // Every scaler finds the loss. The others receive the event from this one.
-        let lost = meter.roomsFoundLost
+        let lost = exchange(&roomsFoundLost, with: 0)
         guard lost > 0, let cluster = machine.cluster, cluster.firstScaler == cluster.own else {
             return
         }
@@ -74,8 +74,14 @@ struct ClusterRecords: Sendable {
         DeployWatch.started(event.node, version: event.fields["version"], at: time, in: &timeline)
     }
 
+    mutating func add(_ sample: ClusterSample, at now: Moment) -> [Write] {
+        meter.receive(sample.figures)
+        roomsFoundLost += sample.roomsFoundLost
+        return sample.outage.map { add($0, at: now) } ?? []
+    }
+
     /// Counts an outage on each of its days.
-    mutating func add(_ outage: Outage, at now: Moment) -> [Write] {
+    private mutating func add(_ outage: Outage, at now: Moment) -> [Write] {
         var writes = open == nil ? beginMinute(at: now) : []
         let start = Moment(seconds: Int64(outage.start))
         let end = Moment(seconds: Int64(outage.start + outage.seconds))
@@ -100,8 +106,7 @@ struct ClusterRecords: Sendable {
 
     /// Ends the present minute early, for a query on a copy or because the scaler stops.
     mutating func finish(at now: Moment) -> [Write] {
-        let rooms = holdings.takeChange(of: meter.losses, at: now, isLast: true)
-        return endMinute(at: now) + takeChanges(at: now) + (rooms.map { [.rooms($0)] } ?? [])
+        endMinute(at: now) + takeChanges(at: now)
     }
 
     private mutating func takeChanges(at now: Moment) -> [Write] {
@@ -129,7 +134,7 @@ struct ClusterRecords: Sendable {
             .costPerMinute(from: now.minute, count: left)
         if isNewDay {
             timeline.expire(at: min(now, earliest ?? now))
-            let past = history.days.window(at: now.minute).dropLast()
+            let past = history.days.window(at: now.seconds).dropLast()
             writes.append(.daily(days: history.lines(of: past), timeline))
         }
         return writes

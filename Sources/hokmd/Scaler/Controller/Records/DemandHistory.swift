@@ -1,6 +1,7 @@
 package import Backtest
 package import Core
 package import JSON
+internal import Monitoring
 internal import Policy
 
 /// The demand and the cost of each recorded minute of the last 35 days, for backtests, estimates

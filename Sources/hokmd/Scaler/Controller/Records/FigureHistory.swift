@@ -5,24 +5,20 @@ internal import Monitoring
 
 /// The recorded figures in memory, at each resolution that the reports need.
 struct FigureHistory: Sendable {
-    private(set) var day = Rollup(stepMinutes: 2, stepsKept: 720)
-    private(set) var week = Rollup(stepMinutes: 15, stepsKept: 672)
-    private(set) var fiveWeeks = Rollup(stepMinutes: 60, stepsKept: 840)
-    private(set) var days = Rollup(
-        stepMinutes: DemandHistory.minutesPerDay, stepsKept: Int64(CostsReport.daysMax))
+    private(set) var day = TimeSeries(stepSeconds: 120, stepsKept: 720)
+    private(set) var week = TimeSeries(stepSeconds: 900, stepsKept: 672)
+    private(set) var fiveWeeks = TimeSeries(stepSeconds: 3_600, stepsKept: 840)
+    private(set) var days = TimeSeries(stepSeconds: 86_400, stepsKept: Int64(CostsReport.daysMax))
     var demand = DemandHistory()
     private(set) var lastShortMinute: Int64?
 
     /// The counts in the line of a day.
-    private static let dayCounts: [(name: String, kind: ActivityCounts.Kind)] = [
-        ("matches_started", .matchesStarted), ("matches_completed", .matchesCompleted),
-        ("matches_abandoned", .matchesAbandoned), ("visitors", .visitors),
-        ("returned_1d", .returnedWithinDay), ("returned_7d", .returnedWithinWeek),
-        ("matches_lost", .matchesLost), ("requests_in_time", .answeredInTime),
-        ("requests_missed", .answersMissed), ("down_seconds", .secondsDown),
+    private static let dayCounts: [Counter] = [
+        .matchesStarted, .matchesCompleted, .matchesAbandoned, .visitors, .returnedWithinDay,
+        .returnedWithinWeek, .matchesLost, .answeredInTime, .answersMissed, .secondsDown,
     ]
 
-    func rollup(of range: HistoryRange) -> Rollup {
+    func series(of range: HistoryRange) -> TimeSeries {
         switch range {
         case .live, .day: day
         case .week: week
@@ -32,10 +28,14 @@ struct FigureHistory: Sendable {
 
     /// - Parameter now: the present minute.
     mutating func add(_ figures: PeriodFigures, of minute: Int64, now: Int64) {
-        day.add(figures, of: minute, now: now)
-        week.add(figures, of: minute, now: now)
-        fiveWeeks.add(figures, of: minute, now: now)
-        days.add(figures, of: minute, now: now)
+        var figures = figures
+        // The stored minutes of 0.1.0 have neither pauses nor counts.
+        if figures[.pauseMax] != nil, let seconds = figures[.seconds] {
+            figures[.refusedPerMinute] = Double(figures.counts[.errorsSent]) * 60 / max(seconds, 60)
+        }
+        for series in [\Self.day, \.week, \.fiveWeeks, \.days] {
+            self[keyPath: series].add(figures, at: minute * 60, now: now * 60)
+        }
         demand.add(figures, of: minute)
         if (figures[.shortSeconds] ?? 0) > 0 { lastShortMinute = minute }
     }
@@ -51,11 +51,11 @@ struct FigureHistory: Sendable {
         numbers.compactMap { number in
             guard let figures = days.steps[number] else { return nil }
             let line: JSONValue = [
-                "day": .string(Moment(minute: number * days.stepMinutes).date),
+                "day": .string(Moment(seconds: number * days.stepSeconds).date),
                 "cost": .money(figures[.cost]),
                 "player_hours": .figure(figures[.playerHours], digits: 2),
             ]
-            return line.adding(Self.dayCounts.map { ($0.name, .count(figures.counts[$0.kind])) })
+            return line.adding(figures.members(for: Self.dayCounts))
         }
     }
 
@@ -66,40 +66,10 @@ struct FigureHistory: Sendable {
         var figures = PeriodFigures()
         figures[.cost] = line["cost"]?.double
         figures[.playerHours] = line["player_hours"]?.double
-        for (name, kind) in Self.dayCounts { figures.counts[kind] = line[name]?.int ?? 0 }
-        days.steps[start.day] = nil
-        days.add(figures, of: start.minute, now: now.minute)
-    }
-}
-
-/// Figures in steps of equal length, for a limited time back. Minutes are folded in when they end,
-/// so a query reads only the points that it returns.
-struct Rollup: Sendable {
-    let stepMinutes: Int64
-    let stepsKept: Int64
-    /// By the number of the step since 1970.
-    var steps: [Int64: PeriodFigures] = [:]
-
-    /// The numbers of the steps that are kept at a minute, including its own step.
-    func window(at minute: Int64) -> ClosedRange<Int64> {
-        (minute / stepMinutes - stepsKept + 1)...(minute / stepMinutes)
-    }
-
-    /// - Parameter now: the present minute.
-    mutating func add(_ figures: PeriodFigures, of minute: Int64, now: Int64) {
-        let step = minute / stepMinutes
-        let kept = window(at: now)
-        guard kept.contains(step) else { return }
-        steps[step, default: PeriodFigures()].fold(figures)
-        // Deleting in batches avoids a scan for each step. Only the oldest steps go, because the
-        // window is wrong while the clock is.
-        if steps.count > stepsKept + stepsKept / 8 {
-            let outside = steps.keys.filter { !kept.contains($0) }.sorted()
-            for step in outside.prefix(Int(stepsKept / 16) + 1) { steps[step] = nil }
+        for counter in Self.dayCounts {
+            figures.counts[counter] = counter.row.historyName.flatMap { line[$0]?.int } ?? 0
         }
-    }
-
-    func total(at minute: Int64) -> PeriodFigures {
-        window(at: minute).compactMap { steps[$0] }.reduce(into: PeriodFigures()) { $0.fold($1) }
+        days.steps[start.day] = nil
+        days.add(figures, at: start.seconds, now: now.seconds)
     }
 }

@@ -1,4 +1,6 @@
 internal import Core
+internal import JSON
+internal import Monitoring
 internal import Policy
 
 extension Moment {
@@ -13,4 +15,8 @@ extension Moment {
     /// Days since 1970.
     var day: Int64 { minute / DemandHistory.minutesPerDay }
     var date: String { String(text.prefix(10)) }
+}
+
+extension JSONValue {
+    static func time(_ moment: Moment?) -> JSONValue { text(moment?.text) }
 }

@@ -107,7 +107,7 @@ struct RolloutDriver: Sendable {
     mutating func countFailedLaunch(
         _ reason: String, _ goal: Goal, _ roster: inout Roster, _ context: inout ScalerContext
     ) {
-        context.counters.launchesFailed += 1
+        context.counters[.launchesFailed] += 1
         record.latest?.losses.newLaunches += 1
         guard let rollout = active, rollout.phase.movesForward, rollout.failure == nil,
             rollout.losses.newLaunches >= ScalerLimits.releaseFailures
@@ -141,7 +141,7 @@ struct RolloutDriver: Sendable {
         record.latest = Rollout(order, baseline: baseline)
         record.version = order.from
         discardFindings()
-        context.counters.rolloutsStarted += 1
+        context.counters[.rolloutsStarted] += 1
         publish(goal, roster, &context)
     }
 
@@ -226,9 +226,9 @@ struct RolloutDriver: Sendable {
     ) {
         let isCompleted = rollout.phase == .completed
         if isCompleted {
-            context.counters.rolloutsCompleted += 1
+            context.counters[.rolloutsCompleted] += 1
         } else {
-            context.counters.rolloutsRolledBack += 1
+            context.counters[.rolloutsRolledBack] += 1
             // The figures of a bad version must not become the next rollout's baseline.
             discardFindings()
         }

@@ -1,6 +1,7 @@
 package import Core
 internal import Glibc
 internal import JSON
+internal import Monitoring
 internal import Platform
 package import Policy
 
@@ -17,12 +18,12 @@ package struct RecordStore: Sendable {
     private static let events = "events.jsonl"
     private static let costs = "costs.jsonl"
     private static let versions = "versions.json"
-    private static let rooms = "rooms.jsonl"
 
-    private var figures: DayFiles {
-        DayFiles(
-            directory: files.folder, layout: FigureSegment.layout,
-            readEarliestTime: readEarliestTime)
+    private var figures: DayFiles { dayFiles(FigureSegment.layout) }
+    private var counts: DayFiles { dayFiles(CountSegment.layout) }
+
+    private func dayFiles(_ layout: DayFiles.Layout) -> DayFiles {
+        DayFiles(directory: files.folder, layout: layout, readEarliestTime: readEarliestTime)
     }
 
     /// - Parameter folder: the state directory.
@@ -53,6 +54,7 @@ package struct RecordStore: Sendable {
             let measured = self.minutes.read(day: day, upTo: now, faults: &faults)
             metrics(measured)
             var minutes = figures.read(day: day, faults: &faults, FigureSegment.record)
+            minutes += counts.read(day: day, faults: &faults, CountSegment.record)
             let present = Set(minutes.map(\.minute))
             minutes += measured.filter { !present.contains($0.minute) }.map {
                 ($0.minute, PeriodFigures($0, policy: policy))
@@ -79,7 +81,6 @@ package struct RecordStore: Sendable {
             records.history.restore(line: line, now: now)
         }
         faults += readLines(of: Self.versions) { records.deploys.restore($0) }
-        faults += readLines(of: Self.rooms) { records.meter.restore(holding: $0) }
         faults += readLines(of: Self.events) { line in
             if let event = TimelineEvent(json: line) { records.timeline.restore(event) }
         }
@@ -119,6 +120,8 @@ package struct RecordStore: Sendable {
         switch write {
         case .minute(let minute, let values):
             try figures.append(FigureSegment.encode(values, of: minute), at: Moment(minute: minute))
+            let more = CountSegment.encode(values.counts, of: minute)
+            if !more.isEmpty { try counts.append(more, at: Moment(minute: minute)) }
         case .events(let events, let timeline):
             let bytes = Self.lines(events.map(\.json))
             guard size(of: Self.events) + bytes.count <= Self.eventsBytesMax else {
@@ -129,7 +132,6 @@ package struct RecordStore: Sendable {
             if !days.isEmpty { try mergeCosts(days) }
             if size(of: Self.events) > 0 { try rewrite(timeline) }
         case .versions(let json): try files.replace(Self.versions, with: Self.lines([json]))
-        case .rooms(let lines): try files.replace(Self.rooms, with: Self.lines(lines))
         }
     }
 

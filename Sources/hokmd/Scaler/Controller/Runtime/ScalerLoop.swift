@@ -210,7 +210,7 @@ final class ScalerLoop {
         let jump = now - lastEventAt
         if max(jump, .zero - jump) > ScalerLimits.clockJumpMin { handleJump(jump, to: now) }
         lastEventAt = now
-        recorder.willHandle(event, at: now)
+        recorder.willHandle(event)
         let effects = node.handle(event, now: now) {
             ClusterState(gossip.snapshot, reports: reports)
         }

@@ -3,6 +3,7 @@ internal import Core
 internal import Gossip
 internal import Link
 internal import Logging
+internal import Monitoring
 internal import NIOCore
 internal import NIOPosix
 internal import Policy
@@ -32,17 +33,9 @@ final class ScalerRecorder {
     }
 
     /// Called with each event of the scaler before the machine handles it.
-    func willHandle(_ event: ScalerNode.Event, at now: Moment) {
-        switch event {
-        case .report(let report), .ownReport(let report):
-            records.meter.receive(report, capacity: reports.load(of: report.id)?.capacity, at: now)
-        case .sharedState(let message):
-            for event in ScalerState.events(in: message.bytes) { records.timeline.add(event) }
-        case .tick, .linkUp, .linkDown, .serverLoad, .policyFile, .policyAdopted, .saved, .audited,
-            .answered,
-            .listed, .listFailed, .checked:
-            break
-        }
+    func willHandle(_ event: ScalerNode.Event) {
+        guard case .sharedState(let message) = event else { return }
+        for event in ScalerState.events(in: message.bytes) { records.timeline.add(event) }
     }
 
     /// Called after each step of the machine.
@@ -109,7 +102,7 @@ final class ScalerRecorder {
         }
     }
 
-    func record(_ outage: Outage, at now: Moment) { save(records.add(outage, at: now)) }
+    func record(_ sample: ClusterSample, at now: Moment) { save(records.add(sample, at: now)) }
 
     /// Saves the minute that a jump of the clock has ended.
     func endMinute(at time: Moment) { save(records.finish(at: time)) }

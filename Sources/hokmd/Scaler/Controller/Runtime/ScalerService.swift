@@ -2,6 +2,7 @@ package import Calls
 package import Gossip
 package import Link
 package import Logging
+package import Monitoring
 internal import NIOCore
 package import NIOPosix
 internal import Platform
@@ -132,9 +133,9 @@ package final class ScalerService: Sendable {
         } catch { throw error as? AdminRefusal ?? Self.notRunning }
     }
 
-    /// Adds a time in which no player could play to the figures.
-    package func record(_ outage: Outage) {
-        loop.execute { self.state.value.recorder.record(outage, at: .now) }
+    /// Adds what this node has found in the cluster's reports to the figures.
+    package func record(_ sample: ClusterSample) {
+        loop.execute { self.state.value.recorder.record(sample, at: .now) }
     }
 
     /// Adds events of nodes to the timeline. Repeated events are ignored.

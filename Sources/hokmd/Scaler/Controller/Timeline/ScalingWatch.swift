@@ -19,7 +19,7 @@ struct ScalingWatch: Sendable {
             $0.phase == .draining && !$0.leavesByItself
         }
         var newlyDraining = leaving.map(\.id).filter { !draining.contains($0) }
-        let failures = launchesFailed..<machine.context.counters.launchesFailed
+        let failures = launchesFailed..<machine.context.counters[.launchesFailed]
         draining = Set(leaving.map(\.id))
         launchesFailed = failures.upperBound
         guard machine.isActing else { return }
@@ -57,8 +57,8 @@ struct ScalingWatch: Sendable {
     }
 
     private mutating func recordRollBack(of machine: ScalerMachine, in timeline: inout Timeline) {
-        guard rollBacks < machine.context.counters.rollBacks else { return }
-        rollBacks = machine.context.counters.rollBacks
+        guard rollBacks < machine.context.counters[.rollBacks] else { return }
+        rollBacks = machine.context.counters[.rollBacks]
         guard let bad = machine.roster.versions.recentRollBacks(at: machine.now).last else {
             return
         }

@@ -22,7 +22,7 @@ enum ReleaseGuard {
             roster.versions.records[index] = record
             if record.standing != .watched { context.mustShare = true }
             guard record.standing == .bad else { continue }
-            context.counters.rollBacks += 1
+            context.counters[.rollBacks] += 1
             let why = "whose version \(version) was rolled back"
             for instance in roster.instances where instance.version == version && instance.isPlanned
             {

@@ -208,7 +208,7 @@ struct Takeovers {
         case .possiblyStale(let best): stale = best
         case .takeOver(let best):
             if let room = room(from: best, now: turn.now) {
-                turn.counters.roomsTakenOver += 1
+                turn.counters[.roomsTakenOver] += 1
                 return start(room, formerHolders: best.pair)
             }
             // A later release or a bug has written this copy. The store may have a readable record.
@@ -226,7 +226,8 @@ struct Takeovers {
         case .ended where isUnreadable: return giveUp(code, &rooms, &copies, in: &turn)
         case .notStored where isUnreadable:
             guard !store.mayHave(code) else { return [] }
-            turn.counters.recordsUnusable += 1
+            turn.counters[.recordsUnusable] += 1
+            turn.counters[.roomsLost] += 1
             return giveUp(code, &rooms, &copies, in: &turn)
         case .ended(let epoch): rooms.recordEnd(of: code, epoch: epoch, in: &turn)
         case .wait: if stale == nil { return [] }
@@ -286,9 +287,9 @@ struct Takeovers {
         let best = (offers.values + [copies[code]?.offer(of: code)].compactMap { $0 })
             .max { ($0.epoch, $0.revision) < ($1.epoch, $1.revision) }
         if let best, room(from: best, now: turn.now)?.state.position.isRunning ?? true {
-            turn.counters.matchesLost += 1
+            turn.counters[.matchesLost] += 1
         }
-        turn.counters.roomsEnded += 1
+        turn.counters[.roomsEnded] += 1
         let epoch = best?.epoch ?? 0
         rooms.recordEnd(of: code, epoch: epoch, in: &turn)
         for holder in offers.keys.sorted() { turn.send(.drop(code, epoch: epoch), to: holder) }

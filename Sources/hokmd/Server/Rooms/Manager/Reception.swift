@@ -48,7 +48,7 @@ struct Reception {
             }
         } catch { refusal = error }
         if let refusal {
-            turn.counters.refusedArrivals += 1
+            turn.counters[.refusedArrivals] += 1
             let frame = RoomFrame.refused(arrival.session, refusal)
             guard let running = rooms[code] else { return turn.send(frame, to: arrival.gateway) }
             // The refusal depends on the room's state, so it is released only when the successor holds
@@ -60,7 +60,7 @@ struct Reception {
         switch attach {
         case .create, .join, .quick, .matched:
             // Only after a player got a seat, so that a refused request ends no room.
-            if turn.counters.heldSeats > settings.capacity { rooms.endLongestAbandoned(in: &turn) }
+            if turn.heldSeats > settings.capacity { rooms.endLongestAbandoned(in: &turn) }
         case .resume, .watch, .replace, .rejoin: break
         }
         // The lobby learns of the room's free seats first. A refused player asks the lobby again.
@@ -143,7 +143,7 @@ struct Reception {
     private func requireCapacity(
         for arrival: Arrival, in turn: borrowing RoomsTurn, opensRoom: Bool = false
     ) throws(ErrorCode) {
-        guard turn.counters.players < settings.capacity, !opensRoom || !overload.isClosed,
+        guard turn.players < settings.capacity, !opensRoom || !overload.isClosed,
             !arrival.profile.mayOnlyReturn
         else { throw .overloaded }
     }
@@ -219,8 +219,8 @@ struct Reception {
         if let previous, cluster.map.contains(previous) { return }
         if vanished.count == Self.vanishedMax { vanished.removeAll() }
         vanished.insert(roomInstance)
-        turn.counters.roomsVanished += 1
-        turn.counters.matchesLost += 1
+        turn.counters[.roomsLost] += 1
+        turn.counters[.matchesLost] += 1
     }
 }
 

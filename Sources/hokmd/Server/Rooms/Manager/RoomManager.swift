@@ -48,14 +48,16 @@ public struct RoomManager {
 
     public var instance: ServerInstance { cluster.own }
     public var map: ServerMap { cluster.map }
-    public var counters: RoomCounters { turn.counters }
+    public var counters: Counts { turn.counters }
+    public var players: Int { turn.players }
+    var heldSeats: Int { turn.heldSeats }
     public var roomCount: Int { rooms.all.count }
     public var copyCount: Int { copies.count }
     var isOverloaded: Bool { reception.overload.isClosed }
     /// Whether this server can stop without taking a room or a copy along.
     public var holdsNothing: Bool { rooms.all.isEmpty && copies.isEmpty }
     /// Seats that players can take before the server is full.
-    public var freeCapacity: Int { max(0, settings.capacity - counters.players) }
+    public var freeCapacity: Int { max(0, settings.capacity - players) }
 
     /// Whether a draining server may stop: it holds nothing, or no other server can take its rooms.
     public func isDrained(hasOtherServer: Bool) -> Bool { holdsNothing || !hasOtherServer }
@@ -97,7 +99,8 @@ public struct RoomManager {
         turn.advance(to: now)
         if cluster.endWaitForViews(now: turn.now) { decideTakeovers() }
         for code in takeovers.expired(at: turn.now) {
-            turn.counters.roomsWithStaleCopies += 1
+            turn.counters[.roomsWithStaleCopies] += 1
+            turn.counters[.roomsLost] += 1
             handle(takeovers.giveUp(code, &rooms, &copies, in: &turn))
         }
         rooms.runTimers(in: &turn)
@@ -154,7 +157,7 @@ public struct RoomManager {
                 guard takeovers.hasWaiting(session, of: gateway, for: code) else { return }
                 return takeovers.enqueue(frame, from: gateway, for: code, in: &turn)
             }
-            turn.counters.inputs += 1
+            turn.counters[.inputs] += 1
             background.recordInput(now: turn.now)
             change(code) { Inputs.handle(input, id: id, index: index, from: sender, in: &$0.state) }
         case .detach(let session, let code):
@@ -200,7 +203,7 @@ public struct RoomManager {
         case .copied(let room, let epoch, let revision):
             rooms.acknowledged(room, epoch: epoch, revision: revision, by: peer, in: &turn)
         case .refused(let room, let epoch, let revision, let reason):
-            turn.counters.copiesRefused += 1
+            turn.counters[.copiesRefused] += 1
             guard let running = rooms[room], running.replication.epoch == epoch else { return }
             if reason == .otherPair, view == map.number, epoch < view {
                 // The successor missed views since the epoch began, so it cannot know that no other
@@ -413,7 +416,7 @@ public struct RoomManager {
     /// Sets how long frames wait for the event loop.
     mutating func setDelay(_ delay: Duration, now: Instant) {
         reception.overload.update(
-            delay: delay, players: turn.counters.players, limit: settings.overload,
+            delay: delay, players: turn.players, limit: settings.overload,
             now: now)
     }
 

@@ -11,7 +11,11 @@ struct RoomsTurn {
     /// Nil while a server that has just started waits for the list.
     var revocations: Revocations? = Revocations()
     var effects: [RoomEffect] = []
-    var counters = RoomCounters()
+    var counters = Counts()
+    /// Players who hold a seat, and are connected or have just lost their connection.
+    var players = 0
+    /// Players who hold a seat, however long they have been away.
+    var heldSeats = 0
 
     mutating func advance(to now: Instant) {
         self.now = max(self.now, now)

@@ -51,7 +51,7 @@ struct RunningRooms {
         invariant(all[running.code] == nil, "a code has one room")
         all[running.code] = running
         ended.forget(running.code)
-        turn.counters.roomsOpened += 1
+        turn.counters[.roomsOpened] += 1
     }
 
     /// Continues a room that another server ran before.
@@ -83,9 +83,9 @@ struct RunningRooms {
             epoch: running.replication.epoch, revision: revision,
             holders: running.replication.holders, validated: validated,
             record: running.room.record(at: turn.now))
-        turn.counters.players -= running.room.metrics().players
-        turn.counters.heldSeats -= running.room.metrics().heldSeats
-        turn.counters.roomsGivenAway += 1
+        turn.players -= running.room.metrics().players
+        turn.heldSeats -= running.room.metrics().heldSeats
+        turn.counters[.roomsGivenAway] += 1
         remove(code)
         return running.isSuperseded ? nil : copy
     }
@@ -97,9 +97,9 @@ struct RunningRooms {
         // The last frames of a room that is over need no successor's acknowledgement.
         running.room.state.audience.release(through: .max, into: &turn.effects)
         remove(code)
-        turn.counters.roomsEnded += 1
+        turn.counters[.roomsEnded] += 1
         running.matches.commit(through: .max, into: &turn.counters)
-        if running.room.metrics().isInMatch { turn.counters.matchesAbandoned += 1 }
+        if running.room.metrics().isInMatch { turn.counters[.matchesAbandoned] += 1 }
         dropCopies(of: running, in: &turn)
     }
 
@@ -107,8 +107,8 @@ struct RunningRooms {
     mutating func discard(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
         running.sendSessionsAway(in: &turn)
         _ = stop(running, validated: 0, in: &turn)
-        turn.counters.roomsGivenAway -= 1
-        turn.counters.roomsEnded += 1
+        turn.counters[.roomsGivenAway] -= 1
+        turn.counters[.roomsEnded] += 1
         dropCopies(of: running, in: &turn)
     }
 
@@ -181,18 +181,18 @@ struct RunningRooms {
         let isSound = running.room.finishOrAbort(
             reportsResults: store.reportsResults, using: &generator, effects: &turn.effects)
         if !isSound {
-            turn.counters.roomsBroken += 1
-            turn.counters.matchesLost += wasInMatch ? 1 : 0
+            turn.counters[.roomsBroken] += 1
+            turn.counters[.matchesLost] += wasInMatch ? 1 : 0
         }
         let after = running.room.metrics()
         let versions = before.map { isSound ? after.version - $0.version : 0 } ?? 0
-        turn.counters.commits += versions % Restoration.versionStep
+        turn.counters[.commits] += Int(versions % Restoration.versionStep)
         if versions >= Restoration.versionStep, after.isInMatch {
-            turn.counters.roomsDealtAnew += 1
+            turn.counters[.roomsDealtAnew] += 1
         }
-        turn.counters.players += after.players - (before?.players ?? 0)
-        turn.counters.heldSeats += after.heldSeats - (before?.heldSeats ?? 0)
-        invariant(turn.counters.players <= turn.counters.heldSeats, "each player holds a seat")
+        turn.players += after.players - (before?.players ?? 0)
+        turn.heldSeats += after.heldSeats - (before?.heldSeats ?? 0)
+        invariant(turn.players <= turn.heldSeats, "each player holds a seat")
         if after.players == 0 {
             abandoned.insert(running.code)
         } else if before?.players == 0 {

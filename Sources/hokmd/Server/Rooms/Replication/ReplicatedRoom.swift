@@ -109,9 +109,9 @@ final class ReplicatedRoom {
         {
             invariant(sent.record.count <= PeerFrame.recordBytesMax, "a record fits its frame")
             let compressed = codec.compress(sent.record, against: base?.record ?? [])
-            turn.counters.copiesSent += 1
-            turn.counters.copyBytesSent += UInt64(compressed.count)
-            if base == nil { turn.counters.copiesSentWhole += 1 }
+            turn.counters[.copiesSent] += 1
+            turn.counters[.copyBytesSent] += compressed.count
+            if base == nil { turn.counters[.copiesSentWhole] += 1 }
             turn.send(
                 .copy(
                     RoomCopy(
@@ -156,7 +156,7 @@ final class ReplicatedRoom {
             turn.now >= since + RoomSettings.pauseNoticeDelay
         else { return }
         isPauseAnnounced = true
-        turn.counters.pauses += 1
+        turn.counters[.pauses] += 1
         announcePause(true, in: &turn)
     }
 
@@ -200,7 +200,7 @@ final class ReplicatedRoom {
     }
 }
 
-/// The metrics of a room that `RoomCounters` sums up.
+/// The metrics of a room that its server sums up.
 struct RoomMetrics {
     var players: Int
     var heldSeats: Int
@@ -236,15 +236,15 @@ struct MatchTally {
         uncommitted.append((revision, isStart))
     }
 
-    mutating func commit(through revision: UInt64, into counters: inout RoomCounters) {
+    mutating func commit(through revision: UInt64, into counters: inout Counts) {
         while let first = uncommitted.first, first.revision <= revision {
             uncommitted.removeFirst()
             // Frees the buffer, so that later moves do not have to load it.
             if uncommitted.isEmpty { uncommitted = [] }
             if first.isStart {
-                counters.matchesStarted += 1
+                counters[.matchesStarted] += 1
             } else {
-                counters.matchesCompleted += 1
+                counters[.matchesCompleted] += 1
             }
         }
     }

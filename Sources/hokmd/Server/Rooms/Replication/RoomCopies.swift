@@ -46,7 +46,7 @@ struct RoomCopies {
         }
         let record = CopyCodec.decompress(copy.compressed, against: base, byteCount: copy.byteCount)
         guard let record else {
-            turn.counters.copiesUnreadable += 1
+            turn.counters[.copiesUnreadable] += 1
             return .needsWhole
         }
         held[copy.room] = HeldCopy(

@@ -32,7 +32,7 @@ final class RoomsLoop {
     private var lastTicket: UInt64 = 0
     private var parked: EventLoopPromise<Void>?
     /// The counters when restored rooms were last logged.
-    private var logged = RoomCounters()
+    private var logged = Counts()
     private var brokenRule: String?
     private var decoder = ServerLinkDecoder()
     private var overloads = LogThrottle<String>(interval: .seconds(60))
@@ -115,10 +115,11 @@ final class RoomsLoop {
         let manager = server.manager
         let gauges = server.manager.rooms.gauges
         return RoomsTotals(
-            counters: manager.counters, rooms: manager.roomCount,
+            counters: manager.counters + hub.counters, players: manager.players,
+            rooms: manager.roomCount,
             unreplicatedRooms: gauges.unreplicated, pausedRooms: gauges.paused,
             copies: manager.copyCount, capacity: server.reporter.capacity,
-            queueLength: server.queueLength, links: hub.counters, missingLinks: missingLinks,
+            queueLength: server.queueLength, missingLinks: missingLinks,
             spectators: gauges.spectators, pausedPlayers: gauges.pausedPlayers,
             storage: server.storageStatus, brokenRule: brokenRule)
     }
@@ -246,7 +247,7 @@ final class RoomsLoop {
         refreshOwnReport()
         clock.setTimeOfDay(in: &server)
         server.setDelay(loop.delay, now: clock.now)
-        loop.pacer.players = server.manager.counters.players
+        loop.pacer.players = server.manager.players
         let usage = server.reporter.ownReport?.status.cpuPermille ?? 0
         loop.pacer.cpuPermille = usage
         run(.report(cpuPermille: usage))
@@ -262,8 +263,8 @@ final class RoomsLoop {
     private func logRestoredRooms() {
         let counters = server.manager.counters
         defer { logged = counters }
-        let deleted = counters.roomsStoredTooLong - logged.roomsStoredTooLong
-        let kept = counters.roomsKeptPastExpiry - logged.roomsKeptPastExpiry
+        let deleted = counters[.roomsStoredTooLong] - logged[.roomsStoredTooLong]
+        let kept = counters[.roomsKeptPastExpiry] - logged[.roomsKeptPastExpiry]
         if deleted + kept > 0 {
             logger.warning(
                 "stored rooms expired",
@@ -273,12 +274,12 @@ final class RoomsLoop {
                         "they were stored more than a day ago; rooms are kept if a clock may be wrong",
                 ])
         }
-        guard counters.roomsRestored > logged.roomsRestored else { return }
+        guard counters[.roomsRestored] > logged[.roomsRestored] else { return }
         logger.notice(
             "rooms restored",
             metadata: [
-                "rooms": "\(counters.roomsRestored - logged.roomsRestored)",
-                "dealt-anew": "\(counters.roomsDealtAnew - logged.roomsDealtAnew)",
+                "rooms": "\(counters[.roomsRestored] - logged[.roomsRestored])",
+                "dealt-anew": "\(counters[.roomsDealtAnew] - logged[.roomsDealtAnew])",
             ])
     }
 

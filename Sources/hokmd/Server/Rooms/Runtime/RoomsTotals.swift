@@ -3,7 +3,9 @@ public import Link
 
 /// The metrics of a server's rooms.
 public struct RoomsTotals: Sendable {
-    public var counters = RoomCounters()
+    /// Those of the rooms, and of their links.
+    public var counters = Counts()
+    public var players = 0
     public var rooms = 0
     /// Rooms that no other server has a copy of.
     public var unreplicatedRooms = 0
@@ -14,7 +16,6 @@ public struct RoomsTotals: Sendable {
     public var capacity: Int
     /// Players who wait for a seat; 0 if another server has the lobby.
     public var queueLength = 0
-    public var links = LinkCounters()
     /// What a server that is still joining waits for.
     public var missingLinks: [MissingLink] = []
     public var spectators = 0

@@ -138,7 +138,7 @@ struct LoadReporter {
     }
 
     func load(of manager: borrowing RoomManager, lobby: borrowing LobbyService) -> NodeReport.Load {
-        var load = load(players: manager.counters.players, isOverloaded: manager.isOverloaded)
+        var load = load(players: manager.players, isOverloaded: manager.isOverloaded)
         load.rooms = manager.roomCount
         load.unreplicatedRooms = manager.rooms.gauges.unreplicated
         load.pausedRooms = manager.rooms.gauges.paused

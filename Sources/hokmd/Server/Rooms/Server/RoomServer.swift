@@ -385,7 +385,7 @@ public struct RoomServer {
     /// The number of players who wait for a seat; 0 if another server has the lobby.
     var queueLength: Int { lobby.queueLength }
     private var seatLoad: NodeReport.Load {
-        reporter.load(players: manager.counters.players, isOverloaded: manager.isOverloaded)
+        reporter.load(players: manager.players, isOverloaded: manager.isOverloaded)
     }
 
     private mutating func sendToLobby(_ frame: PeerFrame) {

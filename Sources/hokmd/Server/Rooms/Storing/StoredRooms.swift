@@ -40,7 +40,8 @@ struct StoredRooms {
                 record: saved.record, revision: saved.revision, settings: settings, now: turn.now),
             room.state.restore(isExact: saved.isExact, inView: view)
         else {
-            turn.counters.recordsUnusable += 1
+            turn.counters[.recordsUnusable] += 1
+            turn.counters[.roomsLost] += 1
             turn.effects.append(.unreadable(code, isStored: true))
             return nil
         }
@@ -56,14 +57,15 @@ struct StoredRooms {
         if expiry <= turn.tokens.wallClock {
             // The writer's clock may have been wrong too, so a match with a stake is never given up.
             guard expiry > turn.tokens.earliest || !room.state.isOpen else {
-                turn.counters.roomsStoredTooLong += 1
+                turn.counters[.roomsStoredTooLong] += 1
+                turn.counters[.roomsLost] += 1
                 return false
             }
-            turn.counters.roomsKeptPastExpiry += 1
+            turn.counters[.roomsKeptPastExpiry] += 1
         }
-        turn.counters.roomsRestored += 1
+        turn.counters[.roomsRestored] += 1
         if room.state.restoration.isDealtAnew, room.state.restoration.wasOutdated {
-            turn.counters.roomsDealtAnew += 1
+            turn.counters[.roomsDealtAnew] += 1
         }
         return true
     }

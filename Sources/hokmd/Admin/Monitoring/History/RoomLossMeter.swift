@@ -1,32 +1,23 @@
-public import Core
+internal import Core
+internal import Link
 
 /// Counts the rooms that ended with their servers and that no other server has counted.
 ///
 /// A server counts a lost room only if a copy or a connected player tells it of the room. After a
 /// restart of all nodes, neither exists. So this meter compares the rooms in the last report of a
 /// server that is gone with the rooms that other servers have taken over or given up since then.
-public struct RoomLossMeter: Equatable, Sendable {
+struct RoomLossMeter: Equatable, Sendable {
     /// The rooms of one instance of a server, by its latest report.
-    public struct Holding: Equatable, Sendable {
-        public var node: NodeID
-        public var instance: UInt64
-        public var rooms: Int
+    struct Holding: Equatable, Sendable {
+        var node: NodeID
+        var instance: UInt64
+        var rooms: Int
         /// The rooms of other servers that this instance has taken over, restored or lost.
-        public var inherited: Int
-        public var reportedAt: Duration
+        var inherited: Int
+        var reportedAt: Duration
         /// Negative in a restored holding.
-        fileprivate var uptimeSeconds = -1
-        fileprivate var goneSince: Duration?
-
-        public init(
-            node: NodeID, instance: UInt64, rooms: Int, inherited: Int, reportedAt: Duration
-        ) {
-            self.node = node
-            self.instance = instance
-            self.rooms = rooms
-            self.inherited = inherited
-            self.reportedAt = reportedAt
-        }
+        var uptimeSeconds = -1
+        var goneSince: Duration?
     }
 
     private struct Amount: Equatable {
@@ -51,11 +42,9 @@ public struct RoomLossMeter: Equatable, Sendable {
     /// Longer than a server waits for the newest copy of a room.
     private static let keptFor = Duration.seconds(660)
 
-    public init() {}
-
     /// All instances that still have to be accounted for, for a store that outlasts a restart.
     /// Those that are gone lack the rooms that other servers have inherited so far.
-    public var holdings: [Holding] {
+    var holdings: [Holding] {
         var meter = self
         return all.enumerated().map { index, holding in
             var holding = holding
@@ -69,7 +58,7 @@ public struct RoomLossMeter: Equatable, Sendable {
     private var all: [Holding] { ended + current.values.sorted { $0.node < $1.node } }
 
     /// Continues with one of the `holdings` of an earlier process. They must come in their order.
-    public mutating func restore(_ holding: Holding) {
+    mutating func restore(_ holding: Holding) {
         if let earlier = current.updateValue(holding, forKey: holding.node) {
             ended.append(earlier)
         }
@@ -78,11 +67,11 @@ public struct RoomLossMeter: Equatable, Sendable {
     /// Handles the report of a server. Repeated and late reports are ignored.
     ///
     /// - Parameter now: the time since any fixed moment.
-    public mutating func receive(
+    mutating func receive(
         _ figures: NodeFigures, rooms: Int, of node: NodeID, at now: Duration
     ) {
         let total =
-            figures.totals[.roomsMoved] + figures.totals[.roomsRestored]
+            figures.totals[.roomsTakenOver] + figures.totals[.roomsRestored]
             + figures.totals[.roomsLost]
         var before = 0
         if let last = current[node] {
@@ -103,7 +92,7 @@ public struct RoomLossMeter: Equatable, Sendable {
     }
 
     /// Handles the report of any node. No room counts as lost while it may come back from a disk.
-    public mutating func receive(_ store: NodeFigures.Store?, at now: Duration) {
+    mutating func receive(_ store: NodeFigures.Store?, at now: Duration) {
         if let store, store.orphans > 0 { orphansSeenAt = now }
     }
 
@@ -116,8 +105,8 @@ public struct RoomLossMeter: Equatable, Sendable {
     ///     that is cut off can't tell what became of the others.
     /// - Returns: the number of rooms that were added.
     @discardableResult
-    public mutating func settle(
-        _ increase: inout ActivityCounts, present: Set<NodeID>?, at now: Duration
+    mutating func settle(
+        _ increase: inout Counts, present: Set<NodeID>?, at now: Duration
     ) -> Int {
         if now - counted.at > Self.keptFor { counted.rooms = 0 }
         let twice = min(counted.rooms, increase[.roomsLost])

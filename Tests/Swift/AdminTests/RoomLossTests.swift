@@ -1,10 +1,10 @@
 import Core
-import JSON
 import Link
-import Policy
+import Platform
+import TestSupport
 import Testing
 
-@testable import Scaler
+@testable import Monitoring
 
 /// Tests of the count of rooms that ended with their servers.
 @Suite struct RoomLossTests {
@@ -12,14 +12,14 @@ import Testing
         var rooms: Int
         var instance: UInt64 = 1
         var startedAt = -100
-        var totals = ActivityCounts()
+        var totals = Counts()
     }
 
     private var meter = RoomLossMeter()
     private var servers = ["s1": Server(rooms: 10), "s2": Server(rooms: 20)]
     private var second = 0
     private var hasMajority = true
-    private var sum = ActivityCounts()
+    private var sum = Counts()
 
     private mutating func run(_ seconds: Int) {
         for _ in 0..<seconds {
@@ -32,7 +32,7 @@ import Testing
                     figures, rooms: server.rooms, of: NodeID(name: name), at: .seconds(second))
             }
             let present = Set(servers.keys.map { NodeID(name: $0) })
-            var increase = ActivityCounts()
+            var increase = Counts()
             meter.settle(&increase, present: hasMajority ? present : nil, at: .seconds(second))
             sum += increase
         }
@@ -42,11 +42,11 @@ import Testing
         run(3)
         servers = ["s1": Server(rooms: 0, instance: 2, startedAt: second)]
         run(60)
-        #expect(sum == ActivityCounts([.roomsLost: 30, .matchesLost: 30]))
+        #expect(sum == Counts([.roomsLost: 30, .matchesLost: 30]))
         // Players who return make a server count some of the same rooms.
-        var late = ActivityCounts([.roomsLost: 32, .matchesLost: 32])
+        var late = Counts([.roomsLost: 32, .matchesLost: 32])
         meter.settle(&late, present: [NodeID(name: "s1")], at: .seconds(second))
-        #expect(late == ActivityCounts([.roomsLost: 2, .matchesLost: 2]))
+        #expect(late == Counts([.roomsLost: 2, .matchesLost: 2]))
     }
 
     @Test(arguments: [(10, 0), (9, 0), (4, 6)])
@@ -54,7 +54,7 @@ import Testing
         run(3)
         servers["s1"] = nil
         run(2)
-        servers["s2"]?.totals[.roomsMoved] = taken
+        servers["s2"]?.totals[.roomsTakenOver] = taken
         run(60)
         #expect(sum[.roomsLost] == lost)
     }
@@ -79,7 +79,7 @@ import Testing
             let stored = meter.holdings
             meter = RoomLossMeter()
             for holding in stored { meter.restore(holding) }
-            let totals = ActivityCounts([.roomsRestored: 30])
+            let totals = Counts([.roomsRestored: 30])
             servers = [
                 "s1": Server(rooms: 30, instance: instance, startedAt: second, totals: totals)
             ]
@@ -90,7 +90,7 @@ import Testing
     }
 
     @Test mutating func `earlier takeovers hide no loss`() {
-        servers["s2"]?.totals[.roomsMoved] = 50
+        servers["s2"]?.totals[.roomsTakenOver] = 50
         run(30)
         servers["s1"] = nil
         run(60)
@@ -105,23 +105,22 @@ import Testing
         (servers, hasMajority) = (all, true)
         servers["s1"]?.instance = 2
         run(60)
-        #expect(sum == ActivityCounts())
+        #expect(sum == Counts())
     }
 
     @Test mutating func `a restarted scaler counts what no server has continued`() throws {
         run(3)
-        var holdings = RoomHoldings()
-        let change = holdings.takeChange(of: meter, at: Moment(seconds: 3))
-        let lines = try #require(change)
-        let unchanged = holdings.takeChange(of: meter, at: Moment(seconds: 30))
-        #expect(unchanged == nil)
-        var restarted = FigureMeter()
-        let stored = #"{"node":"7","instance":"1","rooms":5,"inherited":0,"at":3000}"#
-        for line in lines + [try JSONValue.parse(Array(stored.utf8)), ["rooms": -1]] {
-            restarted.restore(holding: line)
-        }
-        (meter, second, servers["s1"]) = (restarted.losses, 100, nil)
-        servers["s2"]?.totals[.roomsMoved] = 10
+        let folder = try TemporaryFolder()
+        var file = HoldingsFile(in: folder.path)
+        try file.save(meter.holdings)
+        let path = "\(folder.path)/history/rooms.jsonl"
+        let more =
+            #"{"node":"7","instance":"1","rooms":5,"inherited":0,"at":3000}"# + "\n{\"rooms\":-1}"
+        try AtomicFile.write(File.read(path, bytesMax: 1 << 20) + more.utf8, to: path)
+        // Holdings that have not changed are not written again.
+        try file.save(meter.holdings)
+        (meter, second, servers["s1"]) = (HoldingsFile(in: folder.path).load(), 100, nil)
+        servers["s2"]?.totals[.roomsTakenOver] = 10
         run(60)
         #expect(sum[.roomsLost] == 5)
     }

@@ -1,31 +1,38 @@
 internal import Core
 internal import JSON
-internal import Link
+internal import Platform
 
-/// Decides when a scaler stores the number of rooms of each server. With these numbers it counts the
-/// rooms that were lost in a restart of the whole cluster.
-struct RoomHoldings: Sendable {
+/// The file `history/rooms.jsonl`, which has the number of rooms of each server. With it, a node counts
+/// the rooms that were lost in a restart of the whole cluster. Every call blocks on the disk.
+struct HoldingsFile {
+    private let folder: String
     private var saved: [RoomLossMeter.Holding] = []
-    private var savedAt: Moment?
 
-    /// Each write waits for the disk. After a power cut, the stored numbers are this much too old.
-    private static let interval = Duration.seconds(5)
+    private var path: String { "\(folder)/rooms.jsonl" }
 
-    /// Returns the lines of `rooms.jsonl` if they have changed and are due.
-    ///
-    /// - Parameter isLast: whether the scaler stops.
-    mutating func takeChange(
-        of meter: RoomLossMeter, at now: Moment, isLast: Bool = false
-    ) -> [JSONValue]? {
-        if !isLast, let savedAt, savedAt <= now, now - savedAt < Self.interval { return nil }
-        let holdings = meter.holdings
+    /// - Parameter stateFolder: the state directory.
+    init(in stateFolder: String) { folder = "\(stateFolder)/history" }
+
+    /// The meter of the former run. An invalid line is ignored.
+    func load() -> RoomLossMeter {
+        var meter = RoomLossMeter()
+        for line in ((try? File.read(path, bytesMax: 16 << 20)) ?? []).split(separator: 0x0A) {
+            let json = try? JSONValue.parse(Array(line))
+            if let holding = json.flatMap(RoomLossMeter.Holding.init) { meter.restore(holding) }
+        }
+        return meter
+    }
+
+    /// Writes the holdings if they have changed.
+    mutating func save(_ holdings: [RoomLossMeter.Holding]) throws(SystemError) {
         let isSame = holdings.elementsEqual(saved) {
             ($0.instance, $0.rooms, $0.inherited) == ($1.instance, $1.rooms, $1.inherited)
         }
-        guard !isSame else { return nil }
+        guard !isSame else { return }
+        try Folder.make(folder)
+        try AtomicFile.write(
+            holdings.flatMap { $0.json.bytes + [0x0A] }, to: path, draft: path + ".new")
         saved = holdings
-        savedAt = now
-        return holdings.map(\.json)
     }
 }
 

@@ -167,7 +167,7 @@ let sources: [Target] = [
         ["AdminRoutes", "CKernel", "Gateway", "Monitoring"] + io),
     .module(
         "NodeAdmin", "Sources/hokmd/Admin/Node",
-        ["AdminRoutes", "Gateway", "Rooms", "Scaler", "StoreRuntime"] + io),
+        ["AdminRoutes", "Gateway", "Rooms", "Scaler", "StoreRuntime", "DequeModule"] + io),
 
     .module("Referee", "Sources/hokmd/Load/Referee", ["JSON"]),
     .module(

@@ -261,6 +261,11 @@ paths:
       operationId: getMetrics
       tags: [reports]
       summary: Metrics in the text format of Prometheus.
+      parameters:
+        - name: nodes
+          in: query
+          description: With `own`, the metrics `hokmd_node_…` cover only this node.
+          schema: {type: string, enum: [all, own], default: all}
       responses:
         "200": {description: Success., content: {text/plain: {schema: {type: string}}}}
         default: {$ref: "#/components/responses/Refusal"}
@@ -308,15 +313,38 @@ paths:
       tags: [reports]
       summary: One room, without cards.
       parameters:
-        - {name: code, in: path, required: true, schema: {type: string, pattern: "^[0-9A-HJKMNP-TV-Za-hjkmnp-tv-z]{6}$"}}
+        - {name: code, in: path, required: true, description: "With `timeline`, also the ID of a match.", schema: {type: string}}
         - name: forward
           in: query
           description: Asks the room's owner. Otherwise a node without the room only names its servers.
+          schema: {type: boolean, default: false}
+        - name: timeline
+          in: query
+          description: Asks all nodes what has happened in the room, which may have ended.
           schema: {type: boolean, default: false}
       responses:
         "200":
           description: The report.
           content: {application/json: {schema: {$ref: "#/components/schemas/Room"}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /v1/interruptions:
+    get:
+      operationId: getInterruptions
+      tags: [reports]
+      summary: The rooms that were interrupted or lost within 30 s of a time.
+      parameters:
+        - {name: at, in: query, required: true, schema: {type: string, format: date-time}}
+      responses:
+        "200":
+          description: The report.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rooms, missing]
+                properties:
+                  rooms: {$ref: "#/components/schemas/Names"}
+                  missing: {$ref: "#/components/schemas/Names", description: The nodes that have failed or did not answer.}
         default: {$ref: "#/components/responses/Refusal"}
   /v1/keys:
     get:
@@ -1456,6 +1484,24 @@ components:
         bots: {type: [integer, "null"]}
         spectators: {type: [integer, "null"]}
         paused: {type: [string, "null"]}
+        timeline:
+          description: Null unless it was asked for. A room that has only a timeline has the phase `ended`, and an empty `owner`.
+          type: [object, "null"]
+          required: [events, missing]
+          properties:
+            missing: {$ref: "#/components/schemas/Names", description: The nodes that have failed or did not answer.}
+            events:
+              description: Oldest first.
+              type: array
+              items:
+                type: object
+                required: [at, node, text]
+                properties:
+                  at: {type: string, format: date-time, description: "For a wait, its beginning."}
+                  node: {type: string, description: The node that has noted it.}
+                  text: {type: string}
+                  fault: {type: [string, "null"], description: "`cluster` or `player`, for a wait or a failure."}
+                  seconds: {type: [number, "null"], description: The length of a wait.}
 
     Keys:
       type: object

@@ -272,6 +272,24 @@ Room:
     bots: {type: [integer, "null"]}
     spectators: {type: [integer, "null"]}
     paused: {type: [string, "null"]}
+    timeline:
+      description: Null unless it was asked for. A room that has only a timeline has the phase `ended`, and an empty `owner`.
+      type: [object, "null"]
+      required: [events, missing]
+      properties:
+        missing: {$ref: "#/Names", description: The nodes that have failed or did not answer.}
+        events:
+          description: Oldest first.
+          type: array
+          items:
+            type: object
+            required: [at, node, text]
+            properties:
+              at: {type: string, format: date-time, description: "For a wait, its beginning."}
+              node: {type: string, description: The node that has noted it.}
+              text: {type: string}
+              fault: {type: [string, "null"], description: "`cluster` or `player`, for a wait or a failure."}
+              seconds: {type: [number, "null"], description: The length of a wait.}
 
 Keys:
   type: object
@@ -432,15 +450,20 @@ History:
         stay_median_seconds: {type: [number, "null"], description: An estimate.}
         connections_new: {type: integer}
         turned_away: {type: integer}
+        turned_away_connection_limit: {type: integer}
+        turned_away_address_limit: {type: integer}
+        turned_away_origin: {type: integer}
         turned_away_reason: {type: [string, "null"], description: The most frequent one.}
         resumes: {type: integer}
+        resumes_done: {type: integer}
         resumes_failed: {type: integer}
         messages: {type: integer}
         refused: {type: integer}
         requests_in_time: {type: integer}
         requests_missed: {type: integer}
         down_seconds: {type: integer}
-        names_reported: {type: integer, description: Only for the range `live`.}
+        names_reported: {type: integer}
+        seats_left: {type: integer}
         server_errors: {type: integer}
         rooms_moved: {type: integer}
         rooms_move_failed: {type: integer}

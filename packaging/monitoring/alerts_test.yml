@@ -8,34 +8,34 @@ tests:
     input_series:
       - {series: 'up{job="hokmd",instance="a"}', values: '1x80'}
       - {series: 'up{job="hokmd",instance="b"}', values: '1x80'}
-      - {series: 'hokmd_ready{job="hokmd",instance="a"}', values: '1x80'}
-      - {series: 'hokmd_quorum{job="hokmd",instance="a"}', values: '1x80'}
-      - {series: 'hokmd_view_number{job="hokmd",instance="a"}', values: '3x40 4x40'}
-      - {series: 'hokmd_rooms_unreplicated{job="hokmd",instance="a"}', values: '0x80'}
-      - {series: 'hokmd_rooms_paused{job="hokmd",instance="a"}', values: '0x80'}
-      - {series: 'hokmd_rooms_lost_total{job="hokmd",instance="a"}', values: '0x80'}
-      - {series: 'hokmd_gateway_loss_notices_total{job="hokmd",instance="a"}', values: '0x80'}
-      - {series: 'hokmd_gateway_messages_total{job="hokmd",instance="a"}', values: '0+1000x80'}
-      - {series: 'hokmd_gateway_requests_total{job="hokmd",instance="a"}', values: '0+10x80'}
-      - {series: 'hokmd_gateway_refusals_total{job="hokmd",instance="a",reason="rate_limited"}', values: '0+5x80'}
-      - {series: 'hokmd_gateway_refusals_total{job="hokmd",instance="a",reason="silent"}', values: '0+900x80'}
-      - {series: 'hokmd_scaler_actions_total{job="hokmd",instance="a",outcome="failed"}', values: '0x80'}
-      - {series: 'hokmd_scaler_alarms{job="hokmd",instance="a",alarm="launches_fail"}', values: '0x80'}
-      - {series: 'hokmd_scaler_acting{job="hokmd",instance="a"}', values: '1x80'}
-      - {series: 'hokmd_scaler_acting{job="hokmd",instance="b"}', values: '0x80'}
-      - {series: 'hokmd_policy_loads_total{job="hokmd",instance="a",outcome="refused"}', values: '0x80'}
-      - {series: 'hokmd_commit_seconds_bucket{job="hokmd",instance="a",le="0.05"}', values: '0+999x80'}
-      - {series: 'hokmd_commit_seconds_bucket{job="hokmd",instance="a",le="0.5"}', values: '0+1000x80'}
-      - {series: 'hokmd_commit_seconds_bucket{job="hokmd",instance="a",le="+Inf"}', values: '0+1000x80'}
-      - {series: 'process_cpu_seconds_total{job="hokmd",instance="a"}', values: '0+6x80'}
-      - {series: 'process_open_fds{job="hokmd",instance="a"}', values: '700x80'}
-      - {series: 'process_max_fds{job="hokmd",instance="a"}', values: '1024x80'}
-      - {series: 'process_resident_memory_bytes{job="hokmd",instance="a"}', values: '300000000x80'}
-      - {series: 'hokmd_players{job="hokmd",instance="a"}', values: '4000x80'}
-      - {series: 'hokmd_players_max{job="hokmd",instance="a"}', values: '5000x80'}
-      - {series: 'hokmd_queue_players{job="hokmd",instance="a"}', values: '0x40 3x8 0x32'}
-      - {series: 'hokmd_tls_certificate_expiry_timestamp_seconds{job="hokmd",instance="a"}', values: '518400x80'}
-      - {series: 'hokmd_audit_writable{job="hokmd",instance="a"}', values: '1x80'}
+      - {series: 'hokmd_node_ready{job="hokmd",instance="a",node="a"}', values: '1x80'}
+      - {series: 'hokmd_node_quorum{job="hokmd",instance="a",node="a"}', values: '1x80'}
+      - {series: 'hokmd_node_view_number{job="hokmd",instance="a",node="a"}', values: '3x40 4x40'}
+      - {series: 'hokmd_node_rooms_unreplicated{job="hokmd",instance="a",node="a"}', values: '0x80'}
+      - {series: 'hokmd_node_rooms_paused{job="hokmd",instance="a",node="a"}', values: '0x80'}
+      - {series: 'hokmd_node_rooms_lost_total{job="hokmd",instance="a",node="a"}', values: '0x80'}
+      - {series: 'hokmd_node_gateway_loss_notices_total{job="hokmd",instance="a",node="a"}', values: '0x80'}
+      - {series: 'hokmd_node_gateway_messages_total{job="hokmd",instance="a",node="a"}', values: '0+1000x80'}
+      - {series: 'hokmd_node_gateway_requests_total{job="hokmd",instance="a",node="a"}', values: '0+10x80'}
+      - {series: 'hokmd_node_gateway_refusals_total{job="hokmd",instance="a",node="a",reason="rate_limited"}', values: '0+5x80'}
+      - {series: 'hokmd_node_gateway_refusals_total{job="hokmd",instance="a",node="a",reason="silent"}', values: '0+900x80'}
+      - {series: 'hokmd_node_scaler_actions_total{job="hokmd",instance="a",node="a",outcome="failed"}', values: '0x80'}
+      - {series: 'hokmd_node_scaler_alarms{job="hokmd",instance="a",node="a",alarm="launches_fail"}', values: '0x80'}
+      - {series: 'hokmd_node_scaler_acting{job="hokmd",instance="a",node="a"}', values: '1x80'}
+      - {series: 'hokmd_node_scaler_acting{job="hokmd",instance="b",node="b"}', values: '0x80'}
+      - {series: 'hokmd_node_policy_loads_total{job="hokmd",instance="a",node="a",outcome="refused"}', values: '0x80'}
+      - {series: 'hokmd_node_commit_seconds_bucket{job="hokmd",instance="a",node="a",le="0.05"}', values: '0+999x80'}
+      - {series: 'hokmd_node_commit_seconds_bucket{job="hokmd",instance="a",node="a",le="0.5"}', values: '0+1000x80'}
+      - {series: 'hokmd_node_commit_seconds_bucket{job="hokmd",instance="a",node="a",le="+Inf"}', values: '0+1000x80'}
+      - {series: 'hokmd_node_process_cpu_seconds_total{job="hokmd",instance="a",node="a"}', values: '0+6x80'}
+      - {series: 'hokmd_node_process_open_fds{job="hokmd",instance="a",node="a"}', values: '700x80'}
+      - {series: 'hokmd_node_process_max_fds{job="hokmd",instance="a",node="a"}', values: '1024x80'}
+      - {series: 'hokmd_node_process_resident_memory_bytes{job="hokmd",instance="a",node="a"}', values: '300000000x80'}
+      - {series: 'hokmd_node_players{job="hokmd",instance="a",node="a"}', values: '4000x80'}
+      - {series: 'hokmd_node_players_max{job="hokmd",instance="a",node="a"}', values: '5000x80'}
+      - {series: 'hokmd_node_queue_players{job="hokmd",instance="a",node="a"}', values: '0x40 3x8 0x32'}
+      - {series: 'hokmd_node_tls_certificate_expiry_timestamp_seconds{job="hokmd",instance="a",node="a"}', values: '518400x80'}
+      - {series: 'hokmd_node_audit_writable{job="hokmd",instance="a",node="a"}', values: '1x80'}
       - {series: 'hokmd_alarm_active{job="hokmd",instance="a",alarm="node_failed",severity="warning"}', values: '0x80'}
       - {series: 'hokmd_alarm_active{job="hokmd",instance="a",alarm="no_scaler",severity="critical"}', values: '0x20 1x10 0x50'}
       - {series: 'hokmd_alarm_active{job="hokmd",instance="a",alarm="scaler_budget_spent",severity="warning"}', values: '0x80'}
@@ -69,8 +69,8 @@ tests:
   - name: a server that holds an older copy tells of a lost room as well
     interval: 15s
     input_series:
-      - {series: 'hokmd_rooms_lost_total{instance="a"}', values: '0x8 1x20'}
-      - {series: 'hokmd_gateway_loss_notices_total{instance="b"}', values: '0x28'}
+      - {series: 'hokmd_node_rooms_lost_total{instance="a",node="a"}', values: '0x8 1x20'}
+      - {series: 'hokmd_node_gateway_loss_notices_total{instance="b",node="b"}', values: '0x28'}
     alert_rule_test:
       - alertname: HokmdRoomsLost
         eval_time: 5m
@@ -127,7 +127,7 @@ tests:
     input_series:
       - {series: 'up{job="hokmd",instance="a"}', values: '1x20 0x60'}
       - {series: 'up{job="hokmd",instance="b"}', values: '1x80'}
-      - {series: 'hokmd_scaler_acting{instance="a"}', values: '1x20 _x60'}
+      - {series: 'hokmd_node_scaler_acting{instance="a",node="a"}', values: '1x20 _x60'}
       - {series: 'hokmd_alarm_active{instance="b",alarm="no_scaler",severity="critical"}', values: '0x22 1x58'}
     alert_rule_test:
       - {alertname: HokmdNoScaler, eval_time: 5m, exp_alerts: []}
@@ -143,35 +143,35 @@ tests:
     interval: 15s
     input_series:
       - {series: 'up{job="hokmd",instance="a"}', values: '1x80'}
-      - {series: 'hokmd_ready{instance="a"}', values: '0x80'}
-      - {series: 'hokmd_quorum{instance="a"}', values: '0x80'}
-      - {series: 'hokmd_view_number{instance="a"}', values: '3+1x80'}
-      - {series: 'hokmd_rooms_unreplicated{instance="a"}', values: '7x80'}
-      - {series: 'hokmd_rooms_paused{instance="a"}', values: '2x80'}
-      - {series: 'hokmd_rooms_lost_total{instance="a"}', values: '0x80'}
-      - {series: 'hokmd_gateway_loss_notices_total{instance="a"}', values: '0x60 5x20'}
-      - {series: 'hokmd_gateway_loss_notices_total{instance="b"}', values: '0x60 3x20'}
-      - {series: 'hokmd_gateway_messages_total{instance="a"}', values: '0+100x80'}
-      - {series: 'hokmd_gateway_requests_total{instance="a"}', values: '0+10x80'}
-      - {series: 'hokmd_gateway_refusals_total{instance="a",reason="rate_limited"}', values: '0+20x80'}
-      - {series: 'hokmd_scaler_actions_total{instance="a",outcome="failed"}', values: '0x60 1x20'}
-      - {series: 'hokmd_scaler_alarms{instance="a",alarm="launches_fail"}', values: '1x80'}
-      - {series: 'hokmd_scaler_alarms{instance="a",alarm="drain_slow"}', values: '0x80'}
+      - {series: 'hokmd_node_ready{instance="a",node="a"}', values: '0x80'}
+      - {series: 'hokmd_node_quorum{instance="a",node="a"}', values: '0x80'}
+      - {series: 'hokmd_node_view_number{instance="a",node="a"}', values: '3+1x80'}
+      - {series: 'hokmd_node_rooms_unreplicated{instance="a",node="a"}', values: '7x80'}
+      - {series: 'hokmd_node_rooms_paused{instance="a",node="a"}', values: '2x80'}
+      - {series: 'hokmd_node_rooms_lost_total{instance="a",node="a"}', values: '0x80'}
+      - {series: 'hokmd_node_gateway_loss_notices_total{instance="a",node="a"}', values: '0x60 5x20'}
+      - {series: 'hokmd_node_gateway_loss_notices_total{instance="b",node="b"}', values: '0x60 3x20'}
+      - {series: 'hokmd_node_gateway_messages_total{instance="a",node="a"}', values: '0+100x80'}
+      - {series: 'hokmd_node_gateway_requests_total{instance="a",node="a"}', values: '0+10x80'}
+      - {series: 'hokmd_node_gateway_refusals_total{instance="a",node="a",reason="rate_limited"}', values: '0+20x80'}
+      - {series: 'hokmd_node_scaler_actions_total{instance="a",node="a",outcome="failed"}', values: '0x60 1x20'}
+      - {series: 'hokmd_node_scaler_alarms{instance="a",node="a",alarm="launches_fail"}', values: '1x80'}
+      - {series: 'hokmd_node_scaler_alarms{instance="a",node="a",alarm="drain_slow"}', values: '0x80'}
       - {series: 'hokmd_alarm_active{instance="a",alarm="no_scaler",severity="critical"}', values: '1x80'}
-      - {series: 'hokmd_policy_loads_total{instance="a",outcome="loaded"}', values: '1x80'}
-      - {series: 'hokmd_policy_loads_total{instance="a",outcome="refused"}', values: '0x60 1x20'}
-      - {series: 'hokmd_commit_seconds_bucket{instance="a",le="0.05"}', values: '0+90x80'}
-      - {series: 'hokmd_commit_seconds_bucket{instance="a",le="0.5"}', values: '0+100x80'}
-      - {series: 'hokmd_commit_seconds_bucket{instance="a",le="+Inf"}', values: '0+100x80'}
-      - {series: 'process_cpu_seconds_total{job="hokmd",instance="a"}', values: '0+15x80'}
-      - {series: 'process_open_fds{job="hokmd",instance="a"}', values: '900x80'}
-      - {series: 'process_max_fds{job="hokmd",instance="a"}', values: '1024x80'}
-      - {series: 'process_resident_memory_bytes{job="hokmd",instance="a"}', values: '2000000000x80'}
-      - {series: 'hokmd_players{instance="a"}', values: '4900x80'}
-      - {series: 'hokmd_players_max{instance="a"}', values: '5000x80'}
-      - {series: 'hokmd_queue_players{instance="a"}', values: '3x80'}
+      - {series: 'hokmd_node_policy_loads_total{instance="a",node="a",outcome="loaded"}', values: '1x80'}
+      - {series: 'hokmd_node_policy_loads_total{instance="a",node="a",outcome="refused"}', values: '0x60 1x20'}
+      - {series: 'hokmd_node_commit_seconds_bucket{instance="a",node="a",le="0.05"}', values: '0+90x80'}
+      - {series: 'hokmd_node_commit_seconds_bucket{instance="a",node="a",le="0.5"}', values: '0+100x80'}
+      - {series: 'hokmd_node_commit_seconds_bucket{instance="a",node="a",le="+Inf"}', values: '0+100x80'}
+      - {series: 'hokmd_node_process_cpu_seconds_total{job="hokmd",instance="a",node="a"}', values: '0+15x80'}
+      - {series: 'hokmd_node_process_open_fds{job="hokmd",instance="a",node="a"}', values: '900x80'}
+      - {series: 'hokmd_node_process_max_fds{job="hokmd",instance="a",node="a"}', values: '1024x80'}
+      - {series: 'hokmd_node_process_resident_memory_bytes{job="hokmd",instance="a",node="a"}', values: '2000000000x80'}
+      - {series: 'hokmd_node_players{instance="a",node="a"}', values: '4900x80'}
+      - {series: 'hokmd_node_players_max{instance="a",node="a"}', values: '5000x80'}
+      - {series: 'hokmd_node_queue_players{instance="a",node="a"}', values: '3x80'}
       - {series: 'hokmd_alarm_active{instance="a",alarm="certificate_expires",severity="warning"}', values: '1x80'}
-      - {series: 'hokmd_audit_writable{instance="a"}', values: '0x80'}
+      - {series: 'hokmd_node_audit_writable{instance="a",node="a"}', values: '0x80'}
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 18m
@@ -205,12 +205,12 @@ tests:
       - {series: 'hokmd_alarm_active{instance="a",alarm="policy_overridden",severity="info"}', values: '0x10 1x20'}
       - {series: 'hokmd_alarm_active{instance="a",alarm="single_location",severity="info"}', values: '0x10 1x20'}
       - {series: 'hokmd_alarm_active{instance="a",alarm="server_replaced",severity="info"}', values: '0x10 1x20'}
-      - {series: 'hokmd_scaler_alarms{instance="a",alarm="drain_slow"}', values: '0x10 1x20'}
+      - {series: 'hokmd_node_scaler_alarms{instance="a",node="a",alarm="drain_slow"}', values: '0x10 1x20'}
       - {series: 'hokmd_cluster_players{instance="a"}', values: '300x30'}
       - {series: 'hokmd_cluster_seats{instance="a"}', values: '300x30'}
       - {series: 'hokmd_cluster_waiting_players{instance="a"}', values: '0x10 7x20'}
-      - {series: 'hokmd_scaler_cost_forecast{instance="a",currency="EUR"}', values: '24x10 35x20'}
-      - {series: 'hokmd_scaler_budget{instance="a",currency="EUR"}', values: '32x30'}
+      - {series: 'hokmd_node_scaler_cost_forecast{instance="a",node="a",currency="EUR"}', values: '24x10 35x20'}
+      - {series: 'hokmd_node_scaler_budget{instance="a",node="a",currency="EUR"}', values: '32x30'}
     promql_expr_test:
       - {expr: 'count(ALERTS) or vector(0)', eval_time: 10m, exp_samples: [{labels: '{}', value: 0}]}
       - expr: 'count by (alertname, severity) (ALERTS{alertstate="firing"})'
@@ -229,8 +229,8 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="hokmd",instance="a"}', values: '1x160'}
-      - {series: 'hokmd_gateway_answers_total{instance="a",outcome="in_time"}', values: '0+10000x160'}
-      - {series: 'hokmd_gateway_answers_total{instance="a",outcome="missed"}', values: '0+5x70 370+20x69 4250+2500x19'}
+      - {series: 'hokmd_node_gateway_answers_total{instance="a",node="a",outcome="in_time"}', values: '0+10000x160'}
+      - {series: 'hokmd_node_gateway_answers_total{instance="a",node="a",outcome="missed"}', values: '0+5x70 370+20x69 4250+2500x19'}
       - {series: 'hokmd_alarm_active{instance="a",alarm="server_errors",severity="critical"}', values: '0x150 1x10'}
       - {series: 'hokmd_cluster_rooms_lost_today{instance="a"}', values: '0x150 3x10'}
     promql_expr_test:
@@ -256,12 +256,12 @@ tests:
       - {series: 'up{job="hokmd",namespace="gone"}', values: '1x3 stale'}
       - {series: 'hokmd_alarm_active{job="hokmd",cluster="large",alarm="no_scaler",severity="critical"}', values: '0x10'}
       - {series: 'hokmd_alarm_active{job="hokmd",cluster="small",alarm="no_scaler",severity="critical"}', values: '1x10'}
-      - {series: 'hokmd_players{job="hokmd",cluster="large"}', values: '100x10'}
-      - {series: 'hokmd_players{job="hokmd",cluster="small"}', values: '99x10'}
-      - {series: 'hokmd_players_max{job="hokmd",cluster="large"}', values: '5000x10'}
-      - {series: 'hokmd_players_max{job="hokmd",cluster="small"}', values: '100x10'}
-      - {series: 'hokmd_gateway_answers_total{job="hokmd",cluster="large",outcome="in_time"}', values: '0+100000x10'}
-      - {series: 'hokmd_gateway_answers_total{job="hokmd",cluster="small",outcome="missed"}', values: '0+10x10'}
+      - {series: 'hokmd_node_players{job="hokmd",cluster="large"}', values: '100x10'}
+      - {series: 'hokmd_node_players{job="hokmd",cluster="small"}', values: '99x10'}
+      - {series: 'hokmd_node_players_max{job="hokmd",cluster="large"}', values: '5000x10'}
+      - {series: 'hokmd_node_players_max{job="hokmd",cluster="small"}', values: '100x10'}
+      - {series: 'hokmd_node_gateway_answers_total{job="hokmd",cluster="large",outcome="in_time"}', values: '0+100000x10'}
+      - {series: 'hokmd_node_gateway_answers_total{job="hokmd",cluster="small",outcome="missed"}', values: '0+10x10'}
     promql_expr_test:
       - expr: 'count by (alertname, namespace, cluster) (ALERTS{alertstate="firing"})'
         eval_time: 10m
@@ -292,17 +292,17 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="hokmd",instance="a"}', values: '1x15'}
-      - {series: 'hokmd_memory_limit_bytes{job="hokmd",instance="a"}', values: '268435456x15'}
-      - {series: 'process_resident_memory_bytes{job="hokmd",instance="a"}', values: '240000000x15'}
-      - {series: 'hokmd_cpu_limit_cores{job="hokmd",instance="a"}', values: '0.25x15'}
-      - {series: 'process_cpu_seconds_total{job="hokmd",instance="a"}', values: '0+14x20'}
-      - {series: 'hokmd_memory_limit_bytes{job="hokmd",instance="b"}', values: '268435456x15'}
-      - {series: 'process_resident_memory_bytes{job="hokmd",instance="b"}', values: '200000000x15'}
-      - {series: 'hokmd_cpu_limit_cores{job="hokmd",instance="b"}', values: '0.25x15'}
-      - {series: 'process_cpu_seconds_total{job="hokmd",instance="b"}', values: '0+11x20'}
+      - {series: 'hokmd_node_memory_limit_bytes{job="hokmd",instance="a",node="a"}', values: '268435456x15'}
+      - {series: 'hokmd_node_process_resident_memory_bytes{job="hokmd",instance="a",node="a"}', values: '240000000x15'}
+      - {series: 'hokmd_node_cpu_limit_cores{job="hokmd",instance="a",node="a"}', values: '0.25x15'}
+      - {series: 'hokmd_node_process_cpu_seconds_total{job="hokmd",instance="a",node="a"}', values: '0+14x20'}
+      - {series: 'hokmd_node_memory_limit_bytes{job="hokmd",instance="b",node="b"}', values: '268435456x15'}
+      - {series: 'hokmd_node_process_resident_memory_bytes{job="hokmd",instance="b",node="b"}', values: '200000000x15'}
+      - {series: 'hokmd_node_cpu_limit_cores{job="hokmd",instance="b",node="b"}', values: '0.25x15'}
+      - {series: 'hokmd_node_process_cpu_seconds_total{job="hokmd",instance="b",node="b"}', values: '0+11x20'}
     promql_expr_test:
-      - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
+      - expr: 'count by (alertname, node) (ALERTS{alertstate="firing"})'
         eval_time: 16m
         exp_samples:
-          - {labels: '{alertname="HokmdMemory",instance="a"}', value: 1}
-          - {labels: '{alertname="HokmdBusy",instance="a"}', value: 1}
+          - {labels: '{alertname="HokmdMemory",node="a"}', value: 1}
+          - {labels: '{alertname="HokmdBusy",node="a"}', value: 1}

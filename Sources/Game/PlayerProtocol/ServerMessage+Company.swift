@@ -17,6 +17,12 @@ extension ServerMessage {
         message.starts(with: #"{"type":"seat","#.utf8)
     }
 
+    /// The seat in such a message, which begins with it.
+    package static func seat(in message: [UInt8]) -> Seat? {
+        let digit = message.dropFirst(#"{"type":"seat","seat":"#.utf8.count).first
+        return Seat.all.first { digit == UInt8(ascii: "0") + UInt8($0.index) }
+    }
+
     /// One hand of a finished match, with the cards of all seats.
     ///
     /// - Returns: `nil` before the end of the match, or if it has no such hand.

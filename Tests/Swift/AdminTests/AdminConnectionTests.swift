@@ -15,7 +15,7 @@ import Testing
         configuration.requestTimeMax = .milliseconds(50)
         let server = try await AdminServer.start(
             configuration, group: MultiThreadedEventLoopGroup.singleton, source: FakeSource(),
-            metrics: MetricsRegistry(), log: quiet)
+            log: quiet)
         let answer = try await exchange(text, port: server.address.port ?? 0)
         await server.stop()
         #expect(answer.text.isEmpty)

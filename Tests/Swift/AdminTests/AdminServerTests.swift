@@ -182,7 +182,7 @@ import Testing
         do {
             let server = try await AdminServer.start(
                 configuration, group: MultiThreadedEventLoopGroup.singleton, source: FakeSource(),
-                metrics: MetricsRegistry(), log: quiet)
+                log: quiet)
             await server.stop()
             return nil
         } catch {
@@ -222,7 +222,7 @@ import Testing
         }
         let server = try await AdminServer.start(
             configuration, group: MultiThreadedEventLoopGroup.singleton, source: FakeSource(),
-            metrics: MetricsRegistry(), log: quiet)
+            log: quiet)
         let answer = try await get("/healthz", port: server.address.port ?? 0)
         await server.stop()
         #expect(answer.status == 200 && made.value == 1)

@@ -94,12 +94,11 @@ let quiet = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
 func withAdmin<Result>(
     _ source: FakeSource = FakeSource(),
     tokenFile: String? = nil, audit: AuditLog? = nil,
-    metrics: MetricsRegistry = MetricsRegistry(), _ body: (FakeSource, Int) async throws -> Result
+    _ body: (FakeSource, Int) async throws -> Result
 ) async throws -> Result {
     let server = try await AdminServer.start(
         AdminConfiguration(host: "127.0.0.1", port: 0, tokenFile: tokenFile),
         group: MultiThreadedEventLoopGroup.singleton, source: source,
-        metrics: metrics,
         audit: audit, log: quiet)
     do {
         let result = try await body(source, server.address.port ?? 0)

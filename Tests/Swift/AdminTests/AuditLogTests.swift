@@ -125,16 +125,14 @@ import Testing
         // Writing to this device fails as to a disk without room.
         symlink("/dev/full", path)
         let log = try AuditLog(path: path, node: "s1", log: quiet)
-        let metrics = MetricsRegistry()
-        metrics.collect { log.families() }
-        try await withAdmin(audit: log, metrics: metrics) { source, port in
+        try await withAdmin(audit: log) { source, port in
             let refused = try await request(
                 "POST", "/v1/forget", body: #"{"node":"s9"}"#, port: port)
             #expect(refused.status == 503)
             #expect(refused.body.contains("unaudited") && refused.body.contains("no space left"))
             #expect(source.actions.isEmpty)
             #expect(try await get("/v1/status", port: port).status == 200)
-            let shown = try await get("/metrics", port: port).body
+            let shown = String(decoding: Exposition.text(of: log.families()), as: UTF8.self)
             #expect(shown.contains("\nhokmd_audit_writable 0\n"))
             #expect(shown.contains("\nhokmd_audit_lost_total 1\n"))
         }

@@ -42,6 +42,7 @@ final class FakeSource: AdminSource {
     }
 
     func notReadyReason() async -> String? { state.withLock { $0.notReadyReason } }
+    func metricsPage(asksOthers: Bool) async -> [UInt8] { Array("hokmd_node_up 1\n".utf8) }
     func recordAction(_ fields: [String: String]) async { set { $0.timeline.append(fields) } }
 
     func answer(_ call: any RoutedCall, by name: String?) async throws(AdminRefusal) -> CallReply {

@@ -10,7 +10,7 @@ import Testing
 
 @Suite struct MetricsTests {
     private func text(_ registry: MetricsRegistry) async -> String {
-        String(decoding: await registry.exposition(), as: UTF8.self)
+        String(decoding: Exposition.text(of: await registry.families()), as: UTF8.self)
     }
 
     @Test func `what is counted is shown in the text format`() async throws {

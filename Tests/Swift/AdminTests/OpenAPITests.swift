@@ -36,7 +36,7 @@ import YAML
     private func described(_ operation: YAMLNode, method: String) throws -> Operation {
         var fields: Set<String> = []
         for parameter in try operation["parameters"]?.sequence().compactMap(resolved) ?? [] {
-            let isRequired = try parameter["in"]?.string() == "path"
+            let isRequired = try parameter["required"]?.bool() == true
             fields.insert(try #require(try parameter["name"]?.string()) + (isRequired ? "!" : ""))
         }
         // The body of an order is a document of its own, which `MatchOrderJSONTests` covers.

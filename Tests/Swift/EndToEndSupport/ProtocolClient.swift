@@ -100,6 +100,11 @@ final class ProtocolClient: Sendable {
     func stall() {
         channel.setOption(.autoRead, value: false).whenComplete { _ in }
     }
+
+    /// Ends a `stall`.
+    func recover() {
+        channel.setOption(.autoRead, value: true).whenComplete { _ in }
+    }
 }
 
 /// Joins the fragments of messages, and answers Ping and Close frames.

@@ -192,7 +192,7 @@ final class Stage {
             case .findBotMove(let request): botRequests.append(request)
             case .cancelBotMove(let room): stopped.append(room)
             case .vacancy(_, let free, _): vacancies.append(free)
-            case .arrived, .poolMatch, .reported, .brokeInvariant, .unreadable: break
+            case .arrived, .poolMatch, .reported, .brokeInvariant, .unreadable, .note: break
             case .peer, .closeMisbehavingLink, .committed, .failedOver:
                 Issue.record("there is no other server")
             }

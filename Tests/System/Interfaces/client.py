@@ -74,6 +74,9 @@ def orders_lists_and_cancels(site: Site, models: ModuleType) -> None:
                          options=models.OrderOptionsType0(target=3))
     room = site.call("orderMatch", name, body=order, status=201).room
     assert site.call("orderMatch", name, body=order).room == site.call("getRoom", room).room == room
+    story = site.call("getRoom", name, timeline=True)
+    assert story.room == room and story.timeline.events[0].text == "The room opened."
+    assert site.call("getInterruptions", at=datetime.now(UTC)).rooms == []
     running = site.call("listMatches", state=models.ListMatchesState.RUNNING)
     assert [(match.id, match.ref) for match in running.matches] == [(name, {"stake": 50})]
     assert site.call("cancelMatch", name).result.reason == "cancelled"

@@ -31,43 +31,47 @@ groups:
           description: "`hokmd status` names it. Start it again, or give up on it with `hokmd forget NODE`."
 
       - alert: HokmdNotReady
-        expr: hokmd_ready == 0
+        expr: max by (job, namespace, cluster, node) (hokmd_node_ready) == 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is up and cannot do its work"
+          summary: "{{ $labels.node }} is up and cannot do its work"
           description: "`/readyz` has the reason."
 
       - alert: HokmdNoQuorum
-        expr: hokmd_quorum == 0
+        expr: max by (job, namespace, cluster, node) (hokmd_node_quorum) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} sees no majority of the voters"
+          summary: "{{ $labels.node }} sees no majority of the voters"
           description: Whole pairs play on, but no node joins, no room moves and the scaler rests. Bring back the voters that `hokmd status` names, or run `hokmd recover` if they are gone for good.
 
       - alert: HokmdRoomsWithoutCopy
         # A single node with a state-dir raises no such alarm.
-        expr: hokmd_rooms_unreplicated > 0 unless on (job, instance) hokmd_alarm_active{alarm="rooms_unreplicated"} == 0
+        expr: >-
+          max by (job, namespace, cluster, node) (hokmd_node_rooms_unreplicated) > 0
+          unless on (job, namespace, cluster) max by (job, namespace, cluster) (hokmd_alarm_active{alarm="rooms_unreplicated"}) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} rooms on {{ $labels.instance }} have no copy"
+          summary: "{{ $value }} rooms on {{ $labels.node }} have no copy"
           description: They end if that node does. Start another server.
 
       - alert: HokmdRoomsPaused
-        expr: hokmd_rooms_paused > 0
+        expr: max by (job, namespace, cluster, node) (hokmd_node_rooms_paused) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} rooms on {{ $labels.instance }} cannot go on"
+          summary: "{{ $value }} rooms on {{ $labels.node }} cannot go on"
           description: Their partner is out of reach, and no majority of voters has replaced it.
 
       - alert: HokmdRoomsLost
         # Where both servers are gone, the gateways of the players tell. After a restart of all, the scaler does.
         expr: >-
-          sum by (job, namespace, cluster) (increase(hokmd_gateway_loss_notices_total[10m])) > 0
-          or sum by (job, namespace, cluster) (increase(hokmd_rooms_lost_total[10m])) > 0
+          sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node) (increase(hokmd_node_gateway_loss_notices_total[10m]))) > 0
+          or sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node) (increase(hokmd_node_rooms_lost_total[10m]))) > 0
           or max by (job, namespace, cluster) (hokmd_cluster_rooms_lost_today)
           - max by (job, namespace, cluster) (hokmd_cluster_rooms_lost_today offset 10m) > 0
         labels: {severity: critical}
@@ -76,7 +80,9 @@ groups:
           description: Players were told. Consider `replicas` 3, and zones.
 
       - alert: HokmdFlapping
-        expr: changes(hokmd_view_number[15m]) > 6 or increase(hokmd_gossip_refutations_total[15m]) > 10
+        expr: >-
+          max by (job, namespace, cluster, node) (changes(hokmd_node_view_number[15m]) > 6
+          or increase(hokmd_node_gossip_refutations_total[15m]) > 10)
         labels: {severity: warning}
         annotations:
           summary: Members come and go
@@ -84,10 +90,12 @@ groups:
 
       - alert: HokmdErrors
         expr: >-
-          sum by (job, namespace, cluster) (rate(hokmd_gateway_refusals_total{reason!~"idle|silent"}[5m]))
-          / (sum by (job, namespace, cluster) (rate(hokmd_gateway_messages_total[5m]))
-          + sum by (job, namespace, cluster) (rate(hokmd_gateway_requests_total[5m])))
-          > 0.05
+          sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node, reason) (rate(hokmd_node_gateway_refusals_total{reason!~"idle|silent"}[5m])))
+          / (sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node) (rate(hokmd_node_gateway_messages_total[5m])))
+          + sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node) (rate(hokmd_node_gateway_requests_total[5m])))) > 0.05
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -95,7 +103,8 @@ groups:
           description: "`hokmd_gateway_refusals_total` has the reasons, the log has one line of each."
 
       - alert: HokmdScalingFailed
-        expr: increase(hokmd_scaler_actions_total{outcome="failed"}[10m]) > 0
+        expr: >-
+          max by (job, namespace, cluster, node, outcome) (increase(hokmd_node_scaler_actions_total{outcome="failed"}[10m])) > 0
         labels: {severity: critical}
         annotations:
           summary: The scaler could not do what it decided
@@ -103,22 +112,20 @@ groups:
 
       - alert: HokmdScalerAlarm
         expr: >-
-          max by (job, namespace, cluster, instance, alarm) (hokmd_scaler_alarms{alarm=~"launches_fail|provisioner_silent|audit_fails"})
-          > 0
+          max by (job, namespace, cluster, node, alarm) (hokmd_node_scaler_alarms{alarm=~"launches_fail|provisioner_silent|audit_fails"}) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The scaler on {{ $labels.instance }} needs an operator: {{ $labels.alarm }}"
+          summary: "The scaler on {{ $labels.node }} needs an operator: {{ $labels.alarm }}"
           description: Until then there may be too few servers. `hokmd status` has the details, docs/alarms.md what to do.
 
       - alert: HokmdScalerWarning
         expr: >-
-          max by (job, namespace, cluster, instance, alarm) (hokmd_scaler_alarms{alarm=~"terminations_fail|drain_slow|bad_release|foreign_instances"})
-          > 0
+          max by (job, namespace, cluster, node, alarm) (hokmd_node_scaler_alarms{alarm=~"terminations_fail|drain_slow|bad_release|foreign_instances"}) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The scaler on {{ $labels.instance }} has a problem: {{ $labels.alarm }}"
+          summary: "The scaler on {{ $labels.node }} has a problem: {{ $labels.alarm }}"
           description: "`hokmd status` has the details, docs/alarms.md what to do."
 
       - alert: HokmdPlayersLockedOut
@@ -139,8 +146,10 @@ groups:
 
       - alert: HokmdAvailability
         expr: >-
-          sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total{outcome="missed"}[1h]))
-          / sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total[1h])) > 0.001
+          sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total{outcome="missed"}[1h])))
+          / sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total[1h]))) > 0.001
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -150,10 +159,14 @@ groups:
       - alert: HokmdAvailabilityFalls
         # At 1.44 %, an hour uses a fiftieth of what 99.9 % allows in 30 days. The short window ends the alert soon.
         expr: >-
-          sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total{outcome="missed"}[5m]))
-          / sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total[5m])) > 0.0144
-          and sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total{outcome="missed"}[1h]))
-          / sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total[1h])) > 0.0144
+          sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total{outcome="missed"}[5m])))
+          / sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total[5m]))) > 0.0144
+          and sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total{outcome="missed"}[1h])))
+          / sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total[1h]))) > 0.0144
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -190,7 +203,7 @@ groups:
           description: "`hokmd status` names it. Look for the reason in its log."
 
       - alert: HokmdBudgetForecast
-        expr: max by (job, namespace, cluster, currency) (hokmd_scaler_cost_forecast > hokmd_scaler_budget)
+        expr: max by (job, namespace, cluster, currency) (hokmd_node_scaler_cost_forecast > hokmd_node_scaler_budget)
         for: 15m
         labels: {severity: info}
         annotations:
@@ -221,10 +234,11 @@ groups:
           description: Look for what drove them away, such as a network, a proxy or a release. No server is removed meanwhile.
 
       - alert: HokmdPolicyRefused
-        expr: increase(hokmd_policy_loads_total{outcome="refused"}[15m]) > 0
+        expr: >-
+          max by (job, namespace, cluster, node) (increase(hokmd_node_policy_loads_total{outcome="refused"}[15m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "A scaling policy was refused on {{ $labels.instance }}"
+          summary: "A scaling policy was refused on {{ $labels.node }}"
           description: The one before stays in force. `hokmd policy check FILE` says the line and the reason.
 
       - alert: HokmdNoScaler
@@ -246,7 +260,9 @@ groups:
           description: "`hokmd status` has the details, docs/alarms.md what to do."
 
       - alert: HokmdSlow
-        expr: histogram_quantile(0.99, sum by (job, namespace, cluster, le) (rate(hokmd_commit_seconds_bucket[5m]))) > 0.2
+        expr: >-
+          histogram_quantile(0.99, sum by (job, namespace, cluster, le) (
+            max by (job, namespace, cluster, node, le) (rate(hokmd_node_commit_seconds_bucket[5m])))) > 0.2
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -255,35 +271,38 @@ groups:
 
       - alert: HokmdBusy
         expr: >-
-          rate(process_cpu_seconds_total{job="hokmd"}[5m]) > 0.9 * hokmd_cpu_limit_cores
-          or rate(process_cpu_seconds_total{job="hokmd"}[5m]) > 0.9
+          max by (job, namespace, cluster, node) (rate(hokmd_node_process_cpu_seconds_total[5m]) > 0.9 * hokmd_node_cpu_limit_cores
+          or rate(hokmd_node_process_cpu_seconds_total[5m]) > 0.9)
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanize }} cores"
+          summary: "{{ $labels.node }} uses {{ $value | humanize }} cores"
           description: A server runs its rooms on one core, or on less under a CPU limit. Add an instance, or let the scaler.
 
       - alert: HokmdDescriptors
-        expr: process_open_fds{job="hokmd"} / process_max_fds{job="hokmd"} > 0.8
+        expr: max by (job, namespace, cluster, node) (hokmd_node_process_open_fds / hokmd_node_process_max_fds > 0.8)
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is at {{ $value | humanizePercentage }} of its descriptors"
+          summary: "{{ $labels.node }} is at {{ $value | humanizePercentage }} of its descriptors"
           description: Raise LimitNOFILE of the unit.
 
       - alert: HokmdMemory
         # The scaler aims at up to 75 % of the limit.
         expr: >-
-          process_resident_memory_bytes{job="hokmd"} > 0.85 * hokmd_memory_limit_bytes
-          or process_resident_memory_bytes{job="hokmd"} > 1.5e9
+          max by (job, namespace, cluster, node) (hokmd_node_process_resident_memory_bytes > 0.85 * hokmd_node_memory_limit_bytes
+          or hokmd_node_process_resident_memory_bytes > 1.5e9)
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} occupies {{ $value | humanize1024 }}B"
+          summary: "{{ $labels.node }} occupies {{ $value | humanize1024 }}B"
           description: That is over 85 % of its limit, or more than 20,000 connections and their rooms should need.
 
       - alert: HokmdFull
-        expr: sum by (job, namespace, cluster) (hokmd_players) / sum by (job, namespace, cluster) (hokmd_players_max) > 0.9
+        expr: >-
+          sum by (job, namespace, cluster) (max by (job, namespace, cluster, node) (hokmd_node_players))
+          / sum by (job, namespace, cluster) (
+            max by (job, namespace, cluster, node) (hokmd_node_players_max)) > 0.9
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -291,7 +310,7 @@ groups:
           description: New players wait soon. Add an instance, or raise `capacity`.
 
       - alert: HokmdPlayersWait
-        expr: sum by (job, namespace, cluster) (hokmd_queue_players) > 0
+        expr: sum by (job, namespace, cluster) (max by (job, namespace, cluster, node) (hokmd_node_queue_players)) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -306,8 +325,8 @@ groups:
           description: Renew it. `hokmd status` names the node and the time.
 
       - alert: HokmdAuditStopped
-        expr: hokmd_audit_writable == 0
+        expr: max by (job, namespace, cluster, node) (hokmd_node_audit_writable) == 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot write its audit log"
+          summary: "{{ $labels.node }} cannot write its audit log"
           description: Games go on, operators' actions are refused. Make room on its disk.

@@ -14,6 +14,8 @@ spec:
   podMetricsEndpoints:
   - port: admin
     interval: 15s
+    # Every pod is scraped, so none has to repeat the metrics of the others.
+    params: {nodes: [own]}
     scheme: https
     authorization:
       credentials: {name: {{ include "hokmd.secret" . }}, key: admin.token}

@@ -14,6 +14,8 @@ package struct AdminNode: AdminSource {
     let parts: any NodeParts
     let reports: ReportStore
     let history: SharedHistory
+    let journal: RoomJournal
+    let metrics: ClusterMetricsPage
     let drains = DrainAction()
     let revenue: RevenueDesk
     /// The operator who has sent the present call to this node's admin port, if the name is known.
@@ -21,14 +23,18 @@ package struct AdminNode: AdminSource {
 
     /// Also makes this node answer the calls that its own services send to it.
     package init(
-        _ parts: any NodeParts, queries: NodeQueries, reports: ReportStore, history: SharedHistory
+        _ parts: any NodeParts, queries: NodeQueries, reports: ReportStore, history: SharedHistory,
+        journal: RoomJournal, metrics: MetricsRegistry
     ) {
         self.parts = parts
         self.queries = queries
         self.reports = reports
         self.history = history
+        self.journal = journal
+        self.metrics = ClusterMetricsPage(metrics, queries: queries)
         courier = EventCourier(queries)
         revenue = RevenueDesk(queries)
+        metrics.collect { [self] in await StatusReader(node: self).families() }
         queries.answerHere { [self] call throws(AdminRefusal) in
             try await run(call) { try await $0.answer(on: self).reply }
         }
@@ -41,7 +47,9 @@ package struct AdminNode: AdminSource {
 
     package func notReadyReason() async -> String? { await parts.notReadyReason() }
 
-    package func families() async -> [MetricFamily] { await StatusReader(node: self).families() }
+    package func metricsPage(asksOthers: Bool) async -> [UInt8] {
+        await metrics.text(asksOthers: asksOthers)
+    }
 
     package func answer(_ call: any RoutedCall, by name: String?) async throws(AdminRefusal)
         -> CallReply

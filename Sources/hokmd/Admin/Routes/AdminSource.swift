@@ -10,6 +10,8 @@ package protocol AdminSource: Sendable {
     var calls: [any RoutedCall.Type] { get }
     /// Why this node is not ready to do its work; nil if it is ready.
     func notReadyReason() async -> String?
+    /// The metrics in Prometheus' text format.
+    func metricsPage(asksOthers: Bool) async -> [UInt8]
     /// - Parameter name: the operator's name, if it is known.
     func answer(_ call: any RoutedCall, by name: String?) async throws(AdminRefusal) -> CallReply
     /// Adds an action that was carried out to the timeline, with the fields of its audit entry.

@@ -7,6 +7,7 @@ import { icon, soft } from "./widgets.js";
 
 /// Opens a dialog. `describe` gets the values of its fields at each drawing, so its figures stay
 /// current. It returns { title, body, note, verb, isValid, submit }. `submit` returns why it failed, if so.
+/// A dialog without a `verb` only shows something.
 export const openDialog = (describe, values = {}) => update({ dialog: { describe, values }, done: null });
 
 const closeDialog = () => update({ dialog: null });
@@ -72,6 +73,6 @@ function dialogForm(dialog) {
     body,
     h("div.crit", { role: "alert" }, dialog.failure && [icon("crit"), text(dialog.failure)]),
     h("div.row", soft(dialog.isBusy ? "Waiting for the node…" : note), h("span.end"),
-      !state.needsToken && h("button", { id: "cancel", type: "button", onclick: closeDialog }, "Cancel"),
-      h("button.main", { id: "confirm", disabled: !isValid }, verb)));
+      !state.needsToken && h("button", { id: "cancel", type: "button", onclick: closeDialog }, verb ? "Cancel" : "Close"),
+      verb && h("button.main", { id: "confirm", disabled: !isValid }, verb)));
 }

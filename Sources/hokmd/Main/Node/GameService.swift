@@ -21,6 +21,7 @@ struct GameService: Service {
     let keyring: Keyring
     let reports: ReportStore
     let instruments: Instruments
+    let journal: RoomJournal
     let certificates: Certificates
     let revocations: RevocationFollower
     let siteEvents: SiteEvents
@@ -68,7 +69,7 @@ struct GameService: Service {
             if settings.mode.hasRooms {
                 rooms = try await RoomsRuntime.start(
                     settings, on: loop, tokens: tokens, keyring: keyring, gossip: gossip,
-                    reports: reports, counted: instruments.counted, log: log)
+                    reports: reports, counted: instruments.counted, journal: journal, log: log)
             }
             if let rooms {
                 await revocations.attach(rooms.service)
@@ -161,7 +162,8 @@ struct GameService: Service {
         guard let address = settings.playersAddress else { return nil }
         let needs = PlayersRuntime.Needs(
             settings: settings, gossip: gossip, keyring: keyring, tokens: tokens, reports: reports,
-            instruments: instruments, certificates: certificates, revocations: revocations,
+            instruments: instruments, journal: journal, certificates: certificates,
+            revocations: revocations,
             challenges: ACMEChallenges(queries), rooms: rooms?.service, inheritance: inheritance,
             log: log)
         return try await PlayersRuntime.start(at: address, needs)

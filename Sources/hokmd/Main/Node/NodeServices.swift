@@ -34,6 +34,7 @@ struct NodeServices: Sendable {
     private let succession = Succession()
     private let queries: NodeQueries
     private let history: SharedHistory
+    private let journal: RoomJournal
     private let audit: AuditTrail
     private let certificates: Certificates
     private let siteEvents: SiteEvents
@@ -45,6 +46,7 @@ struct NodeServices: Sendable {
         self.start = start
         queries = NodeQueries(gossip: gossip, service: reports.queries)
         history = SharedHistory(node: queries.name)
+        journal = RoomJournal { gossip.snapshot.name(of: $0) }
         audit = AuditTrail(queries, isAtScaler: settings.auditsAtScaler)
         certificates = Certificates(
             keyring: start.keyring, timeScale: gossip.timeScale, counted: instruments.counted,
@@ -104,7 +106,8 @@ struct NodeServices: Sendable {
         let game = GameService(
             settings: settings, game: game, queries: queries, keyring: start.keyring,
             reports: reports,
-            instruments: instruments, certificates: certificates, revocations: revocations,
+            instruments: instruments, journal: journal, certificates: certificates,
+            revocations: revocations,
             siteEvents: siteEvents, succession: succession, log: start.log, storeStart: start.store,
             inheritance: start.inheritance?.players)
         let follower = KeyFollower(settings: settings, gossip: start.gossip, reload: start.reload)
@@ -112,7 +115,8 @@ struct NodeServices: Sendable {
             settings: settings, gossip: start.gossip, reports: reports, alarms: instruments.alarms,
             log: start.log)
         let all: [(any Service)?] = [
-            cluster, supervisor, admin, game, MainNode.isBeside ? follower : nil,
+            cluster, supervisor, JournalLog(journal: journal, gossip: start.gossip, log: start.log),
+            admin, game, MainNode.isBeside ? follower : nil,
             scaler == nil && !MainNode.isBeside ? unusedPolicy : nil, scaler,
         ]
         return all.compactMap { $0 }
@@ -136,7 +140,8 @@ struct NodeServices: Sendable {
             invitations: invitations,
             revocations: revocations, audit: audit)
         let node = AdminNode(
-            parts, queries: queries, reports: reports, history: history)
+            parts, queries: queries, reports: reports, history: history, journal: journal,
+            metrics: instruments.metrics)
         let sampling = NodeSampler.Needs(
             gossip: gossip, game: game, scaler: scaler, counted: instruments.counted,
             digests: SettingDigests(settings), alarms: alarms, audit: audit, reports: reports,

@@ -7,6 +7,7 @@ internal import Logging
 internal import Monitoring
 internal import NIOCore
 internal import NIOPosix
+internal import NodeAdmin
 internal import PlayerProtocol
 internal import Rooms
 internal import Sockets
@@ -23,7 +24,8 @@ struct RoomsRuntime {
 
     static func start(
         _ settings: Settings, on loop: SocketLoop, tokens: SeatTokens, keyring: Keyring,
-        gossip: GossipService, reports: ReportStore, counted: NodeMetrics, log: Logger
+        gossip: GossipService, reports: ReportStore, counted: NodeMetrics, journal: RoomJournal,
+        log: Logger
     ) async throws -> RoomsRuntime {
         let listen = ServerPorts(settings: settings).link(beside: gossip.boundAddress.port)
         guard let address = try? listen.seed.ownAddress() else {
@@ -34,7 +36,7 @@ struct RoomsRuntime {
         let observer = RoomsService.Observer(
             commit: { counted.commits.record($0) },
             pause: { counted.record(pause: $0, in: counted.pauses) },
-            failover: { counted.record(pause: $0, in: counted.failovers) })
+            failover: { counted.record(pause: $0, in: counted.failovers) }, note: journal.add)
         var rooms = settings.rooms
         rooms.reportsResults = settings.site.webhookURL != nil
         do {

@@ -58,9 +58,13 @@ extension Settings {
     /// How this node identifies itself on links, with its current instance number.
     func linkIdentity(_ purpose: LinkPurpose, of gossip: GossipService) -> LinkIdentity {
         let own = gossip.snapshot.own
-        return LinkIdentity(
+        var identity = LinkIdentity(
             name: own.name, cluster: cluster.text, instance: own.instance, purpose: purpose)
+        identity.logThrottle = Self.linkLogThrottle
+        return identity
     }
+
+    private static let linkLogThrottle = LinkLogThrottle()
 
     var gossipAddress: HostPort { listening(on: gossip, defaultPort: 7946) }
     var linkAddress: HostPort { listening(on: link, defaultPort: 7947) }

@@ -279,7 +279,7 @@ final class ClusterStage {
             case .vacancy(let room, let freeSeats, _): vacancies.append((room, freeSeats))
             case .failedOver(let time): failovers.append(time)
             case .findBotMove, .cancelBotMove, .committed, .arrived, .poolMatch, .reported,
-                .brokeInvariant, .unreadable:
+                .brokeInvariant, .unreadable, .note:
                 break
             }
         }

@@ -68,4 +68,29 @@ def without_a_majority_the_page_names_the_missing_voters(cluster: Cluster, drive
         tab.has("#plot path.players[d^=M]")
 
 
-CHECKS = [a_node_fails_and_then_the_one_that_serves_the_page, without_a_majority_the_page_names_the_missing_voters]
+def a_failure_leads_to_the_story_of_its_rooms(cluster: Cluster, driver: Chrome) -> None:
+    cluster.start("b1 s1 s2 s3 sc1")
+    wait("all five vote", lambda: len(cluster.status()["view"]["voters"]) == 5)
+    cluster.wait_for_scaler()
+    cluster.play(4)
+    wait("four players sit", lambda: cluster.status()["players"] == 4)
+    owner = wait("the room is listed", lambda: cluster.entry.get("/v1/rooms?forward=true")["elsewhere"])[0]
+    code = owner["listed"][0]["room"]
+    cluster.send_signal(owner["node"], signal.SIGSTOP)
+    with Tab(driver, cluster.entry.url) as tab:
+        tab.click("#events button.rooms")
+        tab.click(f"dialog button[value='{code}']")
+        tab.shows("dialog", f"Room {code} It runs on s.* Our fault. Its server {owner['node']} failed")
+        tab.check_fit()
+        tab.shot("room-story")
+        tab.click("#cancel")
+        for text, answer in (("none", "there is no room or match none"), (code.lower(), "The session of seat 3 began")):
+            tab.click("#find-room")
+            tab.fill("code", text)
+            tab.click("#confirm")
+            tab.shows("dialog", answer)
+            tab.click("#cancel")
+
+
+CHECKS = [a_failure_leads_to_the_story_of_its_rooms, a_node_fails_and_then_the_one_that_serves_the_page,
+          without_a_majority_the_page_names_the_missing_voters]

@@ -269,7 +269,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             case .storeLoad(let load, let node): if node == own { reportedLoad = load }
             case .sendToGateway(_, .disconnected), .findBotMove, .cancelBotMove, .sendToLocalScaler,
                 .storeNodeReport, .installedView, .adoptedInstance, .peerOverflowed, .committed,
-                .failedOver, .nameReported, .brokeInvariant, .unreadable:
+                .failedOver, .nameReported, .brokeInvariant, .unreadable, .note:
                 break
             }
         }

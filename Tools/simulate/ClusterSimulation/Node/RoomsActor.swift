@@ -245,7 +245,7 @@ final class RoomsActor {
             watch.sent(batch, on: link, now: now)
             needsCheck = true
             return effect
-        case .committed, .installedView, .failedOver:
+        case .committed, .installedView, .failedOver, .note:
             needsCheck = true
             return effect
         default: return effect

@@ -42,8 +42,8 @@ spec:
     - alert: HokmdNotReady
       annotations:
         description: '`/readyz` has the reason.'
-        summary: '{{ $labels.instance }} is up and cannot do its work'
-      expr: hokmd_ready == 0
+        summary: '{{ $labels.node }} is up and cannot do its work'
+      expr: max by (job, namespace, cluster, node) (hokmd_node_ready) == 0
       for: 2m
       labels:
         severity: warning
@@ -52,16 +52,17 @@ spec:
         description: Whole pairs play on, but no node joins, no room moves and the scaler
           rests. Bring back the voters that `hokmd status` names, or run `hokmd recover`
           if they are gone for good.
-        summary: '{{ $labels.instance }} sees no majority of the voters'
-      expr: hokmd_quorum == 0
+        summary: '{{ $labels.node }} sees no majority of the voters'
+      expr: max by (job, namespace, cluster, node) (hokmd_node_quorum) == 0
       for: 30s
       labels:
         severity: critical
     - alert: HokmdRoomsWithoutCopy
       annotations:
         description: They end if that node does. Start another server.
-        summary: '{{ $value }} rooms on {{ $labels.instance }} have no copy'
-      expr: hokmd_rooms_unreplicated > 0 unless on (job, instance) hokmd_alarm_active{alarm="rooms_unreplicated"}
+        summary: '{{ $value }} rooms on {{ $labels.node }} have no copy'
+      expr: max by (job, namespace, cluster, node) (hokmd_node_rooms_unreplicated) >
+        0 unless on (job, namespace, cluster) max by (job, namespace, cluster) (hokmd_alarm_active{alarm="rooms_unreplicated"})
         == 0
       for: 5m
       labels:
@@ -70,8 +71,8 @@ spec:
       annotations:
         description: Their partner is out of reach, and no majority of voters has replaced
           it.
-        summary: '{{ $value }} rooms on {{ $labels.instance }} cannot go on'
-      expr: hokmd_rooms_paused > 0
+        summary: '{{ $value }} rooms on {{ $labels.node }} cannot go on'
+      expr: max by (job, namespace, cluster, node) (hokmd_node_rooms_paused) > 0
       for: 1m
       labels:
         severity: critical
@@ -79,10 +80,12 @@ spec:
       annotations:
         description: Players were told. Consider `replicas` 3, and zones.
         summary: Rooms ended because owner and successor were both gone
-      expr: sum by (job, namespace, cluster) (increase(hokmd_gateway_loss_notices_total[10m]))
-        > 0 or sum by (job, namespace, cluster) (increase(hokmd_rooms_lost_total[10m]))
-        > 0 or max by (job, namespace, cluster) (hokmd_cluster_rooms_lost_today) - max
-        by (job, namespace, cluster) (hokmd_cluster_rooms_lost_today offset 10m) > 0
+      expr: |-
+        sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node) (increase(hokmd_node_gateway_loss_notices_total[10m]))) > 0
+        or sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node) (increase(hokmd_node_rooms_lost_total[10m]))) > 0
+        or max by (job, namespace, cluster) (hokmd_cluster_rooms_lost_today) - max by (job, namespace, cluster) (hokmd_cluster_rooms_lost_today offset 10m) > 0
       labels:
         severity: critical
     - alert: HokmdFlapping
@@ -90,8 +93,8 @@ spec:
         description: A node or a network is at its limit. Look at `hokmd members` and
           at CPU and packet loss.
         summary: Members come and go
-      expr: changes(hokmd_view_number[15m]) > 6 or increase(hokmd_gossip_refutations_total[15m])
-        > 10
+      expr: max by (job, namespace, cluster, node) (changes(hokmd_node_view_number[15m])
+        > 6 or increase(hokmd_node_gossip_refutations_total[15m]) > 10)
       labels:
         severity: warning
     - alert: HokmdErrors
@@ -99,10 +102,13 @@ spec:
         description: '`hokmd_gateway_refusals_total` has the reasons, the log has one
           line of each.'
         summary: '{{ $value | humanizePercentage }} of what players send is refused'
-      expr: sum by (job, namespace, cluster) (rate(hokmd_gateway_refusals_total{reason!~"idle|silent"}[5m]))
-        / (sum by (job, namespace, cluster) (rate(hokmd_gateway_messages_total[5m]))
-        + sum by (job, namespace, cluster) (rate(hokmd_gateway_requests_total[5m])))
-        > 0.05
+      expr: |-
+        sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node, reason) (rate(hokmd_node_gateway_refusals_total{reason!~"idle|silent"}[5m])))
+        / (sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node) (rate(hokmd_node_gateway_messages_total[5m])))
+        + sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node) (rate(hokmd_node_gateway_requests_total[5m])))) > 0.05
       for: 5m
       labels:
         severity: warning
@@ -110,16 +116,17 @@ spec:
       annotations:
         description: '`hokmd status` and the log say what and why.'
         summary: The scaler could not do what it decided
-      expr: increase(hokmd_scaler_actions_total{outcome="failed"}[10m]) > 0
+      expr: max by (job, namespace, cluster, node, outcome) (increase(hokmd_node_scaler_actions_total{outcome="failed"}[10m]))
+        > 0
       labels:
         severity: critical
     - alert: HokmdScalerAlarm
       annotations:
         description: Until then there may be too few servers. `hokmd status` has the
           details, docs/alarms.md what to do.
-        summary: 'The scaler on {{ $labels.instance }} needs an operator: {{ $labels.alarm
+        summary: 'The scaler on {{ $labels.node }} needs an operator: {{ $labels.alarm
           }}'
-      expr: max by (job, namespace, cluster, instance, alarm) (hokmd_scaler_alarms{alarm=~"launches_fail|provisioner_silent|audit_fails"})
+      expr: max by (job, namespace, cluster, node, alarm) (hokmd_node_scaler_alarms{alarm=~"launches_fail|provisioner_silent|audit_fails"})
         > 0
       for: 1m
       labels:
@@ -127,9 +134,8 @@ spec:
     - alert: HokmdScalerWarning
       annotations:
         description: '`hokmd status` has the details, docs/alarms.md what to do.'
-        summary: 'The scaler on {{ $labels.instance }} has a problem: {{ $labels.alarm
-          }}'
-      expr: max by (job, namespace, cluster, instance, alarm) (hokmd_scaler_alarms{alarm=~"terminations_fail|drain_slow|bad_release|foreign_instances"})
+        summary: 'The scaler on {{ $labels.node }} has a problem: {{ $labels.alarm }}'
+      expr: max by (job, namespace, cluster, node, alarm) (hokmd_node_scaler_alarms{alarm=~"terminations_fail|drain_slow|bad_release|foreign_instances"})
         > 0
       for: 1m
       labels:
@@ -157,9 +163,11 @@ spec:
         description: '{{ $value | humanizePercentage }} of moves and seat requests were
           not served within a second. The dashboard''s events show failures.'
         summary: The availability of the last hour is below 99.9 %
-      expr: sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total{outcome="missed"}[1h]))
-        / sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total[1h])) >
-        0.001
+      expr: |-
+        sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total{outcome="missed"}[1h])))
+        / sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total[1h]))) > 0.001
       for: 5m
       labels:
         severity: warning
@@ -168,11 +176,15 @@ spec:
         description: '`hokmd status` shows failed, full and slow servers.'
         summary: '{{ $value | humanizePercentage }} of moves and seat requests are not
           served within a second'
-      expr: sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total{outcome="missed"}[5m]))
-        / sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total[5m])) >
-        0.0144 and sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total{outcome="missed"}[1h]))
-        / sum by (job, namespace, cluster) (rate(hokmd_gateway_answers_total[1h])) >
-        0.0144
+      expr: |-
+        sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total{outcome="missed"}[5m])))
+        / sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total[5m]))) > 0.0144
+        and sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total{outcome="missed"}[1h])))
+        / sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node, outcome) (rate(hokmd_node_gateway_answers_total[1h]))) > 0.0144
       for: 2m
       labels:
         severity: critical
@@ -218,8 +230,8 @@ spec:
           policy is cheaper.
         summary: Today's servers are expected to cost {{ $value | humanize }} {{ $labels.currency
           }}
-      expr: max by (job, namespace, cluster, currency) (hokmd_scaler_cost_forecast >
-        hokmd_scaler_budget)
+      expr: max by (job, namespace, cluster, currency) (hokmd_node_scaler_cost_forecast
+        > hokmd_node_scaler_budget)
       for: 15m
       labels:
         severity: info
@@ -255,8 +267,9 @@ spec:
       annotations:
         description: The one before stays in force. `hokmd policy check FILE` says the
           line and the reason.
-        summary: A scaling policy was refused on {{ $labels.instance }}
-      expr: increase(hokmd_policy_loads_total{outcome="refused"}[15m]) > 0
+        summary: A scaling policy was refused on {{ $labels.node }}
+      expr: max by (job, namespace, cluster, node) (increase(hokmd_node_policy_loads_total{outcome="refused"}[15m]))
+        > 0
       labels:
         severity: warning
     - alert: HokmdNoScaler
@@ -281,8 +294,9 @@ spec:
         description: Look at the CPU of the servers and the round trip between them.
         summary: One move in a hundred takes longer than {{ $value | humanizeDuration
           }}
-      expr: histogram_quantile(0.99, sum by (job, namespace, cluster, le) (rate(hokmd_commit_seconds_bucket[5m])))
-        > 0.2
+      expr: |-
+        histogram_quantile(0.99, sum by (job, namespace, cluster, le) (
+          max by (job, namespace, cluster, node, le) (rate(hokmd_node_commit_seconds_bucket[5m])))) > 0.2
       for: 5m
       labels:
         severity: warning
@@ -290,18 +304,20 @@ spec:
       annotations:
         description: A server runs its rooms on one core, or on less under a CPU limit.
           Add an instance, or let the scaler.
-        summary: '{{ $labels.instance }} uses {{ $value | humanize }} cores'
-      expr: rate(process_cpu_seconds_total{job="hokmd"}[5m]) > 0.9 * hokmd_cpu_limit_cores
-        or rate(process_cpu_seconds_total{job="hokmd"}[5m]) > 0.9
+        summary: '{{ $labels.node }} uses {{ $value | humanize }} cores'
+      expr: max by (job, namespace, cluster, node) (rate(hokmd_node_process_cpu_seconds_total[5m])
+        > 0.9 * hokmd_node_cpu_limit_cores or rate(hokmd_node_process_cpu_seconds_total[5m])
+        > 0.9)
       for: 10m
       labels:
         severity: warning
     - alert: HokmdDescriptors
       annotations:
         description: Raise LimitNOFILE of the unit.
-        summary: '{{ $labels.instance }} is at {{ $value | humanizePercentage }} of
-          its descriptors'
-      expr: process_open_fds{job="hokmd"} / process_max_fds{job="hokmd"} > 0.8
+        summary: '{{ $labels.node }} is at {{ $value | humanizePercentage }} of its
+          descriptors'
+      expr: max by (job, namespace, cluster, node) (hokmd_node_process_open_fds / hokmd_node_process_max_fds
+        > 0.8)
       for: 5m
       labels:
         severity: warning
@@ -309,9 +325,10 @@ spec:
       annotations:
         description: That is over 85 % of its limit, or more than 20,000 connections
           and their rooms should need.
-        summary: '{{ $labels.instance }} occupies {{ $value | humanize1024 }}B'
-      expr: process_resident_memory_bytes{job="hokmd"} > 0.85 * hokmd_memory_limit_bytes
-        or process_resident_memory_bytes{job="hokmd"} > 1.5e9
+        summary: '{{ $labels.node }} occupies {{ $value | humanize1024 }}B'
+      expr: max by (job, namespace, cluster, node) (hokmd_node_process_resident_memory_bytes
+        > 0.85 * hokmd_node_memory_limit_bytes or hokmd_node_process_resident_memory_bytes
+        > 1.5e9)
       for: 10m
       labels:
         severity: warning
@@ -319,8 +336,9 @@ spec:
       annotations:
         description: New players wait soon. Add an instance, or raise `capacity`.
         summary: '{{ $value | humanizePercentage }} of all seats are taken'
-      expr: sum by (job, namespace, cluster) (hokmd_players) / sum by (job, namespace,
-        cluster) (hokmd_players_max) > 0.9
+      expr: |-
+        sum by (job, namespace, cluster) (max by (job, namespace, cluster, node) (hokmd_node_players)) / sum by (job, namespace, cluster) (
+          max by (job, namespace, cluster, node) (hokmd_node_players_max)) > 0.9
       for: 5m
       labels:
         severity: warning
@@ -328,7 +346,8 @@ spec:
       annotations:
         description: No server has room.
         summary: '{{ $value }} players have been waiting for a table'
-      expr: sum by (job, namespace, cluster) (hokmd_queue_players) > 0
+      expr: sum by (job, namespace, cluster) (max by (job, namespace, cluster, node)
+        (hokmd_node_queue_players)) > 0
       for: 5m
       labels:
         severity: critical
@@ -343,7 +362,7 @@ spec:
     - alert: HokmdAuditStopped
       annotations:
         description: Games go on, operators' actions are refused. Make room on its disk.
-        summary: '{{ $labels.instance }} cannot write its audit log'
-      expr: hokmd_audit_writable == 0
+        summary: '{{ $labels.node }} cannot write its audit log'
+      expr: max by (job, namespace, cluster, node) (hokmd_node_audit_writable) == 0
       labels:
         severity: critical

@@ -1,10 +1,10 @@
 /// Writes metric families in Prometheus' text format, version 0.0.4.
 ///
 /// <https://prometheus.io/docs/instrumenting/exposition_formats/>
-enum Exposition {
+package enum Exposition {
     /// Writes the families, sorted by name. Families with the same name and kind are merged. If two
     /// series are equal, only the first is written.
-    static func text(of families: [MetricFamily]) -> [UInt8] {
+    package static func text(of families: [MetricFamily]) -> [UInt8] {
         var merged: [String: MetricFamily] = [:]
         for family in families {
             if merged[family.name] == nil {
@@ -20,6 +20,25 @@ enum Exposition {
             append(family, to: &text)
         }
         return text
+    }
+
+    /// Joins results of `text`, so that the samples of each family stand together under one heading.
+    package static func joined(_ texts: [[UInt8]]) -> [UInt8] {
+        var families: [ArraySlice<UInt8>: [UInt8]] = [:]
+        for text in texts {
+            var name: ArraySlice<UInt8> = []
+            var isNew = false
+            for line in text.split(separator: 0x0A) {
+                if line.starts(with: "# HELP ".utf8) {
+                    name = line.dropFirst(7).prefix { $0 != 0x20 }
+                    isNew = families[name] == nil
+                }
+                if isNew || line.first != UInt8(ascii: "#") {
+                    families[name, default: []] += line + [0x0A]
+                }
+            }
+        }
+        return families.sorted { $0.key.lexicographicallyPrecedes($1.key) }.flatMap(\.value)
     }
 
     private static func append(_ family: MetricFamily, to text: inout [UInt8]) {

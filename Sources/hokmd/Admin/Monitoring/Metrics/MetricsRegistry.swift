@@ -13,8 +13,7 @@ package final class MetricsRegistry: Sendable {
         collectors.withLock { $0.append(collector) }
     }
 
-    /// All metrics, in Prometheus' text format.
-    package func exposition() async -> [UInt8] {
+    package func families() async -> [MetricFamily] {
         var all: [MetricFamily] = []
         for collector in collectors.withLock({ $0 }) { all += await collector() }
         // No series is ever dropped. The metric stays for queries that name it.
@@ -22,6 +21,6 @@ package final class MetricsRegistry: Sendable {
             MetricFamily(
                 "hokmd_metrics_dropped_total", .counter,
                 "Series that were dropped because of a limit or a conflicting metric type.", 0))
-        return Exposition.text(of: all)
+        return all
     }
 }

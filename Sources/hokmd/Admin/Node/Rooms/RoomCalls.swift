@@ -4,7 +4,8 @@ internal import Game
 
 extension NodeCalls {
     static let rooms: [any NodeCall.Type] = [
-        ListRooms.self, GetRoom.self, GetRoomPage.self, Announce.self,
+        ListRooms.self, GetRoom.self, GetRoomPage.self, GetRoomNotes.self, GetInterruptedRooms.self,
+        Announce.self,
     ]
 }
 
@@ -32,19 +33,44 @@ package struct ListRooms: RoutedCall, NodeCall {
 package struct GetRoom: RoutedCall, NodeCall {
     package static let route = AdminRoute.report("/v1/rooms/{code}", access: .look)
     package static var fields: [CallField<Self>] {
-        [.init("code", \.code).required, .init("forward", \.forwards).formValue]
+        [
+            .init("code", \.code).required, .init("forward", \.forwards).formValue,
+            .init("timeline", \.hasTimeline).formValue,
+        ]
     }
 
     package var code = ""
     /// Whether the room's owner is asked for its state.
     package var forwards = false
+    /// Whether all nodes are asked for their notes. The room may then have ended, and `code` may be the
+    /// ID of a match.
+    package var hasTimeline = false
 
     package init() {}
 
     func answer(on node: AdminNode) async throws -> RoomReport {
+        if hasTimeline {
+            if let room = await story(of: RoomCode(code), on: node) { return room }
+            let code = try await node.queries.room(ofMatch: code)
+            if let room = await story(of: code, on: node) { return room }
+            let reason = code.map {
+                "the room \($0) of match \(self.code) has ended, and no node has notes about it"
+            }
+            throw AdminRefusal(.notFound, reason ?? "there is no room or match \(self.code)")
+        }
         guard let room = await RoomFinder(node).room(code, forwards: forwards) else {
             throw AdminRefusal(.notFound, "there is no room \(code)")
         }
+        return room
+    }
+
+    private func story(of code: RoomCode?, on node: AdminNode) async -> RoomReport? {
+        guard let code else { return nil }
+        let finding = Task { await RoomFinder(node).room(code.description, forwards: true) }
+        let timeline = await node.queries.timeline(of: code)
+        let ended = RoomReport(room: code.description, owner: "", successors: [], phase: "ended")
+        var room = await finding.value ?? (timeline.events.isEmpty ? nil : ended)
+        room?.timeline = timeline
         return room
     }
 }

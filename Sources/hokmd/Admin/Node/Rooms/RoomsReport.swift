@@ -30,11 +30,13 @@ package struct RoomReport: CallAnswer, Codable {
     package var successors: [String]
     package var epoch: UInt64?
     package var version: UInt64?
-    /// `waiting`, `choosing_trump`, `playing`, `over`.
+    /// `waiting`, `choosing_trump`, `playing`, `over`, or `ended` for a room that has only a timeline.
     package var phase: String?
     package var players: Int?
     package var bots: Int?
     package var spectators: Int?
     /// Why the room is paused; nil if it is not.
     package var paused: String?
+    /// Nil unless it was asked for.
+    package var timeline: RoomTimeline?
 }

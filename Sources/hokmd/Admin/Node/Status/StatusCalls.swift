@@ -4,7 +4,7 @@ package import Logging
 
 extension NodeCalls {
     static let status: [any NodeCall.Type] = [
-        GetStatus.self, GetMembers.self, GetLogLevel.self, SetLogLevel.self,
+        GetStatus.self, GetNodeMetrics.self, GetMembers.self, GetLogLevel.self, SetLogLevel.self,
     ]
 }
 

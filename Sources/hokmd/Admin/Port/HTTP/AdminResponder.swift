@@ -10,8 +10,6 @@ struct AdminResponder: Sendable {
     var tokens: CurrentTokens?
     var source: any AdminSource
     var router: AdminRouter
-    /// Returns the metrics in Prometheus' text format.
-    var metrics: @Sendable () async -> [UInt8]
     var actions: AuditedActions
     let cache = ResponseCache()
     let issuedTokens = IssuedTokens()
@@ -68,11 +66,17 @@ struct AdminResponder: Sendable {
         case "/": reply = .ready(request.acceptsGzip ? Dashboard.compressed : Dashboard.plain)
         case "/metrics":
             let type = "text/plain; version=0.0.4; charset=utf-8"
-            reply = .later { AdminResponse(200, contentType: type, body: await metrics()) }
+            let asksOthers = request.parameter("nodes") != "own"
+            reply = .later {
+                AdminResponse(
+                    200, contentType: type, body: await source.metricsPage(asksOthers: asksOthers))
+            }
         default: return .ready(AdminResponse(AdminRefusal(.notFound, "no such path")))
         }
         guard request.method.selects(.get) else { return .ready(.only([.get])) }
-        return reply.map { $0.naming(ignored: request.parameters(besides: [])) }
+        return reply.map {
+            $0.naming(ignored: request.parameters(besides: request.path == "/" ? [] : ["nodes"]))
+        }
     }
 
     private func reply(

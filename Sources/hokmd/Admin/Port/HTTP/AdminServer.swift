@@ -2,7 +2,7 @@ package import AdminRoutes
 internal import Gateway
 internal import Gossip
 package import Logging
-package import Monitoring
+internal import Monitoring
 package import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
@@ -24,7 +24,7 @@ package struct AdminServer: Sendable {
     ///   - audit: where actions are recorded before they are carried out; nil for no audit log.
     package static func start(
         _ configuration: AdminConfiguration, group: any EventLoopGroup, source: any AdminSource,
-        metrics: MetricsRegistry, audit: AuditLog? = nil, log: Logger
+        audit: AuditLog? = nil, log: Logger
     ) async throws -> AdminServer {
         guard
             let wanted = SocketAddress.listening(on: configuration.host, port: configuration.port)
@@ -36,7 +36,6 @@ package struct AdminServer: Sendable {
             configuration: configuration,
             tokens: configuration.tokenFile.map { CurrentTokens(tokens, path: $0, log: log) },
             source: source, router: AdminRouter(source.calls + [IssueToken.self]),
-            metrics: { await metrics.exposition() },
             actions: AuditedActions(audit: audit ?? configuration.remoteAudit, log: log))
         let connections = AdminConnections(limit: configuration.connectionsMax)
         let bootstrap = ServerBootstrap(group: group)

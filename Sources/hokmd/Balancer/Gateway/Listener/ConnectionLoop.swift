@@ -20,6 +20,9 @@ public final class ConnectionLoop {
     var refused: [ClientAdmission] = []
     private var timer: Scheduled<Void>?
     private var hasSkippedTick = false
+    /// If the timer has not fired by then, the process stands still.
+    private var tickLateAt = Instant.never
+    private var stoodStillUntil = Instant.longAgo
     /// The accepted channels that have not closed yet. A channel closes one tick after its entry
     /// was removed.
     private var channels = 0
@@ -84,6 +87,10 @@ extension ConnectionLoop {
         timer = nil
     }
 
+    func hasStoodStill(since time: Instant, now: Instant) -> Bool {
+        now > tickLateAt || stoodStillUntil > time
+    }
+
     func channelBegan() {
         channels += 1
     }
@@ -99,10 +106,12 @@ extension ConnectionLoop {
     private func startTimer() {
         guard timer == nil, !connections.isEmpty else { return }
         let interval = timeScale.amount(limits.tickInterval)
-        let latest = now + limits.tickInterval + Self.tickDelayMax
+        tickLateAt = now + limits.tickInterval + Self.tickDelayMax
         timer = eventLoop.assumeIsolated().scheduleTask(in: interval) {
             // After a pause of the process, the clients' bytes are read before any deadline counts.
-            let skips = self.now > latest && !self.hasSkippedTick
+            let isLate = self.now > self.tickLateAt
+            if isLate { self.stoodStillUntil = self.now }
+            let skips = isLate && !self.hasSkippedTick
             self.hasSkippedTick = skips
             self.continueTick(below: skips ? 0 : self.connections.count)
         }

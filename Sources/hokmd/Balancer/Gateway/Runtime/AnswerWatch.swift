@@ -19,6 +19,12 @@ struct AnswerWatch {
     private var open: [Request] = []
     /// Stays set when the request is overdue or queued, since it can still end in a server error.
     private var isPlaceAsked = false
+    /// The newest overdue request that has no answer yet.
+    private var overdue: UInt64?
+    private var isPaused = false
+    /// The beginning of a wait of more than `timeMax`: for an answer, or in a paused game.
+    private var waitingSince = Instant.never
+    private(set) var longestWait = Duration.zero
 
     static let timeMax = Duration.seconds(1)
     /// Inputs are numbered from 1.
@@ -38,7 +44,20 @@ struct AnswerWatch {
         case .queued: end(Self.placeIndex, isServed: true, now: now)
         case .moveAnswered(let index): end(index, isServed: true, now: now)
         case .seatLeft: counters.count(.seatsLeft)
+        case .placed: break
+        case .paused(let isPaused):
+            self.isPaused = isPaused
+            // Players are told of a pause when it has lasted for this long.
+            if isPaused { waitingSince = min(waitingSince, now - Self.timeMax) }
         }
+    }
+
+    /// Returns the length of a long wait that has ended since the previous call.
+    mutating func takeEndedWait(now: Instant) -> Duration? {
+        guard waitingSince != .never, overdue == nil, !isPaused else { return nil }
+        let wait = now - exchange(&waitingSince, with: .never)
+        longestWait = max(longestWait, wait)
+        return wait
     }
 
     /// Handles the answer to a request for a place.
@@ -53,6 +72,8 @@ struct AnswerWatch {
     mutating func tick(now: Instant) {
         while let first = open.first, first.dueAt <= now {
             open.remove(at: 0)
+            overdue = first.index
+            waitingSince = min(waitingSince, first.dueAt - Self.timeMax)
             counters.count(.answersMissed)
         }
     }
@@ -62,8 +83,13 @@ struct AnswerWatch {
     /// - Parameter code: the session's close code; nil if the client closed the connection.
     mutating func closed(_ code: CloseCode?, now: Instant) {
         if code == .tryLater { counters.count(.serverErrors) }
-        tick(now: code == .tryLater || code == .restart ? .never : now)
+        tick(now: now)
+        if code == .tryLater || code == .restart {
+            for _ in open { counters.count(.answersMissed) }
+        }
         open = []
+        overdue = nil
+        isPaused = false
     }
 
     private mutating func begin(_ index: UInt64, now: Instant) {
@@ -71,8 +97,10 @@ struct AnswerWatch {
     }
 
     private mutating func end(_ index: UInt64, isServed: Bool, now: Instant) {
+        tick(now: now)
+        if overdue == index { overdue = nil }
         guard let place = open.firstIndex(where: { $0.index == index }) else { return }
-        let isInTime = open.remove(at: place).dueAt > now
-        counters.count(isServed && isInTime ? .answeredInTime : .answersMissed)
+        longestWait = max(longestWait, now - (open.remove(at: place).dueAt - Self.timeMax))
+        counters.count(isServed ? .answeredInTime : .answersMissed)
     }
 }

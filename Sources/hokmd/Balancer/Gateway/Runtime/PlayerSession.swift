@@ -10,6 +10,8 @@ public final class PlayerSession: WebSocketSession {
     private var connection: WebSocketConnection?
     /// Nil until the connection is open.
     private var answers: AnswerWatch?
+    /// Nil until the session is in a room.
+    private var story: SessionStory?
     var monitor: SessionMonitor
     /// When a connection beyond a limit closes; nil if it is within the limits, or its user has returned.
     private var refusalTime: Instant?
@@ -79,10 +81,13 @@ public final class PlayerSession: WebSocketSession {
         }
         answers?.tick(now: now)
         connection?.answerDeadline = answers?.deadline ?? .never
+        noteWaits(now: now)
         guard let connection, let activity = connection.lastActivity else { return }
         switch connection.presence?.tick(activity: activity, now: now) {
         case .ping: connection.ping(now: now)
-        case .report: sessions.report(isSilent: true, of: id)
+        case .report:
+            sessions.report(isSilent: true, of: id)
+            note(story?.fellSilent())
         case .retract: sessions.report(isSilent: false, of: id)
         case .wait, nil: break
         }
@@ -91,10 +96,38 @@ public final class PlayerSession: WebSocketSession {
     public func askToMove() { sessions.askToMove(id) }
 
     public func closed(_ ending: WebSocketMachine.Ending, now: Instant) {
-        connection = nil
         answers?.closed(nil, now: now)
+        noteWaits(now: now)
+        note(
+            story?.end(
+                ending, roundTrip: connection?.pings.roundTrip,
+                longestWait: answers?.longestWait ?? .zero, now: now))
+        connection = nil
         monitor.closed(now: now)
         sessions.closed(id)
+    }
+
+    private func noteWaits(now: Instant) {
+        if let wait = answers?.takeEndedWait(now: now) { note(story?.waited(wait)) }
+        if let stall = connection?.pings.takeStall() { note(story?.stalled(stall)) }
+    }
+
+    private func note(_ note: RoomNote?) {
+        if let note { sessions.note(note) }
+    }
+
+    private func measure(_ step: RequestStep, on connection: WebSocketConnection) {
+        let now = connection.loop.now
+        if case .queued = step, refusalTime != nil { refuse(at: now) }
+        if case .placed(let room, let seat) = step {
+            let isNew = story == nil
+            story = story ?? SessionStory(room: room, seat: seat, now: now)
+            story?.seat = seat
+            if isNew { note(story?.beginning) }
+        }
+        answers?.record(step, now: now)
+        connection.answerDeadline = answers?.deadline ?? .never
+        if let wait = answers?.takeEndedWait(now: now) { note(story?.waited(wait)) }
     }
 }
 
@@ -119,12 +152,9 @@ extension PlayerSession: SessionSocket {
             answers?.answered(refusal, now: now)
             guard refusalTime.take() != nil else { return }
             if refusal == nil { connection?.peer.refused?.admit() } else { refuse(at: now) }
-        case .measure(let step):
-            guard let connection else { return }
-            if case .queued = step, refusalTime != nil { refuse(at: connection.loop.now) }
-            answers?.record(step, now: connection.loop.now)
-            connection.answerDeadline = answers?.deadline ?? .never
+        case .measure(let step): if let connection { measure(step, on: connection) }
         case .close(let code):
+            story?.closeCode = code
             if let connection { answers?.closed(code, now: connection.loop.now) }
             connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
         case .watchPresence: connection?.watchPresence()

@@ -15,6 +15,7 @@ public final class PlayerSessions: SessionSource, Flushable {
     private let loop: ConnectionLoop
     private let servers: any ServerPort
     private let moderation: Moderation
+    let note: @Sendable (RoomNote) -> Void
     private var gateway: GatewayServer
     private var sockets: [SessionID: any SessionSocket] = [:]
     private var generator = SystemRandomNumberGenerator()
@@ -31,10 +32,13 @@ public final class PlayerSessions: SessionSource, Flushable {
     ///   - servers: sends frames to all servers; used by this loop only.
     ///   - hold: how long a player's socket is kept open while the room is unreachable.
     ///   - moderation: shared by all loops; `nil` gives this loop its own.
+    ///   - note: receives what happens to sessions in rooms.
     public init(
         loop: ConnectionLoop, servers: any ServerPort, tokens: SeatTokens, hold: Duration,
-        moderation: Moderation? = nil, authenticator: Authenticator = .off
+        moderation: Moderation? = nil, authenticator: Authenticator = .off,
+        note: @escaping @Sendable (RoomNote) -> Void = { _ in }
     ) {
+        self.note = note
         self.moderation = moderation ?? Moderation(limits: loop.limits)
         self.loop = loop
         self.servers = servers

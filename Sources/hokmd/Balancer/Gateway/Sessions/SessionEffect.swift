@@ -38,4 +38,8 @@ public enum RequestStep: Equatable, Sendable {
     case moveAnswered(index: UInt64)
     /// The player gives up the seat.
     case seatLeft
+    /// The session has a place in a room, or another one. A spectator has no seat.
+    case placed(RoomCode, Seat?)
+    /// The player is told that the game waits, or that it continues.
+    case paused(Bool)
 }

@@ -364,6 +364,7 @@ public struct SessionMachine {
             // The same server may still answer for an earlier room, whose seat was withdrawn.
             guard attached.room == attaching.room else { return }
             effects.append(.countAnswer(refusal: nil))
+            effects.append(.measure(.placed(attached.room, attached.seat)))
             effects.append(.watchPresence)
             if let message { effects.append(.send(message)) }
             let membership = RoomMembership(attached, session: id, pending: attaching.pending)
@@ -435,7 +436,9 @@ public struct SessionMachine {
         var rejoining = rejoining
         switch frame {
         case .attached:
-            if let notice = rejoining.membership.pause.attached() { effects.append(.send(notice)) }
+            if let notice = rejoining.membership.pause.attached() {
+                effects += [.send(notice), .measure(.paused(false))]
+            }
             state = .joined(
                 SessionState.Joined(membership: rejoining.membership, node: node))
             return
@@ -663,7 +666,9 @@ public struct SessionMachine {
     ) {
         guard rejoining.attempt.since.advanced(by: Self.waitingAfter) <= now else { return }
         var rejoining = rejoining
-        if let notice = rejoining.membership.pause.routeLost() { effects.append(.send(notice)) }
+        if let notice = rejoining.membership.pause.routeLost() {
+            effects += [.send(notice), .measure(.paused(true))]
+        }
         state = .rejoining(rejoining)
     }
 

@@ -37,6 +37,8 @@ public final class WebSocketConnection {
     var loopIndex = -1
     /// Advanced by the session, whose `tick` is called at its deadline.
     var presence: PresenceProbe?
+    /// The session's `tick` is called after a stall.
+    var pings = PingTimes()
     /// When the session's oldest request is overdue. Unlike a `wake`, it is taken back, as it is after most moves.
     var answerDeadline = Instant.never {
         didSet { loop.setDeadline(deadline, of: self) }
@@ -188,6 +190,10 @@ extension WebSocketConnection: Flushable {
     func received(_ frame: WebSocketFrame, payload: RawSpan, now: Instant) -> Bool {
         let effect = machine.received(frame, now: now)
         if case .deliver = effect { return true }
+        if case .pong = frame {
+            if loop.hasStoodStill(since: pings.sentAt, now: now) { pings.discard() }
+            if pings.answered(now: now) { wake(at: now) }
+        }
         if case .fail(let code) = frame, case .sendLastClose = effect { report(failure: code) }
         perform(effect, payload: payload)
         flushSoon()
@@ -233,7 +239,10 @@ extension WebSocketConnection: Flushable {
         let reads =
             !isPaused && !overhead.isExhausted && !(isBehind && slowReaderPolicy == .pauseReading)
         // The client was not silent: the gateway had stopped reading.
-        if reads, socket?.isReading == false { machine.recordActivity(now: loop.now) }
+        if reads, socket?.isReading == false {
+            machine.recordActivity(now: loop.now)
+            pings.discard()
+        }
         socket?.isReading = reads
     }
 
@@ -248,7 +257,9 @@ extension WebSocketConnection: Flushable {
         switch effect {
         case .nothing, .deliver, .shutDown, .drop: return
         case .pong: FrameWriter.append(.pong, payload, to: &outbound)
-        case .ping: FrameWriter.append(.ping, payload, to: &outbound)
+        case .ping:
+            FrameWriter.append(.ping, payload, to: &outbound)
+            pings.sent(now: loop.now)
         case .sendClose(let code), .sendLastClose(let code):
             FrameWriter.appendClose(code, to: &outbound)
             loop.noLaterThan(machine.deadline, of: self)
@@ -257,6 +268,8 @@ extension WebSocketConnection: Flushable {
 
     private func reportEnd() {
         guard let ending = machine.ending else { return }
+        if isPaused { pings.discard() }
+        pings.closed(now: loop.now)
         owner?.reportEnd(ending, now: loop.now)
     }
 

@@ -5,6 +5,7 @@ import { moment, statusTime } from "../cluster.js";
 import { h, text } from "../dom.js";
 import { clock, fullDate, midnight, parseTime, plural } from "../format.js";
 import { absence, shownEvents, shownRange } from "../history.js";
+import { roomsLink, searchButton } from "../rooms.js";
 import { RANGES, go, state, update } from "../store.js";
 import { choice, icon, panel, soft } from "../widgets.js";
 
@@ -23,7 +24,8 @@ function eventRow(event, index, events) {
     midnight(event.time) !== midnight(events[index - 1]?.time ?? statusTime()) && h("li.day", fullDate(event.time)),
     h("li", h("time.soft", clock(event.time)), icon(event.mark),
       h("span", text(event.text), until - event.time >= 60 && `, the last at ${clock(until)}`,
-        event.by && soft(" by ", text(event.by), event.claimed && " (claimed)"))),
+        event.by && soft(" by ", text(event.by), event.claimed && " (claimed)"),
+        event.kind === "failure" && [soft(" · "), roomsLink(event)])),
   ];
 }
 
@@ -42,6 +44,7 @@ export function eventsPanel() {
   const repeated = new Set(kind || state.eventsShown ? [] : events.filter((event) => event.kind === "scaling").slice(FOLDED_SCALINGS));
   const shown = events.filter((event) => !repeated.has(event)).slice(0, state.eventsShown || FOLDED_EVENTS);
   const head = [
+    searchButton(),
     actionButton("announce-phone", "Announce…", actionObstacle(), askAnnounce, "phone end"),
     choice("filters", "Kind of events", { "": { label: "All" }, ...EVENT_KINDS }, kind, (chosen) => go({ kind: chosen })),
   ];

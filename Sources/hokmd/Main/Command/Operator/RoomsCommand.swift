@@ -1,14 +1,14 @@
 import ArgumentParser
-import Game
 import NodeAdmin
 import Text
 
 /// `hokmd rooms`: lists the rooms with their servers and the state of their matches.
 struct RoomsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rooms", abstract: "Lists the rooms, or shows one. Cards are never shown.")
+        commandName: "rooms",
+        abstract: "Lists the rooms, or tells what happened in one. Cards are never shown.")
 
-    @Argument(help: "The code of one room.")
+    @Argument(help: "The code of a room, or the ID of a match.")
     var code: String?
 
     @Option(help: "The maximum number of rooms to list.")
@@ -18,17 +18,18 @@ struct RoomsCommand: ParsableCommand {
 
     func validate() throws {
         try requireOption("--limit", limit, in: 1...10_000)
-        if let code, RoomCode(code) == nil {
-            throw ValidationError("'\(code)' is not a room code of six letters and digits")
+        if let code, code.isEmpty || code.allSatisfy({ $0 == "." }) {
+            throw ValidationError("'\(code)' is neither a room's code nor a match's ID")
         }
     }
 
     func run() throws {
         if let code {
             var call = GetRoom()
-            call.code = code.uppercased()
+            call.code = code
             call.forwards = true
-            return try options.show(call) { Self.table(of: [$0], $1) }
+            call.hasTimeline = true
+            return try options.show(call, Self.story)
         }
         var call = ListRooms()
         call.limit = limit
@@ -47,6 +48,26 @@ struct RoomsCommand: ParsableCommand {
         let lines =
             (shown.isEmpty ? [] : table(of: shown, style)) + notes.map { style.text($0, .faint) }
         return lines.isEmpty ? ["no rooms"] : lines
+    }
+
+    static func story(of room: RoomReport, _ style: TerminalStyle) -> [String] {
+        let head =
+            room.phase == "ended" ? ["Room \(room.room) has ended."] : table(of: [room], style)
+        guard let timeline = room.timeline else { return head }
+        var table = TextTable(["TIME (UTC)", "NODE", "FAULT", "EVENT"])
+        table.rows = timeline.events.map { event in
+            let fault: TextTable.Cell =
+                switch event.fault {
+                case .cluster: .init("ours", .bad)
+                case .player: .init("player's", .warning)
+                case nil: .init("")
+                }
+            let time = "\(event.at.prefix(10)) \(event.at.dropFirst(11).prefix(8))"
+            return [.init(time), .init(event.node), fault, .init(event.text)]
+        }
+        let missing = timeline.missing.joined(separator: ", ")
+        return head + (table.rows.isEmpty ? [] : [""] + table.lines(style))
+            + (missing.isEmpty ? [] : [style.text("The notes of \(missing) are missing.", .faint)])
     }
 
     static func table(of rooms: [RoomReport], _ style: TerminalStyle) -> [String] {

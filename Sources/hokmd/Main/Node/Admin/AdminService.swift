@@ -48,7 +48,6 @@ actor AdminService: Service {
         self.inherits = inherits
         self.log = log
         let metrics = instruments.metrics
-        metrics.collect { await node.families() }
         metrics.collect { ProcessMetrics.current.families + Machine().families }
         metrics.collect { audit.log?.families() ?? [] }
     }
@@ -116,7 +115,7 @@ actor AdminService: Service {
         configuration.remoteAudit = trail.remote
         let server = try await AdminServer.start(
             configuration,
-            group: group, source: node, metrics: instruments.metrics,
+            group: group, source: node,
             audit: audit,
             log: log)
         if port < 0 { port = fcntl(server.descriptor, F_DUPFD_CLOEXEC, 0) }

@@ -7,6 +7,7 @@ internal import Logging
 internal import Monitoring
 internal import NIOCore
 internal import NIOPosix
+internal import NodeAdmin
 internal import PlayerProtocol
 internal import RoomMessages
 internal import Rooms
@@ -43,6 +44,7 @@ struct PlayersRuntime {
         let tokens: SeatTokens
         let reports: ReportStore
         let instruments: Instruments
+        let journal: RoomJournal
         let certificates: Certificates
         let revocations: RevocationFollower
         let challenges: ACMEChallenges
@@ -129,7 +131,8 @@ struct PlayersRuntime {
             gossip: needs.gossip, reports: needs.reports, local: local, logger: needs.log)
         let sessions = PlayerSessions(
             loop: loop, servers: links, tokens: needs.tokens, hold: loop.limits.holdTimeMax,
-            moderation: files.moderation, authenticator: files.keys?.authenticator ?? .off)
+            moderation: files.moderation, authenticator: files.keys?.authenticator ?? .off,
+            note: needs.journal.add)
         needs.rooms?.register(number, sessions.port(of: links.own))
         if needs.inheritance != nil { links.keepInstance() }
         links.start(sessions)

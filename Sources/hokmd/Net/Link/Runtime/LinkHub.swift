@@ -64,7 +64,7 @@ public final class LinkHub {
         self.generator = generator
         registry = LinkRegistry(instance: identity.instance, timing: timing, limits: limits)
         sockets = LinkSockets(loop: eventLoop, logger: logger)
-        log = LinkLog(logger: logger)
+        log = LinkLog(logger: logger, throttle: identity.logThrottle)
         delay = LocalDelay(timing)
         tls = try LinkTLS(
             eventLoop: eventLoop, keyring: keyring,
@@ -233,7 +233,7 @@ extension LinkHub {
     func linkEstablished(_ link: Link) {
         registry.established(link.id, with: LinkEndpoint(link.peer), now: now)
         counters[.linksUp] += 1
-        log.up(link)
+        log.up(link, now: now)
         updatePings(of: link)
         if let queries { queries.service.linkUp(link, hub: queries.hub) }
         onEvent(.up(link))
@@ -259,7 +259,7 @@ extension LinkHub {
             onEvent(.incompatible(peer: peer, ours: ours, theirs: theirs))
         }
         guard let link else { return log.failed(connection, ending, now: now) }
-        log.down(link, ending)
+        log.down(link, ending, now: now)
         if ending == .silent, !connection.isQuiet {
             // This node may be the one that is cut off. It must not blame only its neighbours.
             for other in connections.values where other.isQuiet { other.probe() }

@@ -1,5 +1,5 @@
 /// The data with which a node introduces itself on its links.
-public struct LinkIdentity: Equatable, Sendable {
+public struct LinkIdentity: Sendable {
     public var name: String
     public var cluster: String
     /// The instance number of this process (`Incarnation.instance`).
@@ -8,6 +8,8 @@ public struct LinkIdentity: Equatable, Sendable {
     /// The number of the event loop that the hub runs on.
     public var loop: UInt16
     public var protocols: ProtocolRange
+    /// All hubs of a node should have the same.
+    public var logThrottle = LinkLogThrottle()
 
     public init(
         name: String, cluster: String, instance: UInt64, purpose: LinkPurpose = .node,

@@ -183,8 +183,13 @@ struct Takeovers {
         guard let takeover = pending[code] else { return [] }
         func start(_ room: Room, formerHolders: [ServerInstance]) -> [Takeover.WaitingFrame] {
             invariant(room.state.code == code, "a record is that of its room")
-            rooms.takeOver(
-                takeover.running(room, after: formerHolders, in: cluster, now: turn.now), in: &turn)
+            let running = takeover.running(room, after: formerHolders, in: cluster, now: turn.now)
+            if running.lostOwner == nil {
+                turn.note(
+                    code, formerHolders.first.map { .moved(from: $0.id) } ?? .interrupted(.restored)
+                )
+            }
+            rooms.takeOver(running, in: &turn)
             return end(code, &copies)
         }
         var stale: RoomOffer?
@@ -290,6 +295,7 @@ struct Takeovers {
             turn.counters[.matchesLost] += 1
         }
         turn.counters[.roomsEnded] += 1
+        turn.note(code, .ended(.lost))
         let epoch = best?.epoch ?? 0
         rooms.recordEnd(of: code, epoch: epoch, in: &turn)
         for holder in offers.keys.sorted() { turn.send(.drop(code, epoch: epoch), to: holder) }
@@ -343,7 +349,7 @@ struct Takeover {
         let running = ReplicatedRoom(room, replication)
         if formerHolders.isEmpty { running.gate.restored(&running.room.state) }
         if let owner = formerHolders.first, owner != cluster.own, !cluster.map.contains(owner) {
-            running.ownerLostAt = cluster.lostAt[owner] ?? now
+            running.lostOwner = (owner.id, cluster.lostAt[owner] ?? now)
         }
         return running
     }

@@ -219,6 +219,7 @@ struct Reception {
         if let previous, cluster.map.contains(previous) { return }
         if vanished.count == Self.vanishedMax { vanished.removeAll() }
         vanished.insert(roomInstance)
+        turn.note(code, .ended(.lost))
         turn.counters[.roomsLost] += 1
         turn.counters[.matchesLost] += 1
     }

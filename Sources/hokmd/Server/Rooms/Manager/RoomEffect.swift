@@ -31,6 +31,7 @@ public enum RoomEffect: Equatable, Sendable {
     case poolMatch(RoomCode, users: [UInt64])
     /// A player reported this name to the operator.
     case reported(RoomCode, name: String)
+    indirect case note(RoomNote)
 }
 
 /// A turn for which a bot needs a move that takes too long for the event loop.

@@ -176,11 +176,11 @@ public struct RoomManager {
         }
     }
 
-    mutating func lost(_ gateway: GatewayID, now: Instant) {
+    mutating func lost(_ gateway: GatewayID, on node: NodeID? = nil, now: Instant) {
         turn.advance(to: now)
         deferred.removeAll(from: gateway)
         takeovers.removeWaiting(of: gateway)
-        rooms.lose(gateway, in: &turn)
+        rooms.lose(gateway, on: node, in: &turn)
     }
 
     // MARK: Other servers

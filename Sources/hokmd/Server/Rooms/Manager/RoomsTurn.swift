@@ -1,4 +1,5 @@
 internal import Core
+internal import Game
 internal import Link
 internal import PlayerProtocol
 internal import RoomMessages
@@ -19,6 +20,10 @@ struct RoomsTurn {
 
     mutating func advance(to now: Instant) {
         self.now = max(self.now, now)
+    }
+
+    mutating func note(_ room: RoomCode, _ event: RoomNote.Event, lasting time: Duration = .zero) {
+        effects.append(.note(RoomNote(room, event, lasting: time)))
     }
 
     mutating func send(_ frame: RoomFrame, to gateway: GatewayID) {

@@ -52,6 +52,7 @@ struct RunningRooms {
         all[running.code] = running
         ended.forget(running.code)
         turn.counters[.roomsOpened] += 1
+        turn.note(running.code, .opened)
     }
 
     /// Continues a room that another server ran before.
@@ -79,6 +80,7 @@ struct RunningRooms {
         let code = running.code
         let revision = running.room.state.audience.newestRevision
         running.excuse(now: turn.now)
+        running.notePause(in: &turn)
         let copy = HeldCopy(
             epoch: running.replication.epoch, revision: revision,
             holders: running.replication.holders, validated: validated,
@@ -99,7 +101,9 @@ struct RunningRooms {
         remove(code)
         turn.counters[.roomsEnded] += 1
         running.matches.commit(through: .max, into: &turn.counters)
-        if running.room.metrics().isInMatch { turn.counters[.matchesAbandoned] += 1 }
+        let isInMatch = running.room.metrics().isInMatch
+        if isInMatch { turn.counters[.matchesAbandoned] += 1 }
+        turn.note(code, .ended(isInMatch ? .abandoned : .over))
         dropCopies(of: running, in: &turn)
     }
 
@@ -107,6 +111,7 @@ struct RunningRooms {
     mutating func discard(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
         running.sendSessionsAway(in: &turn)
         _ = stop(running, validated: 0, in: &turn)
+        turn.note(running.code, .ended(.contradicted))
         turn.counters[.roomsGivenAway] -= 1
         turn.counters[.roomsEnded] += 1
         dropCopies(of: running, in: &turn)
@@ -214,11 +219,12 @@ struct RunningRooms {
     }
 
     /// Removes the sessions of a gateway whose link has ended.
-    mutating func lose(_ gateway: GatewayID, in turn: inout RoomsTurn) {
+    mutating func lose(_ gateway: GatewayID, on node: NodeID?, in turn: inout RoomsTurn) {
         let affected = sorted {
             $0.room.state.audience.connections.contains { $0.gateway == gateway }
         }
         for (index, running) in affected.enumerated() {
+            if let node { turn.note(running.code, .interrupted(.balancerLost(node))) }
             // Thousands of waits that end together would delay the moves of all other rooms.
             let start =
                 turn.now

@@ -14,13 +14,12 @@ final class ReplicatedRoom {
     @exclusivity(unchecked) var gate = StoreGate()
     /// Whether the room has ended or left this server.
     var hasStopped = false
-    /// Whether the players were told that the room is paused.
-    private(set) var isPauseAnnounced = false
+    /// Set while the players were told that the room is paused.
+    private var pause: (since: Instant, cause: RoomNote.Interruption)?
     /// Whether `giveUpPause` was called since the latest commit.
     private var isPauseGivenUp = false
-    /// When the connection to the previous owner was lost; nil after the first commit on this
-    /// server.
-    var ownerLostAt: Instant?
+    /// The previous owner and when the link to it was lost; nil after the first commit on this server.
+    var lostOwner: (node: NodeID, at: Instant)?
     /// Whether other servers have continued the room in a view that this one has not installed yet.
     var isSuperseded = false
     /// Whether the room is in the list of rooms to replicate at the end of the turn.
@@ -38,6 +37,8 @@ final class ReplicatedRoom {
         self.room = room
         self.replication = replication
     }
+
+    var isPauseAnnounced: Bool { pause != nil }
 
     /// Since when the game has been paused because a copy, a record or a result is unacknowledged.
     var pendingSince: Instant? {
@@ -130,9 +131,10 @@ final class ReplicatedRoom {
         room.state.audience.release(through: released, into: &turn.effects)
         matches.commit(through: replication.committed, into: &turn.counters)
         guard replication.isSafe else { return }
-        if let lost = ownerLostAt {
-            ownerLostAt = nil
-            turn.effects.append(.failedOver(after: turn.now - lost))
+        if let lost = lostOwner {
+            lostOwner = nil
+            turn.effects.append(.failedOver(after: turn.now - lost.at))
+            turn.note(code, .interrupted(.ownerFailed(lost.node)), lasting: turn.now - lost.at)
         }
         guard !replication.formerHolders.isEmpty else { return }
         for holder in replication.takeFormerHolders().sorted() {
@@ -155,7 +157,7 @@ final class ReplicatedRoom {
         guard let since = pendingSince, !isPauseAnnounced,
             turn.now >= since + RoomSettings.pauseNoticeDelay
         else { return }
-        isPauseAnnounced = true
+        pause = (since, replication.awaitedServer.map { .awaitedSuccessor($0) } ?? .awaitedStore)
         turn.counters[.pauses] += 1
         announcePause(true, in: &turn)
     }
@@ -189,8 +191,15 @@ final class ReplicatedRoom {
         excuse(commit: turn.now - pause, now: turn.now)
         isPauseGivenUp = false
         guard isPauseAnnounced, pendingSince.map({ $0 == turn.now }) ?? true else { return }
-        isPauseAnnounced = false
+        notePause(in: &turn)
+        self.pause = nil
         announcePause(false, in: &turn)
+    }
+
+    /// Call this when a pause ends, or when a room stops that may be paused.
+    func notePause(in turn: inout RoomsTurn) {
+        guard let pause else { return }
+        turn.note(code, .interrupted(pause.cause), lasting: turn.now - pause.since)
     }
 
     private func announcePause(_ isPaused: Bool, in turn: inout RoomsTurn) {

@@ -80,6 +80,13 @@ struct RoomReplication {
 
     var hasSuccessor: Bool { !successors.isEmpty }
 
+    /// A server for which the next commit waits; nil if none is pending.
+    var awaitedServer: NodeID? {
+        guard pendingSince != nil else { return nil }
+        let behind = successors.first { ($0.acknowledged?.revision ?? 0) <= committed }
+        return (awaited.min() ?? behind?.server)?.id
+    }
+
     /// The record of the committed revision, if a successor holds it.
     var committedRecord: [UInt8]? {
         successors.first { $0.acknowledged?.revision == committed }?.acknowledged?.record

@@ -365,6 +365,7 @@ final class RoomsLoop {
             observer.commit(time)
             if endsPause { observer.pause(time) }
         case .failedOver(let time): observer.failover(time)
+        case .note(let note): observer.note(note)
         }
     }
 

@@ -32,20 +32,23 @@ public final class RoomsService: RoomsPort {
         }
     }
 
-    /// Receives how long commits, pauses and failovers took. Called on the rooms' event loop.
+    /// Receives how long commits, pauses and failovers took, and the notes about rooms. Called on the rooms' event loop.
     public struct Observer: Sendable {
         public var commit: @Sendable (Duration) -> Void
         public var pause: @Sendable (Duration) -> Void
         public var failover: @Sendable (Duration) -> Void
+        public var note: @Sendable (RoomNote) -> Void
 
         public init(
             commit: @escaping @Sendable (Duration) -> Void,
             pause: @escaping @Sendable (Duration) -> Void,
-            failover: @escaping @Sendable (Duration) -> Void = { _ in }
+            failover: @escaping @Sendable (Duration) -> Void,
+            note: @escaping @Sendable (RoomNote) -> Void
         ) {
             self.commit = commit
             self.pause = pause
             self.failover = failover
+            self.note = note
         }
     }
 

@@ -7,7 +7,7 @@ internal import RoomMessages
 struct GatewayTable {
     enum Event {
         case frame(GatewayFrame, from: GatewayID, view: UInt64)
-        case loss(of: GatewayID)
+        case loss(of: GatewayID, on: NodeID?)
     }
 
     /// The node of each connected gateway.
@@ -39,9 +39,9 @@ struct GatewayTable {
     }
 
     mutating func remove(_ gateway: GatewayID) {
-        nodes[gateway] = nil
+        let node = nodes.removeValue(forKey: gateway)
         areAllLost = nodes.isEmpty
-        backlog.append(.loss(of: gateway))
+        backlog.append(.loss(of: gateway, on: node))
     }
 
     // MARK: From gateways

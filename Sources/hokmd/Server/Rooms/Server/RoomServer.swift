@@ -111,7 +111,10 @@ public struct RoomServer {
     private mutating func noticePause(now: Instant) {
         let before = exchange(&awakeAt, with: now)
         guard before < now - Self.reportInterval * 2 else { return }
-        for running in manager.rooms.all.values { running.excuse(outage: before, now: now) }
+        for running in manager.rooms.sorted() {
+            running.excuse(outage: before, now: now)
+            manager.turn.note(running.code, .interrupted(.serverStoodStill), lasting: now - before)
+        }
     }
 
     /// Sets how long frames wait for the server's event loop.
@@ -313,9 +316,9 @@ public struct RoomServer {
             switch gateways.popEvent() {
             case .frame(let frame, let gateway, let view)?:
                 handle(frame, from: gateway, view: view, now: now)
-            case .loss(let gateway)?:
+            case .loss(let gateway, let node)?:
                 gateways.send(lobby.lost(gateway, load: seatLoad))
-                manager.lost(gateway, now: now)
+                manager.lost(gateway, on: node, now: now)
             case nil: break
             }
         } while gateways.hasBacklog && hasTime()
@@ -371,6 +374,7 @@ public struct RoomServer {
         case .committed(let time, let endsPause):
             effects.append(.committed(after: time, endsPause: endsPause))
         case .failedOver(let time): effects.append(.failedOver(after: time))
+        case .note(let note): effects.append(.note(note))
         case .findBotMove(let request): effects.append(.findBotMove(request))
         case .cancelBotMove(let room): effects.append(.cancelBotMove(room))
         case .reported(let room, let name): effects.append(.nameReported(name, in: room))

@@ -66,6 +66,7 @@ public enum RoomServerEffect: Equatable, Sendable {
     case committed(after: Duration, endsPause: Bool)
     /// The time from the loss of a room's owner to the first commit on this server.
     case failedOver(after: Duration)
+    indirect case note(RoomNote)
 }
 
 /// The state and the weight that a server announces by gossip once it can take rooms.

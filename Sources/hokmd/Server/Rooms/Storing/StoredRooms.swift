@@ -43,6 +43,7 @@ struct StoredRooms {
             turn.counters[.recordsUnusable] += 1
             turn.counters[.roomsLost] += 1
             turn.effects.append(.unreadable(code, isStored: true))
+            turn.note(code, .ended(.lost))
             return nil
         }
         return admits(room, savedAt: saved.savedAt, in: &turn) ? room : nil
@@ -57,6 +58,7 @@ struct StoredRooms {
         if expiry <= turn.tokens.wallClock {
             // The writer's clock may have been wrong too, so a match with a stake is never given up.
             guard expiry > turn.tokens.earliest || !room.state.isOpen else {
+                turn.note(room.state.code, .ended(.lost))
                 turn.counters[.roomsStoredTooLong] += 1
                 turn.counters[.roomsLost] += 1
                 return false

@@ -124,7 +124,7 @@ export class Dialogs {
     const { app } = this;
     const opening = (panel, symbol = panel) => item(TITLES[panel] ?? panel, symbol, () => app.open(panel));
     return h("div", { class: "items" },
-      h("p", { class: "faint", text: `${leftToRight(state.room)}${t("separator")}${optionsSummary(state)}` }),
+      h("p", { class: "faint", text: `${t("own.code", { code: leftToRight(state.room) })}${t("separator")}${optionsSummary(state)}` }),
       !state.ordered && item("share", "share", () => app.company.share()),
       !state.spectator && opening("device"),
       state.phase !== "waiting" && [opening("sheet"), opening("last")],

@@ -1,7 +1,7 @@
 // The page as a whole: one screen at a time, and above it the banner, the toast and the dialogs.
 
 import { h, keyed, setAttribute, setText } from "../dom.js";
-import { t } from "../i18n.js";
+import { leftToRight, t } from "../i18n.js";
 import { Chat } from "./chat.js";
 import { Dialogs } from "./dialogs.js";
 import { Lobby } from "./lobby.js";
@@ -71,7 +71,7 @@ export class Root {
     }
     if (status.kind === "reconnecting") return t(status.cause);
     if (quality === "silent") return t("silent");
-    return state.paused !== null && screen === "table" ? t("paused") : null;
+    return state.paused !== null && screen === "table" ? `${t("paused")} (${t("own.code", { code: leftToRight(state.room) })})` : null;
   }
 
   #make({ screen, state }) {

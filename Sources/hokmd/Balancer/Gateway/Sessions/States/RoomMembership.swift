@@ -82,8 +82,10 @@ struct RoomMembership {
             if let version {
                 guard version > self.version else { return true }
                 self.version = version
+            } else if ServerMessage.isSeat(message) {
+                hasOnlyWatched = false
+                effects.append(.measure(.placed(room, ServerMessage.seat(in: message))))
             }
-            if hasOnlyWatched, ServerMessage.isSeat(message) { hasOnlyWatched = false }
             effects.append(.send(message))
         case .acknowledged(_, let index, let message):
             guard let input = pending.acknowledge(index) else { return true }
@@ -93,7 +95,7 @@ struct RoomMembership {
             if pending.mayResumeReading { reading.resume(effects: &effects) }
         case .paused(_, let isPaused):
             if let notice = pause.roomChanged(isPaused: isPaused) {
-                effects.append(.send(notice))
+                effects += [.send(notice), .measure(.paused(isPaused))]
             }
         case .close, .moved, .lost: return false
         case .attached, .refused, .codeTaken, .queued, .matched, .assigned, .echoed:

@@ -17,6 +17,8 @@ from world import World
 
 # A lost session is awaited for 30 s, a user is absent after 10 s more, and then the reserve runs.
 RESERVE, FORFEIT_AFTER = 3, 43
+# At the usual level, the log has only the first change of a peer's links.
+EVERY_LINK = {"log-level": "debug"}
 
 
 def host(machine: Machine) -> str:
@@ -32,8 +34,8 @@ def add_machine(world: World, lan: Network, **options: object) -> Machine:
     return machine
 
 
-def three_machines(world: World, lan: Network) -> list[Machine]:
-    machines = [add_machine(world, lan).run() for _ in range(3)]
+def three_machines(world: World, lan: Network, **options: object) -> list[Machine]:
+    machines = [add_machine(world, lan, **options).run() for _ in range(3)]
     wait("all nodes are ready", lambda: agree(machines))
     wait_for_replicas(machines)
     wait_for_three_voters(machines)
@@ -116,7 +118,7 @@ def test_a_new_node_that_a_firewall_keeps_from_a_server_does_not_remove_it(world
 
 def test_rooms_wait_for_no_healed_path_when_their_last_server_stops(world: World) -> None:
     lan = Network(world, "10.0.0.100/24")
-    first, second, third = three_machines(world, lan)
+    first, second, third = three_machines(world, lan, **EVERY_LINK)
     with lan.entered():
         rooms = [asyncio.run(open_room(first)) for _ in range(6)]
     # Each lost link doubles the time for which a healed path still counts as broken.
@@ -136,11 +138,7 @@ def test_rooms_wait_for_no_healed_path_when_their_last_server_stops(world: World
 
 
 def test_a_server_that_freezes_again_and_again_waits_for_its_rooms(world: World) -> None:
-    first, _, third = three_machines(world, Network(world, "10.0.0.100/24"))
-
-    def dialled_links() -> int:
-        changes = re.findall(rf"link (up|down) direction=dialled .*node={third.name}\b", first.process.text())
-        return changes.count("up") - changes.count("down")
+    first, _, third = three_machines(world, Network(world, "10.0.0.100/24"), **EVERY_LINK)
 
     def is_listed() -> bool:
         return third.name in first.get("/v1/status")["view"]["serving"]
@@ -153,10 +151,10 @@ def test_a_server_that_freezes_again_and_again_waits_for_its_rooms(world: World)
             wait("the server is taken for dead", lambda: not is_alive() and not is_listed())
         wait("the server is alive", is_alive)
 
-    links = dialled_links()
+    links = dialled_links(first, third)
     freeze()
     # Only a freeze that breaks a link counts.
-    wait("the server returns", lambda: is_listed() and dialled_links() >= links)
+    wait("the server returns", lambda: is_listed() and dialled_links(first, third) >= links)
     start = len(first.process.text())
     for _ in range(2):
         freeze()

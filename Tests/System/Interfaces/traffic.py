@@ -106,6 +106,7 @@ def reports_fit(node: SiteNode) -> None:
     expect(node, 200, "POST", "/v1/webhooks/give-up", {"before": "2020-01-01T00:00:00Z"})
     plain = [path for path, item in API["paths"].items() if "{" not in path and "get" in item
              and "application/json" in item["get"]["responses"]["200"]["content"]]
+    plain[plain.index("/v1/interruptions")] += "?at=2020-01-01T00:00:00Z"
     for target in [*plain, "/v1/history?range=live", "/v1/history?minutes=1", "/v1/nodes/site/history"]:
         expect(node, 200, "GET", target)
 

@@ -18,8 +18,8 @@ limits: {min: 2, max: 20, maxUp: 3, maxDown: 2}
 # With auto, the scaler measures how many players a server carries, and how long it takes to start.
 capacity: {playersPerInstance: auto, startTime: auto}
 
-# Put in your own prices. Once the day's budget is spent, the scaler adds no server.
-cost: {pricePerInstanceHour: 0.048, spotPrice: 0.016, spotShare: 0.5, budgetPerDay: 20, onBudget: hold}
+# With your own price, `hokmd cost` shows what the servers cost. The man page also describes budgets.
+# cost: {pricePerInstanceHour: PRICE, currency: EUR}
 
 policies:
   # Starts servers ahead of a forecast of the players. It suits a load with a daily rhythm.
@@ -30,17 +30,17 @@ policies:
     band: 0%
     hold: 1m
     settle: 35m
-    floor: {buffer: {of: players, free: max(2%, 20)}}
+    floor: {buffer: {of: players, free: "max(2%, 20)"}}
     fallback: buffer
 
   # Keeps seats free for 20% more players, and for at least 60.
-  buffer: {of: players, free: max(20%, 60), hold: 15m}
+  buffer: {of: players, free: "max(20%, 60)", hold: 15m}
 
   # Keeps the servers' seats and CPU 75% used.
   target:
     targets: [{metric: players / instances / capacity, value: 0.75}, {metric: avg(cpu), value: 75%}]
 
-  # These rules for emergencies act under every policy. Do not select them: they remove no server.
+  # These rules for emergencies act under every policy. They remove no server, so they are no policy of their own.
   emergencies:
     thresholds:
       rules:

@@ -1258,6 +1258,15 @@ components:
             starting: {type: [integer, "null"]}
             min: {type: [integer, "null"]}
             max: {type: [integer, "null"]}
+            booting:
+              description: The first ten servers that are starting, with the time since their launch.
+              type: [array, "null"]
+              items:
+                type: object
+                properties:
+                  name: {type: string}
+                  seconds: {type: integer}
+            last_error: {type: [string, "null"], description: Why the provisioner's last list or launch failed.}
         scaler:
           type: [object, "null"]
           properties:
@@ -1266,6 +1275,10 @@ components:
             instances: {type: integer}
             last_decision: {$ref: "#/components/schemas/Decision"}
             last_action: {$ref: "#/components/schemas/Decision"}
+            other_files:
+              description: The scalers whose own policy file is not in force.
+              type: [array, "null"]
+              items: {type: string}
         balancers:
           description: How many balancers carry the present players at 75 % of their connections and CPU.
           type: [object, "null"]

@@ -23,7 +23,7 @@ capacity: {playersPerInstance: auto, startTime: auto}
 # of the day can pay for), alert (only raise an alarm). A day begins at midnight UTC. `min` is always kept.
 # For reports only: currency (such as EUR), revenuePerMatch, fixedPerHour (of balancers and scalers),
 # revenueField (the member of an ordered match's ref that has its revenue, such as fee).
-cost: {pricePerInstanceHour: 0.048, spotPrice: 0.016, spotShare: 0.5, budgetPerDay: 20, onBudget: hold}
+# cost: {pricePerInstanceHour: PRICE, spotPrice: PRICE, spotShare: 0.5, budgetPerDay: AMOUNT, onBudget: alert}
 
 guards:
   # After a sudden drop in players the scaler removes no server, because the players may return.
@@ -33,7 +33,7 @@ guards:
   # A missing metric does not count as zero. Meanwhile the cluster may grow, but does not shrink.
   missingMetrics: {staleAfter: 30s, quorum: 60%, then: holdIn}
   # The scaler stops a server that is not ready in time, and retries after a growing delay.
-  # That time is `readyWithin`: 60s by default, 10m with docker, kubernetes, ecs and nomad.
+  # That time is `readyWithin`: 60s with process and systemd, and 10m with the other provisioners.
   failedAction: {then: rollback, backoff: 1m..15m}
   # A version whose first servers do not become ready, or that fails more of its requests (and twice
   # as many as the version before), is drained, and the version before launched again.
@@ -68,7 +68,7 @@ policies:
     stabilise: {up: 0s, down: 5m}
 
   # Keeps `free` seats available. A percentage in `free` refers to the value of `of`.
-  buffer: {of: players, free: max(20%, 60), hold: 15m}
+  buffer: {of: players, free: "max(20%, 60)", hold: 15m}
 
   # Plans for the largest demand expected within the lead time. The forecast is a learned mix of
   # the models, plus a margin that covers its error in `quantile` of all cases.
@@ -95,7 +95,7 @@ policies:
     # After adding a server, the scaler removes none for this time.
     settle: 35m
     # The scaler keeps at least as many servers as this policy asks for.
-    floor: {buffer: {of: players, free: max(2%, 20)}}
+    floor: {buffer: {of: players, free: "max(2%, 20)"}}
     # This policy decides while the forecast is not usable.
     fallback: buffer
 

@@ -15,7 +15,7 @@ package enum PolicyLimits {
     /// The largest number of instances that a policy can request.
     static let instancesMax = 10_000
     /// The longest time in a policy file, and so the longest that a timer waits.
-    static let durationMax = Duration.seconds(400 * 86_400)
+    package static let durationMax = Duration.seconds(400 * 86_400)
     /// The size of a time zone file in bytes. The largest current one has 4 KiB.
     package static let zoneBytesMax = 64 << 10
     /// The number of samples in a trace: ten years with one per minute.

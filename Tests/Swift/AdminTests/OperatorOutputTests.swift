@@ -42,7 +42,7 @@ import Text
                     quorum   yes
                     rooms    120
                     players  431 of 600 seats, 440 connections
-                    scaler   acts on b1, policy predictive (mode dry-run), 2 instances
+                    scaler   acts on b1, policy predictive (mode dry-run)
                     """)
         status.nodes[1].machine = "y"
         let lines = StatusScreen(status: try value(status), style: plain).lines
@@ -63,8 +63,8 @@ import Text
                 rooms    120, 118 with a copy, 2 without, 1 paused
                 players  431 of 600 seats (the servers take up to 10000 players), 440 connections
                 queue    3 waiting for a table
-                scaler   acts on b1, policy predictive, 2 instances
-                decided  add 1 by busy-servers 12s ago (players 431 above 400)
+                scaler   acts on b1, policy predictive
+                decided  12s ago, players 431 above 400
                 listens  players 0.0.0.0:8080, gossip 0.0.0.0:7946, link 0.0.0.0:7947, admin 127.0.0.1:7801
 
                 NODE  STATUS   STATE     MODES            ZONE  VERSION  ROOMS  PLAYERS  CONNECTIONS  CPU  MEMORY
@@ -75,6 +75,21 @@ import Text
                 warning: 2 rooms have no copy
                 critical: s2 is suspected (for 12m 3s)
                 """)
+    }
+
+    @Test func `the status names starting servers, the provisioner's error and unused files`()
+        throws
+    {
+        var status = Sample.status
+        status.scalerMode = "act"
+        status.servers = .init(
+            ready: 3, wanted: 4, booting: [.init(name: "auto-7", seconds: 12)],
+            lastError: "quota exceeded")
+        status.scaler?.otherFiles = ["m2"]
+        let lines = StatusScreen(status: try value(status), style: plain).lines
+        #expect(lines.contains("servers  3 ready, 4 wanted; starting: auto-7 for 12s"))
+        #expect(lines.contains("error    quota exceeded"))
+        #expect(lines.contains("unused   the policy file of m2, which differs"))
     }
 
     @Test func `the status screen shows the stored rooms when one was lost`() throws {
@@ -124,9 +139,9 @@ import Text
     @Test func `members line up`() throws {
         #expect(
             MembersCommand.lines(try value(Sample.members), plain).joined(separator: "\n") == """
-                NODE  STATUS  STATE    MODES            ZONE  VERSION  GOSSIP         LINK           PLAYERS        ADMIN           ROOMS  CONNECTIONS
-                b1 *  alive   ready    balancer+scaler  a     0.4.0    10.0.0.1:7946  10.0.0.1:7947  10.0.0.1:8080  127.0.0.1:7801      0          431
-                s2    failed  joining  server           -     0.3.9    10.0.0.3:7946  10.0.0.3:7947  -              -                  40            0
+                NODE  STATUS  STATE  MODES            ZONE  VERSION  GOSSIP         LINK           PLAYERS        ADMIN           ROOMS  CONNECTIONS
+                b1 *  alive   ready  balancer+scaler  a     0.4.0    10.0.0.1:7946  10.0.0.1:7947  10.0.0.1:8080  127.0.0.1:7801      0          431
+                s2    failed  -      server           -     0.3.9    10.0.0.3:7946  10.0.0.3:7947  -              -                  40            0
                 """)
     }
 

@@ -93,12 +93,12 @@ extension EndToEnd {
                 // The scaler may raise the alarm before it counts s1, and updates the text then.
                 try await server.wait(until: "the scaler's alarm") {
                     try await alarms(server)["scaler_at_maximum"]?["text"]?.string?
-                        .contains("beside 2 other servers") == true
+                        .contains("limits.max is 1, plus 1 of mode all") == true
                 }
                 let alarm = try #require(try await alarms(server)["scaler_at_maximum"])
                 let text = alarm["text"]?.string ?? "-"
                 #expect(
-                    text.hasPrefix("n0: ") && text.hasSuffix("and the policy allows none."),
+                    text.hasPrefix("n0: ") && text.contains("4 servers are needed"),
                     "\(text)")
                 #expect(alarm["node"] == "n0" && alarm["todo"] == "Raise limits.max in the policy.")
                 #expect(alarm["age_seconds"]?.int != nil && alarm["since"]?.string != nil)

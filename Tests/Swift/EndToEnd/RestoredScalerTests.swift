@@ -50,7 +50,7 @@ extension EndToEnd {
                 try await second.wait("policy loaded")
                 try await second.wait(until: "it counts on both") {
                     let reason = try await second.scaling()["decisions"]?[0]?["reason"]?.string
-                    return reason?.contains("Launching no server") ?? false
+                    return reason?.hasPrefix("servers 3: ") ?? false
                 }
                 #expect(Instances.of(scope: scope) == servers)
                 #expect(Instances.of(scope: "hokm in \(restored)").isEmpty)

@@ -23,12 +23,12 @@ import Testing
         )
     }
 
-    @Test func `stale values are ignored, and their servers still count as expected`() {
+    @Test func `a silent server counts with its last value, and is still expected`() {
         var collector = MetricCollector()
         collector.receive([.players: 10], from: "a", at: monday)
         collector.receive([.players: 30], from: "b", at: monday + .seconds(20))
         let some = collect(collector, ["a", "b", "new"], after: 40)[.players]
-        #expect(some.fresh == 1 && some.expected == 3 && some.value(.sum) == 90)
+        #expect(some.fresh == 1 && some.expected == 3 && some.value(.sum) == 40)
         let none = collect(collector, ["a", "b"], after: 51)[.players]
         #expect(
             none.value(.sum) == nil && none.value(.largest) == nil
@@ -44,11 +44,11 @@ import Testing
         collector.updateServing(["a", "new"], at: monday + .seconds(60))
         let joined = collect(collector, ["a", "new"], after: 60)[.players]
         #expect(joined.value(.sum) == 60 && joined.coverage(0.6) == .awaited)
-        // The time for its first report is over, so it now counts as an average server.
+        // The time for its first report is over, so its report is now missing.
         collector.receive([.players: 60], from: "a", at: monday + .seconds(91))
         collector.updateServing(["a", "new"], at: monday + .seconds(91))
         let silent = collect(collector, ["a", "new"], after: 91)[.players]
-        #expect(silent.value(.sum) == 120 && silent.coverage(0.6) == .insufficient)
+        #expect(silent.value(.sum) == 60 && silent.coverage(0.6) == .insufficient)
         collector.receive([.players: 5], from: "new", at: monday + .seconds(92))
         #expect(collect(collector, ["a", "new"], after: 92)[.players].value(.sum) == 65)
     }

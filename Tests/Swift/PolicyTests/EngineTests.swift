@@ -24,7 +24,7 @@ import YAML
         #expect(decision.target == 5 && decision.current == 4 && decision.missing == 1)
         #expect(
             decision.line.contains(
-                "Adding 1 server, 5 in all: rule crowded (players / instances > 100, now 250)"))
+                "servers 4 → 5: rule crowded (players / instances > 100, now 250)"))
         // Held again after 3 minutes, but the cooldown has 5.
         let limited = fixture.run(.seconds(285), players: 1000)
         #expect(limited.target == 5 && limited.outcome.limits.map(\.step) == [.cooldown])
@@ -39,7 +39,7 @@ import YAML
         fixture.ready = 3
         let decision = fixture.run(.seconds(15), players: 300)
         #expect(decision.target == 4 && decision.missing == 1)
-        #expect(decision.line.contains("Launching 1 of 4 servers: "), "\(decision.line)")
+        #expect(decision.line == "servers 4: 300 players")
     }
 
     @Test func `a rule that stops holding begins anew`() throws {
@@ -195,20 +195,34 @@ import YAML
         #expect(fixture.run(.seconds(15), players: 400).outcome.alerts == [.atMaximum])
     }
 
-    @Test func `failed launches roll back, wait longer each time, and then go on`() throws {
-        var fixture = EngineFixture(try shipped("buffer"), ready: 4)
-        #expect(fixture.run(.seconds(15), players: 900).target == 7)
-        fixture.ready = 4
-        fixture.engine.launchFailed(present: 4, at: fixture.now)
-        let waiting = fixture.run(.seconds(45), players: 900)
-        #expect(waiting.target == 4 && waiting.outcome.limits.map(\.step) == [.failedAction])
-        #expect(fixture.run(.seconds(15), players: 900).target == 7)
-        fixture.ready = 4
-        for _ in 0..<2 { fixture.engine.launchFailed(present: 4, at: fixture.now) }
-        #expect(fixture.run(.seconds(225), players: 900).target == 4)
-        #expect(fixture.decisions.last?.outcome.alerts.contains(.launchesFail) == true)
-        fixture.engine.launchSucceeded()
-        #expect(fixture.run(.seconds(15), players: 900).target == 7)
+    @Test func `an emergency rule stops when its servers have not helped`() throws {
+        var fixture = EngineFixture(try shipped("buffer"), ready: 2)
+        let decision = fixture.run(.seconds(1_800), players: 0, cpu: 0.01) {
+            $0[.memory] = MetricSummary(
+                [0.9] + Array(repeating: 0.1, count: $0.ready - 1), expected: $0.ready)
+        }
+        #expect(fixture.targets.max() == 5 && decision.outcome.alerts == [.emergencyPersists])
+        #expect(fixture.run(.seconds(15), players: 0, cpu: 0.01).outcome.alerts == [])
+    }
+
+    @Test func `an emergency rule goes on while all servers are busy`() throws {
+        var fixture = EngineFixture(try shipped("buffer"), ready: 2)
+        #expect(fixture.run(.seconds(600), players: 100, cpu: 1).target == 20)
+    }
+
+    @Test func `a target keeps the reserve for a failed server`() throws {
+        var fixture = EngineFixture(try shipped("target", players: nil), ready: 2)
+        let decision = fixture.run(.seconds(600), players: 52, cpu: 0.1) { $0.serverLimit = 40 }
+        #expect(decision.line == "servers 3: 52 players, 40 a server + 1 server in reserve")
+    }
+
+    @Test func `a target that more servers can't lower is refused`() throws {
+        func target(_ metric: String) -> String {
+            file("  target: {targets: [{metric: \(metric), value: 20}]}", active: "target")
+        }
+        let error = #expect(throws: YAMLError.self) { try read(target("players")) }
+        #expect(error?.description.contains("divide by instances") == true)
+        #expect(throws: Never.self) { try read(target("players / instances")) }
     }
 
     @Test func `a server that died is missing at once`() throws {

@@ -14,6 +14,7 @@ import YAML
             ])
         #expect(policy.capacity.startTime == nil && policy.provisioner.type == .process)
         #expect(abs((policy.cost?.blendedPrice ?? 0) - 0.032) < 1e-12)
+        #expect(try edited("config/policy.yaml").cost == nil, "no invented price is shipped")
     }
 
     private func edited(_ path: String, _ edits: [String: String] = [:]) throws -> ScalingPolicy {
@@ -26,7 +27,7 @@ import YAML
         // A rule's ID begins with the name of its policy.
         let short = try edited(
             "config/policy.yaml", ["emergencies:\n    thresholds:": "thresholds:"])
-        let long = try shipped(players: nil)
+        let long = try edited("packaging/examples/policies.yaml")
         #expect(short.active == long.active && short.limits == long.limits)
         #expect(short.capacity == long.capacity && short.cost == long.cost)
         #expect(short.guards == long.guards && short.idleRules == [])
@@ -245,10 +246,6 @@ import YAML
     }
 
     @Test(arguments: [
-        (
-            "  thresholds: {cooldown: {up: 10s}, rules: [{name: a, when: max(cpu) > 50%, do: up 1}]}",
-            "thresholds", "shorter than the start time"
-        ),
         (
             "  thresholds: {rules: [{name: a, when: max(cpu) > 50%, do: down 1}]}", "thresholds",
             "the wrong way round?"

@@ -27,7 +27,9 @@ func repositoryFile(_ path: String) throws -> [UInt8] {
 ///
 /// - Parameter players: a fixed `playersPerInstance`; nil keeps that of the file.
 func shipped(_ active: String = "predictive", players: Double? = 150) throws -> ScalingPolicy {
-    let bytes = try repositoryFile("packaging/examples/policies.yaml")
+    let cost =
+        "cost: {pricePerInstanceHour: 0.048, spotPrice: 0.016, spotShare: 0.5, budgetPerDay: 20}"
+    let bytes = try repositoryFile("packaging/examples/policies.yaml") + Array("\(cost)\n".utf8)
     var policy = try ScalingPolicy(bytes.span, file: "policy.yaml", zone: tehran)
     policy.active = active
     if let players { policy.capacity.playersPerInstance = players }

@@ -122,7 +122,6 @@ import YAML
         changed.resume(fixture.engine.state)
         #expect(changed.state.target == 5 && changed.state.lastOut == fixture.engine.state.lastOut)
         #expect(changed.state.timers.count == 2)
-        changed.launchFailed(present: 4, at: fixture.now)
         let text = changed.state.json.description
         #expect(try EngineState(json: JSONValue.parse(Array(text.utf8))) == changed.state)
     }

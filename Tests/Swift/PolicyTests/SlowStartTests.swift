@@ -108,8 +108,12 @@ import Testing
         #expect(try learner.run(minutes: 30, players: 300) < 100)
     }
 
-    @Test(arguments: [("process", 60), ("command", 60), ("kubernetes", 600), ("ecs", 600)])
-    func `container engines get more time to start a server`(type: String, seconds: Int) throws {
+    @Test(arguments: [
+        ("process", 60), ("systemd", 60), ("command", 600), ("kubernetes", 600), ("ecs", 600),
+    ])
+    func `clouds and container engines get more time to start a server`(type: String, seconds: Int)
+        throws
+    {
         func limit(_ guards: String) throws -> Duration {
             let more = "provisioner: {type: \(type)}\n\(guards)"
             return try read(file("  a: {fixed: 2}", active: "a", more: more)).guards.failed

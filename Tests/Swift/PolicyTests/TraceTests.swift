@@ -58,7 +58,17 @@ import Testing
         let trace = try read(text)
         #expect(trace.samples.map(\.value) == [96.5, 1104])
         #expect(trace.samples.map(\.at.text) == ["2021-01-04T17:25:00Z", "2021-01-04T17:30:00Z"])
-        #expect(trace.remark == nil)
+        let hasOtherColumns = text.hasPrefix("time,players,cpu") || text.hasPrefix(#""Series""#)
+        #expect((trace.remark != nil) == hasOtherColumns)
+    }
+
+    @Test func `a series that is empty at first is named, and a formatted number has a remedy`()
+        throws
+    {
+        let rows = (0..<60).map { "\(1_609_781_100 + $0 * 60),5,\($0 < 55 ? "" : "7")\n" }
+        #expect(try read("Time,s1,s2\n" + rows.joined()).remark?.contains("'s2'") == true)
+        let reason = problem("Time,s1\n2021-01-04 17:25,980\n2021-01-04 17:30,1.20 K\n")
+        #expect(reason?.contains("'Formatted data' switched off") == true)
     }
 
     @Test func `a file in UTF-16 is read, and one in an older encoding is refused`() throws {
@@ -100,7 +110,7 @@ import Testing
         let text = "time,s1,s2\n1,2,3\n2,4,5\n"
         let trace = try read(text)
         #expect(trace.samples.map(\.value) == [2, 4])
-        #expect(trace.remark == "the load is column 's1'; --column names another: 's2'")
+        #expect(trace.remark == "the load is column 's1'; ignored unless --column names one: 's2'")
         #expect(try read(text, TraceOptions(column: "S2")).samples.map(\.value) == [3, 5])
         #expect(
             problem(text, TraceOptions(column: "s3"))

@@ -11,71 +11,77 @@ import Testing
 @Suite struct PolicySharingTests {
     private let edit = PolicyEdition("edited", node: "m1", file: "p", time: monday.milliseconds)
 
-    /// The scaler m2, whose file was written so many hours after `edit`.
-    private func start(
-        _ text: String, hours: Int64, isShipped: Bool = false, after former: PolicySharing? = nil,
-        wasMember: Bool = false
-    ) -> PolicySharing {
-        let file = PolicySharing.OwnFile(
-            node: "m2", path: "p", text: text, since: edit.stamp.time + hours * 3_600_000,
-            isShipped: isShipped)
-        return PolicySharing(file, stored: former?.record, wasMember: wasMember)
-    }
-
-    private func following(_ text: String, hours: Int64, isShipped: Bool = false) -> PolicySharing {
-        var sharing = start(text, hours: hours, isShipped: isShipped)
-        #expect(sharing.held == nil && sharing.observe([edit.stamp], at: monday) == edit.stamp)
-        sharing.adopt(edit, at: monday)
+    /// The scaler m2.
+    private func start(_ text: String, isShipped: Bool = false, after former: PolicySharing? = nil)
+        -> PolicySharing
+    {
+        var sharing = PolicySharing(
+            .init(node: "m2", path: "p", text: text, isShipped: isShipped), stored: former?.record)
+        sharing.run(beside: [nil], for: 0)
         return sharing
     }
 
-    @Test(arguments: [(-1, false), (1, true)] as [(Int64, Bool)])
-    func `an older or shipped file never decides, also without the author`(
-        hours: Int64, isShipped: Bool
-    ) {
-        var sharing = following("own", hours: hours, isShipped: isShipped)
-        #expect(sharing.observe([], at: monday + .seconds(3_600)) == nil)
-        #expect(sharing.foreign == edit && sharing.held == edit)
-        #expect(start("own", hours: 5, after: sharing, wasMember: true).foreign == edit)
+    private func following(_ text: String, isShipped: Bool = false) -> PolicySharing {
+        var sharing = start(text, isShipped: isShipped)
+        #expect(sharing.edition == nil && sharing.observe([edit.stamp]) == edit.stamp)
+        sharing.adopt(edit)
+        return sharing
     }
 
-    @Test func `a newer file of a new node decides only when all holders are gone`() {
-        var sharing = following("deployed", hours: 1)
-        _ = sharing.observe([edit.stamp], at: monday + .seconds(100))
-        _ = sharing.observe([], at: monday + .seconds(130))
-        #expect(sharing.foreign == edit && sharing.held == nil)
-        _ = sharing.observe([], at: monday + .seconds(131))
-        sharing.offerOwnFile()
-        #expect(sharing.edition == nil)
-        #expect(sharing.observe([edit.stamp], at: monday + .seconds(200)) == edit.stamp)
+    @Test
+    func `a new node follows the cluster, and reports its file unless that is the shipped one`() {
+        for isShipped in [false, true] {
+            var sharing = following("own", isShipped: isShipped)
+            sharing.run(
+                beside: [PolicyFileReport(digest: edit.stamp.digest, isIgnored: false)], for: 3_600)
+            #expect(sharing.foreign == edit && sharing.isIgnored != isShipped)
+            let restarted = start("own", isShipped: isShipped, after: sharing)
+            #expect(restarted.foreign == edit && restarted.isIgnored != isShipped)
+        }
+    }
+
+    @Test func `a file that all scalers have decides`() {
+        var sharing = following("deployed")
+        sharing.run(beside: [sharing.report, nil], for: 100)
+        #expect(sharing.foreign == edit, "a scaler of release 0.5.0 reports no file")
+        sharing.run(beside: [sharing.report, sharing.report], for: 29)
+        #expect(sharing.foreign == edit)
+        sharing.run(beside: [sharing.report, sharing.report], for: 30)
+        #expect(sharing.edition?.text == "deployed" && !sharing.isIgnored)
+    }
+
+    @Test func `an outdated file does not decide when the edited scaler is gone`() {
+        var sharing = outdated()
+        sharing.run(beside: [], for: 3_600)
+        #expect(sharing.edition?.node == "m1" && !sharing.isIgnored)
     }
 
     @Test func `an edit wins although the clock is behind`() throws {
-        var sharing = following("own", hours: -1)
+        var sharing = following("own")
         sharing.fileChanged(to: "own", at: monday)
         #expect(sharing.foreign == edit)
         sharing.fileChanged(to: "new", at: monday - .seconds(86_400))
-        #expect(try #require(sharing.held).stamp > edit.stamp && sharing.foreign == nil)
-        sharing.adopt(edit, at: monday)
-        #expect(sharing.held?.node == "m2")
+        #expect(try #require(sharing.edition).stamp > edit.stamp && sharing.foreign == nil)
+        sharing.adopt(edit)
+        #expect(sharing.edition?.node == "m2")
     }
 
-    @Test func `an edit during a stop counts unless the file is older than the edition`() {
-        let former = following("own", hours: -1)
-        #expect(start("new", hours: 1, after: former).held?.text == "new")
-        #expect(start("new", hours: -2, after: former).foreign == edit)
+    @Test func `an edit during a stop counts`() {
+        #expect(start("new", after: following("own")).edition?.text == "new")
     }
 
-    @Test func `a single scaler follows an older file that replaces its own`() {
-        let former = start("own", hours: 1, wasMember: true)
-        #expect(former.held?.text == "own")
-        #expect(start("older", hours: -1, after: former).edition == nil)
+    @Test func `a scaler without a record sees that its deciding file has changed`() {
+        var sharing = start("max: 15")
+        sharing.adopt(PolicyEdition("max: 5", node: "m2", file: "p", time: edit.stamp.time))
+        sharing.run(beside: [nil], for: 0)
+        #expect(sharing.edition?.text == "max: 15")
     }
 
     /// m2, whose file has `max: 20` and `policy: a`, and which follows an edit of m1 to `max: 5`.
     private func outdated() -> PolicySharing {
-        var sharing = start("max: 20\npolicy: a", hours: -1)
-        sharing.adopt(edition("max: 5\npolicy: a", after: 0), at: monday)
+        var sharing = start("max: 20\npolicy: a")
+        sharing.adopt(edition("max: 20\npolicy: a", after: -1))
+        sharing.adopt(edition("max: 5\npolicy: a", after: 0))
         return sharing
     }
 
@@ -90,23 +96,22 @@ import Testing
         var sharing = outdated()
         #expect(sharing.undone == [])
         sharing.fileChanged(to: "max: 20\npolicy: b", at: monday + .seconds(1))
-        #expect(sharing.held?.node == "m1" && sharing.undone == ["max: 5"])
-        sharing = start("max: 20\npolicy: b", hours: 1, after: sharing)
-        #expect(sharing.held?.node == "m1" && sharing.undone == ["max: 5"])
+        #expect(sharing.edition?.node == "m1" && sharing.undone == ["max: 5"])
+        sharing = start("max: 20\npolicy: b", after: sharing)
+        #expect(sharing.edition?.node == "m1" && sharing.undone == ["max: 5"])
         sharing.fileChanged(to: "max: 5\npolicy: b", at: monday + .seconds(2))
-        #expect(sharing.held?.text == "max: 5\npolicy: b" && sharing.undone == [])
+        #expect(sharing.edition?.text == "max: 5\npolicy: b" && sharing.undone == [])
     }
 
     @Test func `an edit of the same setting undoes nothing by mistake`() {
         var sharing = outdated()
         sharing.fileChanged(to: "max: 7\npolicy: a", at: monday + .seconds(1))
-        #expect(sharing.held?.node == "m2" && sharing.undone == [])
+        #expect(sharing.edition?.node == "m2" && sharing.undone == [])
     }
 
     @Test func `an edit during a stop is ignored by the same rule`() {
-        let sharing = start("max: 20\npolicy: b", hours: 1, after: outdated())
-        #expect(sharing.held?.node == "m1" && sharing.undone == ["max: 5"])
-        #expect(start("max: 20\npolicy: b", hours: -2, after: outdated()).undone.count == 2)
+        let sharing = start("max: 20\npolicy: b", after: outdated())
+        #expect(sharing.edition?.node == "m1" && sharing.undone == ["max: 5"])
     }
 
     @Test func `an ignored edit is settled by taking it back, and by a later edit elsewhere`() {
@@ -114,25 +119,25 @@ import Testing
         sharing.fileChanged(to: "max: 20\npolicy: b", at: monday + .seconds(1))
         var reverted = sharing
         reverted.fileChanged(to: "max: 20\npolicy: a", at: monday + .seconds(2))
-        #expect(reverted.undone == [] && reverted.held?.node == "m1")
-        sharing.adopt(edition("max: 5\npolicy: c", after: 2), at: monday)
-        #expect(sharing.undone == [] && sharing.held?.text == "max: 5\npolicy: c")
+        #expect(reverted.undone == [] && reverted.edition?.node == "m1")
+        sharing.adopt(edition("max: 5\npolicy: c", after: 2))
+        #expect(sharing.undone == [] && sharing.edition?.text == "max: 5\npolicy: c")
     }
 
     @Test func `an ignored edit stays reported when the same policy gets a new stamp`() {
         var sharing = outdated()
         sharing.fileChanged(to: "max: 20\npolicy: b", at: monday + .seconds(1))
-        sharing.adopt(edition("max: 5\npolicy: a", after: 2), at: monday)
+        sharing.adopt(edition("max: 5\npolicy: a", after: 2))
         #expect(sharing.undone == ["max: 5"])
         sharing.fileChanged(to: "max: 5\npolicy: b", at: monday + .seconds(3))
-        #expect(sharing.held?.text == "max: 5\npolicy: b" && sharing.undone == [])
+        #expect(sharing.edition?.text == "max: 5\npolicy: b" && sharing.undone == [])
     }
 
     @Test func `a copy of the cluster's policy is no new edition`() {
         var sharing = outdated()
-        let stamp = sharing.held?.stamp
+        let stamp = sharing.edition?.stamp
         sharing.fileChanged(to: "max: 5\npolicy: a", at: monday + .seconds(9))
-        #expect(sharing.held?.stamp == stamp && sharing.foreign == nil)
+        #expect(sharing.edition?.stamp == stamp && sharing.foreign == nil)
     }
 
     @Test(arguments: [(0, true), (1_000, false), (nil, false)] as [(Int64?, Bool)])
@@ -143,20 +148,20 @@ import Testing
         sharing.fileChanged(to: "max: 7\npolicy: a", at: monday + .seconds(1))
         let other = edition(
             "max: 5\npolicy: b", after: 2, follows: known.map { edit.stamp.time + $0 })
-        sharing.adopt(try #require(PolicyEdition(json: other.json)), at: monday)
-        #expect(sharing.held == other && sharing.undone.isEmpty != isReported)
+        sharing.adopt(try #require(PolicyEdition(json: other.json)))
+        #expect(sharing.edition == other && sharing.isIgnored == isReported)
     }
 
     @Test func `a file with the same content succeeds that of a scaler that is gone`() {
         var sharing = outdated()
-        sharing.succeedAuthor()
-        #expect(sharing.held?.node == "m1")
+        sharing.update(beside: [], isAuthorGone: true, isActing: true, at: monday)
+        #expect(sharing.edition?.node == "m1")
         sharing.fileChanged(to: "max: 5\npolicy: a", at: monday + .seconds(9))
-        sharing.succeedAuthor()
-        #expect(sharing.held?.node == "m2")
+        sharing.update(beside: [], isAuthorGone: true, isActing: true, at: monday)
+        #expect(sharing.edition?.node == "m2")
         // m1 was only stopped, and was edited meanwhile.
-        sharing.adopt(edition("max: 6\npolicy: a", after: 5, follows: edit.stamp.time), at: monday)
-        #expect(sharing.held?.node == "m1" && sharing.undone == [])
+        sharing.adopt(edition("max: 6\npolicy: a", after: 5, follows: edit.stamp.time))
+        #expect(sharing.edition?.node == "m1" && sharing.undone == [])
     }
 
     /// The examples have the settings of the file that release 0.4.0 has shipped.
@@ -177,8 +182,16 @@ import Testing
         let shipped = String(decoding: DefaultPolicy.bytes, as: UTF8.self)
         let text = try read(shipped).sharedText
         #expect(try read(text).sharedText == text && read(text).limits == read(shipped).limits)
-        #expect(text.contains("free: max(20%, 60)") && !text.contains("provisioner"))
+        #expect(text.contains("max(20%, 60)") && !text.contains("provisioner"))
         let other = "# a note\r\n" + shipped.replacing("{type: process}", with: "{type: systemd}")
         #expect(try read(other).sharedText == text)
+    }
+}
+
+extension PolicySharing {
+    fileprivate mutating func run(beside others: [PolicyFileReport?], for seconds: Int) {
+        for time in [monday, monday + .seconds(seconds)] {
+            update(beside: others, isAuthorGone: false, isActing: false, at: time)
+        }
     }
 }

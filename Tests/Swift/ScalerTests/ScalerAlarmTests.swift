@@ -46,7 +46,7 @@ import Testing
             fixture.machine.report.raisedAlarms == [
                 RaisedAlarm(
                     alarm: .scalerAtMaximum, since: since,
-                    text: "9 servers are needed, and the policy allows 3.")
+                    text: "9 servers are needed, but limits.max is 3.")
             ])
         fixture.players = 10
         fixture.run(59)
@@ -197,7 +197,7 @@ import Testing
         fixture.answer = .refused("no space left")
         fixture.run(200)
         let text = text(of: .scalerLaunchesFail, fixture)
-        #expect(text?.hasSuffix("Reason of the last: no space left.") == true, "\(text ?? "-")")
+        #expect(text?.contains("A launch failed: no space left.") == true, "\(text ?? "-")")
     }
 
     @Test func `an action that is needed no more ends the alarm that it could not be audited`()

@@ -107,16 +107,15 @@ import Testing
         #expect(fixture.takeActions() == [])
         fixture.turn()
         #expect(fixture.takeActions() == ["terminate:auto-1", "terminate:auto-2"])
-        #expect(fixture.machine.engine.state.failures == 1, "those launched together count once")
+        #expect(fixture.machine.state.backoff.failures == 1, "those launched together count once")
         fixture.run(2)
         #expect(fixture.takeActions() == ["launch:auto-3", "launch:auto-4"], "after 2 s")
         fixture.run(22)
         #expect(fixture.takeActions() == ["terminate:auto-3", "terminate:auto-4"])
-        _ = fixture.takeEffects()
         fixture.run(3)
         #expect(fixture.takeActions() == ["launch:auto-5", "launch:auto-6"], "after 4 s")
         fixture.run(20)
-        #expect(fixture.takeEffects().contains(.alarm(.scalerLaunchesFail, isRaised: true)))
+        #expect(fixture.machine.report.alarms == [.scalerLaunchesFail])
         fixture.becomesReady = true
         fixture.run(20)
         #expect(fixture.machine.report.alarms == [] && fixture.machine.servers.ready == 2)
@@ -161,7 +160,7 @@ import Testing
         fixture.serve("auto-1")
         fixture.run(40)
         let reason = fixture.performed.first?.reason ?? ""
-        #expect(reason.contains("2 servers"), "\(reason)")
+        #expect(reason.hasPrefix("servers 2: "), "\(reason)")
         #expect(fixture.takeActions() == ["drain:auto-3", "terminate:auto-3"], "one too many")
         #expect(fixture.phases == ["auto-1 ready", "auto-2 ready"])
     }
@@ -296,7 +295,7 @@ import Testing
         #expect(fixture.takeActions() == [], "two are there or coming")
         fixture.run(20)
         #expect(fixture.takeActions() == ["terminate:auto-4", "launch:auto-10"])
-        #expect(fixture.machine.engine.state.failures == 0, "it was not we who launched it")
+        #expect(fixture.machine.state.backoff.failures == 0, "it was not we who launched it")
         #expect(fixture.provisioned["db"] != nil)
     }
 
@@ -320,7 +319,7 @@ import Testing
         fixture.machine.handleAnswer(to: .init(.terminate, "auto-2"), .accepted())
         fixture.machine.handleAuditResult(.init(.launch, "auto-99"), true)
         fixture.machine.handleList([], request: 12_345)
-        fixture.machine.handleListFailure(request: 1)
+        fixture.machine.handleListFailure(request: 1, reason: "no luck")
         fixture.turn()
         #expect(fixture.phases == before)
         let counters = fixture.machine.report.counters

@@ -221,7 +221,7 @@ import Testing
         var first = ScalerFixture(try testPolicy())
         first.run(5)
         var state = try shared(&first)
-        (state.engine.failures, state.engine.retryAt) = (1, first.now + .seconds(60))
+        state.backoff = LaunchBackoff(failures: 1, failedAt: first.now, wait: .seconds(60))
         var second = ScalerFixture(try testPolicy())
         second.now = first.now
         second.machine.restore(state)

@@ -80,7 +80,7 @@ def test_a_reload_fails_if_a_change_needs_a_restart(world):
     assert node.alarms() == ""
 
 
-def test_an_edit_on_any_scaler_decides_and_an_older_file_does_not(world):
+def test_an_edit_on_any_scaler_decides_whatever_the_time_of_its_file_is(world):
     files = [write_policy(world.folder / f"policy-{number}.yaml", name) for number, name in enumerate(["one", "new"])]
     first = ConfiguredNode(world, policy=files[0]).run()
     wait("the first scaler acts", lambda: acting(first))
@@ -101,7 +101,8 @@ def test_an_edit_on_any_scaler_decides_and_an_older_file_does_not(world):
         write_policy(file, "old", age=DAY)
         node.run()
         wait("the scaler runs", lambda node=node: node.get("/v1/scaling")["policy"])
-        expect_policy(nodes, "two", second)
+        expect_policy(nodes, "old", first)
+    assert "\nunused   the policy file of a3, which differs\n" in first.command("status")
     second.stop()
     first.stop()
     write_policy(files[0], "three", "{type: command, command: [/bin/false]}")
@@ -184,6 +185,19 @@ def test_an_edit_without_a_scaler_is_reported_and_one_file_for_all_machines_is_c
     edit(files[0], "old: {fixed: 1}", "old: {fixed: 9}")
     first.wait_for_log("policy edit has no effect yet")
     expect_policy([first, second], "three", first)
+
+
+def test_scalers_that_begin_to_act_together_release_no_server(world):
+    nodes, files = start_with_one_policy(world, "all", "all")
+    wait_for_three_voters(nodes)
+    for node, file in zip(nodes, files, strict=True):
+        edit(file, "one: {fixed: 1}", "one: {fixed: 3}")
+        node.configure({"dry-run": "false"})
+    for node in nodes:
+        node.process.send_signal(signal.SIGHUP)
+    wait("all servers are ready", lambda: all("\nservers  6 ready, 6 wanted\n" in n.command("status") for n in nodes))
+    assert len({acting(node) for node in nodes}) == 1
+    assert not any("server released" in node.text() for node in nodes)
 
 
 def test_the_scaler_with_launched_servers_stays_and_one_in_a_dry_run_never_acts_beside_it(world):

@@ -106,7 +106,7 @@ async def has_a_player_reported(node: SiteNode) -> None:
 
 def reads_each_report(site: Site, models: ModuleType) -> None:
     for path, item in API["paths"].items():
-        if "get" in item and "{" not in path:
+        if "get" in item and "{" not in path and path != "/v1/interruptions":
             site.call(item["get"]["operationId"])
     site.call("getNodeHistory", "site")
     assert isinstance(site.call("getHistory", minutes="1"), models.Minutes)

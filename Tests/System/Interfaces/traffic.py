@@ -3,6 +3,8 @@
 import asyncio
 import json
 import re
+import subprocess
+import tempfile
 from typing import Any
 
 import frames
@@ -13,7 +15,7 @@ from jsonschema import Draft202012Validator
 from site_node import WEBHOOKS_NOT_SENT, SiteNode, site_node
 from standardwebhooks import Webhook
 
-from support.paths import FIXTURES, ROOT
+from support.paths import BINARY, FIXTURES, ROOT
 
 
 def documents_are_valid() -> None:
@@ -30,6 +32,22 @@ def configuration_files_fit() -> None:
         require("hokmd.schema.json", yaml.safe_load(file.read_text()))
     for wrong in [{"auth": "on"}, {"loops": 257}, {"hold": 5}, {"webhook_url": "http://a"}, {"results-size": 9}]:
         assert not validator("hokmd.schema.json").is_valid(wrong), wrong
+
+
+def policies_survive_a_rewrite() -> None:
+    """Ansible loads and dumps a file with PyYAML, which turns `off` into false."""
+    def check(text: str) -> str:
+        with tempfile.NamedTemporaryFile("w") as file:
+            file.write(text)
+            file.flush()
+            result = subprocess.run([BINARY, "policy", "check", file.name], capture_output=True, text=True, check=True)
+            return result.stdout.replace(file.name, "")
+
+    for name in "config/policy.yaml", "packaging/examples/policies.yaml", "packaging/compose/config/policy.yaml":
+        text = re.sub("(?m)^mode: .*", "", (ROOT / name).read_text()) + "mode: off\n"
+        policy = yaml.safe_load(text)
+        Draft202012Validator(json.loads((ROOT / "config/policy.schema.json").read_text())).validate(policy)
+        assert check(yaml.safe_dump(policy, sort_keys=False)) == check(text), name
 
 
 def released_reports_fit() -> None:
@@ -127,6 +145,7 @@ def webhooks_fit(node: SiteNode) -> None:
 async def main() -> None:
     documents_are_valid()
     configuration_files_fit()
+    policies_survive_a_rewrite()
     released_reports_fit()
     with site_node("--auth", "optional") as node:
         await frames.first_example(node.play_url)

@@ -143,7 +143,6 @@ package struct ClusterRun: FaultRun {
         guard let cloud, finding == nil, recovered?.isSurvivable == true else { return }
         cloud.endFaults()
         run.advance(for: Cloud.recoveryTime)
-        run.advance(for: cloud.lostServersTime)
         run.check { cloud.conclude(in: &$0) }
     }
 

@@ -58,6 +58,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "Clusters whose nodes all stop as planned and start again, in any order.")
     var restarts = false
 
+    @Flag(help: "Scalers alone, with a cloud that refuses, hangs and keeps dead machines.")
+    var fleet = false
+
     @Flag(help: "With --cluster: power cuts and clean stops, which the rooms must outlive.")
     var power = false
 
@@ -120,10 +123,11 @@ struct Simulate: ParsableCommand {
 
     mutating func run() throws {
         setenv(Invariants.variable, "1", 1)
-        if brokenPaths || viewChurn || lastingFaults || restarts {
+        if brokenPaths || viewChurn || lastingFaults || restarts || fleet {
             let first = seed ?? UInt64.random(in: 1...(1 << 40))
             let range = first..<first + (seeds ?? (trace ? 1 : 100))
             if restarts { return try RestartCommand(seeds: range, isTraced: trace).run() }
+            if fleet { return try FleetCommand(seeds: range, isTraced: trace).run() }
             let command = LastingCommand(seeds: range, isTraced: trace)
             if viewChurn { return try command.runViewChurn() }
             return try brokenPaths ? command.runBrokenPaths() : command.runLastingFaults()

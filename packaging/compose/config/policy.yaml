@@ -17,9 +17,9 @@ policies:
     band: 0%
     hold: 1m
     settle: 35m
-    floor: {buffer: {of: players, free: max(2%, 20)}}
+    floor: {buffer: {of: players, free: "max(2%, 20)"}}
     fallback: buffer
-  buffer: {of: players, free: max(20%, 60), hold: 15m}
+  buffer: {of: players, free: "max(20%, 60)", hold: 15m}
   thresholds: # Emergencies act under every policy.
     rules:
     - {name: cpu-emergency, when: max(cpu) > 90%, for: 1m, do: up 3, ignoreCooldown: true}

@@ -12,8 +12,6 @@ struct TraceColumns {
     var valueName = ""
     /// The first line that contains a sample.
     var firstLine: Int
-    /// The names of other columns that may contain the load.
-    var alternatives: [String] = []
 
     private static let timeNames: Set<String> = [
         "time", "timestamp", "date", "datetime", "date time", "date/time", "ts", "_time",
@@ -68,7 +66,12 @@ struct TraceColumns {
         let chosen = numeric.first ?? others.first ?? 1
         value = chosen
         valueName = names[chosen]
-        alternatives = numeric.dropFirst().map { names[$0] }
+    }
+
+    /// The names of the columns that are not read.
+    var ignored: [String] {
+        names.cells.indices.filter { $0 != value && !time.contains($0) }.map { names[$0] }
+            .filter { !$0.isEmpty }
     }
 
     func timeText(_ row: TableRows.Row) -> String {

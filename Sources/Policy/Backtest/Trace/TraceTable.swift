@@ -29,9 +29,10 @@ struct TraceTable {
         }
         columns = try TraceColumns(head, column: options.column)
         let name = columns.valueName
-        let others = columns.alternatives.map { quoted($0) }.joined(separator: ", ")
-        if !others.isEmpty, !name.isEmpty {
-            remarks.append("the load is column \(quoted(name)); --column names another: \(others)")
+        let others = columns.ignored.map { quoted($0) }.joined(separator: ", ")
+        if !others.isEmpty, !name.isEmpty, options.column == nil {
+            remarks.append(
+                "the load is column \(quoted(name)); ignored unless --column names one: \(others)")
         }
     }
 
@@ -56,8 +57,12 @@ struct TraceTable {
             // A missing value is unknown, not zero.
             guard !Self.isGap(value) else { return }
             guard let number = mark.number(value), number >= 0, number <= 1e12 else {
+                let hasUnit = value.first?.isNumber == true && value.last?.isLetter == true
+                let remedy = "; export plain numbers, in Grafana with 'Formatted data' switched off"
                 throw Trace.Fault(
-                    line: row.line, reason: "\(quoted(value)) is not a number of zero or more")
+                    line: row.line,
+                    reason:
+                        "\(quoted(value)) is not a number of zero or more\(hasUnit ? remedy : "")")
             }
             try collector.append(at: moment, number, line: row.line)
         }

@@ -5,7 +5,7 @@ package enum Alert: String, CaseIterable, Sendable {
     case flapping = "too many changes of direction"
     case collapsed = "players collapsed"
     case atMaximum = "more is wanted than the maximum"
-    case launchesFail = "three launches failed in a row"
+    case emergencyPersists = "more servers have not ended an emergency"
     case metricsMissing = "figures are missing"
 }
 
@@ -16,7 +16,6 @@ extension Limitation.Step {
         case .missingMetrics: .metricsMissing
         case .collapse: .collapsed
         case .flap: .flapping
-        case .failedAction: .launchesFail
         case .max: .atMaximum
         case .budget: .overBudget
         case .hold, .cooldown, .maxUp, .maxDown, .min, .mode: nil
@@ -40,13 +39,12 @@ extension Decision {
             let until = input.state.frozenUntil.map { " until \($0.clock)" } ?? ""
             return "No server goes\(until), since \(collapse)."
         case .atMaximum:
-            let others = input.metrics.external.count
-            let needed = max(outcome.wanted, outcome.urgent)
-            return "\(needed == 1 ? "1 server is" : "\(needed) servers are") needed"
-                + (others > 0 ? " beside \(counted(Double(others), "other server"))" : "")
-                + ", and the policy allows "
-                + (outcome.range.upperBound == 0 ? "none." : "\(outcome.range.upperBound).")
-        case .launchesFail: return "The last \(input.state.failures) launches failed."
+            let needed = max(outcome.wanted, outcome.urgent) + others
+            return "\(needed) servers are needed, but limits.max is \(limit(outcome.bounds.max))."
+        case .emergencyPersists:
+            let rules = outcome.rules.filter(\.isFutile).map(\.name).joined(separator: ", ")
+            return
+                "More servers have not helped against \(rules), so the scaler adds no further ones."
         case .metricsMissing: return "No server goes while \(missingMetricsText)."
         }
     }
@@ -58,7 +56,13 @@ extension Decision {
             return nil
         }
         return "What is left of the day's budget of \(number(outcome.budgetPerDay ?? 0)) pays for "
-            + "\(counted(Double(cut.to), "server")) until midnight UTC, and \(cut.from) are needed."
+            + "\(counted(Double(cut.to + others), "server")) until midnight UTC, and \(cut.from + others) are needed."
+    }
+
+    /// A number of the policy file, with the servers that it does not count.
+    func limit(_ servers: Int) -> String {
+        let combined = others - input.metrics.external.withinLimits
+        return "\(servers)" + (combined > 0 ? ", plus \(combined) of mode all" : "")
     }
 
     /// Explains which metrics are incomplete.

@@ -2,9 +2,7 @@
 extension Decision {
     /// The name of the rule, or of the part of the policy, whose proposal won.
     package var rule: String? {
-        let largest = outcome.proposals.map(\.desired).max()
-        let winner = outcome.proposals.first { $0.desired == largest && $0.source != .stay }
-        return switch winner?.source {
+        switch winner?.source {
         case .rule(let name, _): name
         case .target(let metric): metric
         case .buffer: "buffer"

@@ -9,6 +9,8 @@ package struct Decision: Equatable, Sendable {
     package var time: Moment { input.time }
     /// The desired number of instances.
     package var target: Int { outcome.target }
+    /// The servers that the scaler did not launch. Texts add them to each number of servers.
+    package var others: Int { input.metrics.external.count }
     /// The desired number before this decision.
     package var current: Int { outcome.current }
     /// The number of instances to launch, or to drain and stop if negative. It includes
@@ -39,6 +41,9 @@ package struct DecisionOutcome: Equatable, Sendable {
     package var acts: Bool
     /// How many servers the scaler itself may run, according to `min` and `max` of the policy.
     var range = 0...PolicyLimits.instancesMax
+    /// The policy's own limits, and what it plans for one server.
+    var bounds = InstanceLimits(min: 1, max: 1, maxUp: 1, maxDown: 1)
+    var size = ServerSize(players: 1, survivesFailure: false)
     /// The budget for a day, and the daily cost of the minimum number of servers.
     var budgetPerDay: Double?
     var leastCostPerDay = 0.0
@@ -58,6 +63,10 @@ package struct RuleState: Equatable, Sendable {
     /// The number of instances that the rule asks for; `nil` until its condition has held for long
     /// enough.
     package var wants: Int?
+    /// Whether it is an emergency rule that still holds, although it has got its servers.
+    package var isFutile = false
+    /// The metric of a futile rule that watches the highest value of all servers.
+    package var metric: Metric?
 }
 
 /// A step of the decision that changed the desired number of instances.
@@ -66,7 +75,6 @@ package struct Limitation: Equatable, Sendable {
         case missingMetrics = "missing figures hold scale-in"
         case collapse = "collapse guard holds scale-in"
         case flap = "flap guard holds scale-in"
-        case failedAction = "failed launches back off"
         case hold = "hold"
         case cooldown = "cooldown"
         case maxUp, maxDown, min, max

@@ -27,7 +27,7 @@ package struct Proposal: Equatable, Sendable {
 }
 
 extension Proposal {
-    /// Describes the load that the servers are needed for: `60 players and 12 free places`. `nil`
+    /// Describes the load that the servers are needed for: `60 players + 12 spare`. `nil`
     /// if the proposal is not based on a load.
     var load: String? {
         guard let value, let bound else { return nil }
@@ -36,12 +36,9 @@ extension Proposal {
             guard metric == .metric(.players, .sum) else { return "\(amount(bound)) (\(text))" }
             let free = bound - value
             let players = counted(value, "player")
-            return free > 0 ? "\(players) and \(counted(free, "free place"))" : players
-        case .forecastOut:
-            return "the \(amount(bound)) \(noun) expected before a new server is ready "
-                + "(now \(amount(value)))"
-        case .forecastIn:
-            return "the \(amount(bound)) \(noun) expected at most (now \(amount(value)))"
+            return free > 0 ? "\(players) + \(amount(free)) spare" : players
+        case .forecastOut, .forecastIn:
+            return "up to \(amount(bound)) \(noun) expected (now \(amount(value)))"
         case .rule, .target, .fixed, .notYet, .disagrees, .stay: return nil
         }
     }
@@ -52,11 +49,10 @@ extension Proposal {
         let value = quantity(self.value)
         switch source {
         case .rule(let name, let condition):
-            return "rule \(name) (\(condition), now \(value)) asks for \(desired)"
+            return "rule \(name) (\(condition), now \(value))"
         case .target(let metric):
-            return
-                "\(metric) is \(value) with a target of \(quantity(bound)), which asks for \(desired)"
-        case .fixed: return "the policy fixes the number of all servers at \(quantity(bound))"
+            return "\(metric) is \(value), with a target of \(quantity(bound))"
+        case .fixed: return "fixed at \(quantity(bound))"
         // `hokmd load triggers` looks for the text "rule NAME (", which must appear only for a rule
         // that has held for its time.
         case .notYet(let rule): return "rule \(rule) holds at \(value), but not for long enough yet"

@@ -11,13 +11,17 @@ extension EngineState {
                 "timers",
                 .array(
                     timers.map {
-                        .fields([("since", $0.since?.json), ("fired", $0.fired?.json)])
+                        .fields([
+                            ("since", $0.since?.json), ("fired", $0.fired?.json),
+                            ("value", $0.value.map(JSONValue.double)),
+                        ])
                     })
             ), ("highs", highs.json), ("lows", lows.json), ("players", players.json),
             ("watchedSince", watchedSince?.json), ("lastOut", lastOut?.json),
             ("lastIn", lastIn?.json), ("reversals", .array(reversals.map(\.json))),
             ("frozenUntil", frozenUntil?.json), ("collapses", .array(collapses.map(\.json))),
-            ("failures", .whole(failures)), ("retryAt", retryAt?.json), ("day", .int(day)),
+            // Release 0.5.0 requires `failures`.
+            ("failures", 0), ("day", .int(day)),
             ("spent", .double(spent)), ("lastDecision", lastDecision?.json),
         ])
     }
@@ -27,16 +31,16 @@ extension EngineState {
             let highs = StabilizationWindow(json: json["highs"]),
             let lows = StabilizationWindow(json: json["lows"]),
             let players = StabilizationWindow(json: json["players"]),
-            let failures = json["failures"]?.int,
             let day = json["day"]?.int, let spent = json["spent"]?.double,
             // Limit the values of foreign input, so that later calculations cannot overflow.
-            (0...1_000_000).contains(failures),
             abs(max(day, -.max)) <= Moment.millisecondsMax / 86_400_000,
             spent.isFinite, (0...PolicyLimits.instancesMax).contains(json["target"]?.int ?? 0)
         else { return nil }
         self.init(ruleCount: timers.count)
         self.timers = timers.map {
-            RuleTimer(since: Moment(json: $0["since"]), fired: Moment(json: $0["fired"]))
+            RuleTimer(
+                since: Moment(json: $0["since"]), fired: Moment(json: $0["fired"]),
+                value: $0["value"]?.double)
         }
         target = json["target"]?.int
         self.highs = highs
@@ -48,8 +52,6 @@ extension EngineState {
         reversals = json["reversals"]?.array?.compactMap { Moment(json: $0) } ?? []
         frozenUntil = Moment(json: json["frozenUntil"])
         collapses = json["collapses"]?.array?.compactMap { Moment(json: $0) } ?? []
-        self.failures = failures
-        retryAt = Moment(json: json["retryAt"])
         self.day = Int64(day)
         self.spent = spent
         lastDecision = Moment(json: json["lastDecision"])

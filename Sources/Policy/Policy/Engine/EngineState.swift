@@ -4,7 +4,7 @@ package import Core
 ///
 /// The history of the forecasters is not included, because each decision contains its forecast.
 package struct EngineState: Equatable, Sendable {
-    /// The desired number of instances; `nil` before the first decision.
+    /// The desired number of instances; `nil` before the first decision. A failed launch never changes it.
     package var target: Int?
     /// The timers of the rules, by the rule's number.
     package var timers: [RuleTimer]
@@ -26,9 +26,6 @@ package struct EngineState: Equatable, Sendable {
     package var frozenUntil: Moment?
     /// When players collapsed recently.
     package var collapses: [Moment] = []
-    /// The number of launches that failed in a row.
-    package var failures = 0
-    package var retryAt: Moment?
     /// The current day, counted from 1970, and what its instances have cost so far.
     package var day: Int64 = 0
     package var spent = 0.0
@@ -39,6 +36,8 @@ package struct EngineState: Equatable, Sendable {
         package var since: Moment?
         /// When the rule last changed the number of instances.
         package var fired: Moment?
+        /// What the rule measured then; nil once that has improved.
+        package var value: Double?
     }
 
     package init(ruleCount: Int) {
@@ -59,6 +58,5 @@ package struct EngineState: Equatable, Sendable {
         lastIn = lastIn.map(map)
         reversals = reversals.map(map)
         frozenUntil = frozenUntil.map(map)
-        retryAt = retryAt.map(map)
     }
 }

@@ -74,30 +74,11 @@ package struct PolicyEngine: Sendable {
         return levels
     }
 
-    /// Handles launched instances that did not become ready and were stopped.
-    ///
-    /// - Parameter external: the servers that the scaler did not launch but that the limits
-    ///   include.
-    package mutating func launchFailed(present: Int, external: Int = 0, at now: Moment) {
-        let guarding = policy.guards.failed
-        state.failures += 1
-        state.retryAt = now + guarding.backoff.wait(after: state.failures - 1)
-        if let target = state.target {
-            let least = policy.limits.launched(beside: external).lowerBound
-            state.target = min(target, max(present, least))
-        }
-    }
-
     /// Adjusts the desired number when `external` servers become the scaler's own, or the reverse
     /// if the number is negative. The total number of servers stays the same, so none must be
     /// launched or removed.
     package mutating func adjustTarget(_ external: Int) {
         state.target = state.target.map { max($0 + external, 0) }
-    }
-
-    package mutating func launchSucceeded() {
-        state.failures = 0
-        state.retryAt = nil
     }
 
     /// Uses a changed policy file. Unchanged rules keep their timers, forecasts of the same metric

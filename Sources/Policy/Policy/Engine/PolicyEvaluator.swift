@@ -48,6 +48,8 @@ struct PolicyEvaluator {
         let current = input.state.target ?? min(max(present, range.lowerBound), range.upperBound)
         outcome = DecisionOutcome(current: current, target: current, acts: true)
         outcome.range = range
+        outcome.bounds = plan.policy.limits
+        outcome.size = plan.policy.capacity.size(learned: input.metrics.serverLimit)
         if let cost = plan.policy.cost {
             outcome.budgetPerDay = cost.budgetPerDay
             outcome.leastCostPerDay = Double(range.lowerBound) * cost.blendedPrice * 24
@@ -55,7 +57,8 @@ struct PolicyEvaluator {
     }
 
     private mutating func run() {
-        clampTimesToNow()
+        // If the clock was set back, a hold ends no later than it would if it began now.
+        state.watchedSince = state.watchedSince.map { min($0, now) }
         addCost()
         updateGuards()
         var proposer = PolicyProposer(plan, input, current: current, isWidened: isWidened)
@@ -68,11 +71,11 @@ struct PolicyEvaluator {
         outcome.proposals = proposer.proposals
         outcome.rules = proposer.rules.map(\.state)
         state.timers = proposer.timers
+        if outcome.rules.contains(where: \.isFutile) { outcome.alerts.append(.emergencyPersists) }
         var desired = hold(wanted, damping)
         desired = cooldown(desired, damping)
         desired = max(desired, urgent)
         desired = guardScaleIn(desired, proposer.coverage)
-        desired = guardScaleOut(desired)
         desired = bound(desired)
         desired = applyBudget(desired)
         conclude(desired, proposer.rules)
@@ -95,12 +98,6 @@ struct PolicyEvaluator {
         }
     }
 
-    /// If the clock was set back, each wait ends no later than it would if it began now.
-    private mutating func clampTimesToNow() {
-        state.watchedSince = state.watchedSince.map { min($0, now) }
-        state.retryAt = state.retryAt.map { min($0, now + policy.guards.failed.backoff.longest) }
-    }
-
     /// Adds the cost since the last decision, at the current price.
     private mutating func addCost() {
         let day = floorDivide(now.milliseconds, 86_400_000)
@@ -112,8 +109,7 @@ struct PolicyEvaluator {
         // If the scaler was suspended over midnight, only today's part counts.
         let midnight = Moment(milliseconds: day * 86_400_000)
         let hours = (now - max(last, midnight)).inSeconds / 3600
-        let present = Double(input.metrics.ready + input.metrics.starting)
-        state.spent += hours * present * cost.blendedPrice
+        state.spent += hours * Double(input.metrics.paid) * cost.blendedPrice
     }
 
     private mutating func conclude(_ desired: Int, _ rules: [(number: Int, state: RuleState)]) {
@@ -145,7 +141,7 @@ struct PolicyEvaluator {
         if isOut { state.lastOut = now } else { state.lastIn = now }
         for (number, rule) in rules {
             guard let wants = rule.wants, (wants > current) == isOut else { continue }
-            state.timers[number] = .init(since: now, fired: now)
+            state.timers[number] = .init(since: now, fired: now, value: rule.left)
         }
     }
 
@@ -243,13 +239,6 @@ struct PolicyEvaluator {
             return current
         }
         return desired
-    }
-
-    private mutating func guardScaleOut(_ desired: Int) -> Int {
-        if state.failures >= 3 { outcome.alerts.append(.launchesFail) }
-        guard desired > current, let until = state.retryAt, until > now else { return desired }
-        limit(.failedAction, desired, current, until: until)
-        return current
     }
 
     // MARK: Bounds

@@ -17,6 +17,13 @@ struct PolicyProposer {
     /// The worst coverage of the metrics that the proposals use.
     private(set) var coverage = Coverage.complete
 
+    /// An emergency rule has helped if its value has improved by this share.
+    private static let gainMin = 0.1
+    /// A rule whose condition has ended gets another attempt so long after its last one.
+    private static let attemptKeptFor = Duration.seconds(3_600)
+    /// Above this mean, more servers help even if a rule's value shows no gain, as at 100 % of the CPU.
+    private static let busyCPU = 0.75
+
     private var now: Moment { input.time }
     private var external: ExternalServers { input.metrics.external }
 
@@ -32,8 +39,8 @@ struct PolicyProposer {
     /// Returns what the policy asks for: the largest of its proposals.
     mutating func desiredInstances(of step: Plan.Step) -> Int {
         switch step {
-        case .thresholds(_, let rules): thresholds(rules)
-        case .target(let target): self.target(target)
+        case .thresholds(_, let rules): max(thresholds(rules), reserve())
+        case .target(let target): max(self.target(target), reserve())
         case .buffer(let buffer): self.buffer(buffer)
         case .predictive(let predictive, _, let floor, let fallback):
             self.predictive(predictive, floor: floor, fallback: fallback)
@@ -50,6 +57,16 @@ struct PolicyProposer {
         proposals.append(
             Proposal(source: source, desired: desired, value: value, bound: bound, metric: metric))
         return desired
+    }
+
+    /// Rules and targets know nothing of the reserve for a failed server, which `auto` promises.
+    private mutating func reserve() -> Int {
+        guard plan.policy.capacity.playersPerInstance == nil,
+            let players = input.metrics[.players].value(.sum)
+        else { return 0 }
+        return propose(
+            .buffer(of: "players"), instances(for: players), value: players, bound: players,
+            of: .metric(.players, .sum))
     }
 
     // MARK: Rules
@@ -103,15 +120,27 @@ struct PolicyProposer {
             state.since = timers[number].since
             rules.append((number, state))
         }
+        if let value = left.value, let before = timers[number].value {
+            let gain = rule.condition.isUpward ? before - value : value - before
+            if gain > abs(before) * Self.gainMin { timers[number].value = nil }
+        }
         guard let value = left.value, let bound = right.value, rule.condition.compare(value, bound)
         else {
             timers[number].since = nil
+            if now - (timers[number].fired ?? now) > Self.attemptKeptFor {
+                timers[number].value = nil
+            }
             return nil
         }
         // If the clock was set back, the time starts again.
         let since = min(timers[number].since ?? now, now)
         timers[number].since = since
         let isUp = rule.change > 0
+        if isFutile(number) {
+            state.isFutile = true
+            state.metric = Metric.allCases.first { rule.condition.left == .metric($0, .largest) }
+            return nil
+        }
         guard now - since >= rule.hold, isUp || left.isComplete && right.isComplete,
             !isWaiting(number)
         else {
@@ -127,14 +156,22 @@ struct PolicyProposer {
             bound: bound, of: rule.condition.left)
     }
 
-    /// Whether an emergency rule must wait until its last scale-out can have had an effect. Without
-    /// this wait, the rule would ask for more at every decision, up to the maximum.
+    /// Whether a rule for more servers must wait until the wanted ones can have had an effect. Without
+    /// this wait, it would ask for more and more while they start or fail, up to the maximum.
     private func isWaiting(_ number: Int) -> Bool {
-        guard plan.rules[number].ignoresCooldown, let fired = timers[number].fired,
-            fired <= now
-        else { return false }
-        return (now - fired).inSeconds
-            < max(plan.rules[number].hold.inSeconds, context.startTimeSeconds)
+        let rule = plan.rules[number]
+        guard rule.change > 0, let fired = timers[number].fired, fired <= now else { return false }
+        return input.metrics.ready < current
+            || rule.ignoresCooldown
+                && (now - fired).inSeconds < max(rule.hold.inSeconds, context.startTimeSeconds)
+    }
+
+    /// Whether an emergency rule has got its servers, and they have not helped.
+    private func isFutile(_ number: Int) -> Bool {
+        let rule = plan.rules[number]
+        return rule.ignoresCooldown && rule.change > 0 && timers[number].value != nil
+            && !isWaiting(number) && !rule.condition.left.contains { $0 == .instances }
+            && (input.metrics[.cpu].value(.average) ?? 0) < Self.busyCPU
     }
 
     // MARK: Targets
@@ -147,8 +184,12 @@ struct PolicyProposer {
             guard let value = reading.value else { continue }
             let ratio = value / target.value
             let ideal = ceiling(input.metrics.serving * ratio - external.capacity)
+            // No number of servers lowers what idle ones measure, such as their memory.
+            let isIdle = [Metric.players, .queueLength].allSatisfy {
+                input.metrics[$0].value(.sum) == 0
+            }
             let desired =
-                ratio > 1 + tracking.tolerance
+                ratio > 1 + tracking.tolerance && !isIdle
                 ? max(current, ideal)
                 : ratio < 1 - tracking.tolerance ? min(current, ideal) : current
             _ = propose(

@@ -114,7 +114,7 @@ struct BodyDecoder {
             ignoresCooldown: emergency)
     }
 
-    private func target(_ node: YAMLNode) throws(YAMLError) -> TargetTracking {
+    private mutating func target(_ node: YAMLNode) throws(YAMLError) -> TargetTracking {
         _ = try node.mapping(allowedKeys: ["targets", "tolerance", "stabilise"])
         _ = try node["stabilise"]?.mapping(allowedKeys: ["up", "down"])
         let nodes = try list(node.required("targets"), of: "targets", max: PolicyLimits.rulesMax)
@@ -135,6 +135,12 @@ struct BodyDecoder {
             do throws(ExpressionError) {
                 _ = try ExpressionParser.condition(comparison)
             } catch { throw YAMLError(at: value.mark, error.reason) }
+            if !expression.fallsWithMoreServers {
+                let reason =
+                    "more servers do not lower \(quoted(try metric.string())), so the scaler would add them up "
+                    + "to the maximum; divide by instances"
+                conflicts.append(PolicyConflict(policy: policy, mark: metric.mark, reason: reason))
+            }
             targets.append(.init(metric: expression, text: try metric.string(), value: number))
         }
         return TargetTracking(

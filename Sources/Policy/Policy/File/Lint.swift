@@ -39,7 +39,7 @@ struct Lint {
 
     private mutating func check(_ body: PolicyBody, at mark: Mark, node: YAMLNode?) {
         switch body {
-        case .thresholds(let thresholds): check(thresholds, at: node?["cooldown"]?.mark ?? mark)
+        case .thresholds(let thresholds): check(thresholds)
         case .target(let target): check(target, at: node?["targets"]?.mark ?? mark)
         case .predictive(let predictive): check(predictive, at: mark, node: node)
         case .chain(let links): check(links, at: mark)
@@ -51,16 +51,10 @@ struct Lint {
         policy.capacity.startTime ?? Capacity.unlearnedStartTime
     }
 
-    private mutating func check(_ thresholds: Thresholds, at cooldown: Mark) {
-        if thresholds.cooldownUp < startTime {
-            warn(
-                at: cooldown,
-                "cooldown up \(thresholds.cooldownUp.text) is shorter than the start "
-                    + "time \(startTime.text): rules fire again before new servers are ready")
-        }
+    private mutating func check(_ thresholds: Thresholds) {
         for rule in thresholds.rules {
             check(rule)
-            if rule.change > 0, rule.condition.isUpward, rule.condition.left.isAbsolute {
+            if rule.change > 0, rule.condition.isUpward, !rule.condition.left.fallsWithMoreServers {
                 warn(
                     at: rule.mark,
                     "\(rule.name): more instances do not lower "
@@ -179,13 +173,20 @@ struct Lint {
 }
 
 extension Expression {
-    /// Whether the value is a total that does not fall when instances are added.
-    var isAbsolute: Bool {
-        !contains {
-            guard case .metric(let metric, let aggregate) = $0 else { return $0 == .instances }
-            return metric == .queueLength || metric == .errors
-                || aggregate != .sum && aggregate != .rate
+    /// Whether twice the servers give a lower value, under a small load or a large one.
+    var fallsWithMoreServers: Bool {
+        func value(load: Double, servers: Int) -> Double {
+            var metrics = ClusterMetrics(ready: servers)
+            for metric in Metric.allCases {
+                // The totals of these fall too, and those of the others stay.
+                let isTrouble = metric == .errors || metric == .queueLength
+                let share = load / Double(isTrouble ? servers * servers : servers)
+                metrics[metric] = .even(share, servers: servers)
+            }
+            let context = EvaluationContext(metrics: metrics, startTimeSeconds: 1, quorum: 1)
+            return reading(in: context).value ?? 0
         }
+        return [1, 100_000].contains { value(load: $0, servers: 4) < value(load: $0, servers: 2) }
     }
 
     /// Whether the value is shared among the instances, so that it falls when instances are added.

@@ -72,8 +72,10 @@ private struct PolicyDecoder {
         }
         try PolicyReferences(policies: policies).check()
         let provisioner = if let given { given } else { try provisioner(root["provisioner"]) }
+        // Programs that read YAML 1.1, such as Ansible, write `off` back as `false`.
+        let isOff = try root["mode"]?.string().lowercased() == "false"
         return ScalingPolicy(
-            active: active, mode: try root["mode"]?.choice() ?? .act, limits: limits,
+            active: active, mode: isOff ? .off : try root["mode"]?.choice() ?? .act, limits: limits,
             capacity: try capacity(root.required("capacity")), cost: try root["cost"].map(cost),
             guards: try Guards(root["guards"], readyWithin: provisioner.type.readyWithin),
             policies: policies,

@@ -16,12 +16,18 @@ extension ScalingPolicy {
         return names
     }
 
-    /// Returns this file with another active policy; nil if there is no such policy, or if it has a
-    /// conflict.
+    /// Returns this file with another active policy; nil if there is no such policy, or if it can't
+    /// be selected.
     package func choosing(_ name: String) -> ScalingPolicy? {
         var chosen = self
         chosen.active = name
-        if policies.contains(where: { $0.name == name }) {
+        if let named = policies.first(where: { $0.name == name }) {
+            // Emergency rules alone remove no server, and act under every other policy too.
+            if case .thresholds(let thresholds) = named.body, name != active,
+                thresholds.rules.allSatisfy(\.ignoresCooldown)
+            {
+                return nil
+            }
             return (try? requireUsable(name)) == nil ? nil : chosen
         }
         guard let percent = Self.buffers.first(where: { $0.name == name })?.percent else {

@@ -115,12 +115,12 @@ package struct ProvisionerChoice: Equatable, Sendable {
     package enum Kind: String, CaseIterable, Sendable {
         case process, systemd, command, docker, kubernetes, nomad, ecs
 
-        /// The default of `failedAction.readyWithin`. A container engine may have to pull the image
-        /// or add a machine first, and the scaler can measure only the starts that it lets finish.
+        /// The default of `failedAction.readyWithin`. A machine may have to boot or to pull an image first,
+        /// and the scaler can measure only the starts that it lets finish.
         var readyWithin: Duration {
             switch self {
-            case .process, .systemd, .command: .seconds(60)
-            case .docker, .kubernetes, .nomad, .ecs: .seconds(600)
+            case .process, .systemd: .seconds(60)
+            case .command, .docker, .kubernetes, .nomad, .ecs: .seconds(600)
             }
         }
     }

@@ -9,12 +9,15 @@ package struct ClusterMetrics: Equatable, Sendable {
     /// The most players that a launched server should carry; only with `playersPerInstance: auto`.
     package var serverLimit: Double?
     package var external = ExternalServers.none
+    /// The number of launched servers that exist, also those that are lost or on their way out.
+    package var paid: Int
     private var summaries: [MetricSummary]
 
     package init(ready: Int, starting: Int = 0, startTime: Duration? = nil) {
         self.ready = ready
         self.starting = starting
         self.startTime = startTime
+        paid = ready + starting
         summaries = Array(repeating: .missing, count: Metric.allCases.count)
     }
 

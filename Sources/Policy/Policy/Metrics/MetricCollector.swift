@@ -66,19 +66,18 @@ package struct MetricCollector: Sendable {
     /// Removes servers that no longer exist, so that their reports are not expected.
     package mutating func keep(_ present: Set<String>) {
         servers = servers.filter { present.contains($0.key) }
+        servingSince = servingSince.filter { present.contains($0.key) }
         for metric in Array(moving.keys) { moving[metric]?.keep(present) }
     }
 
     /// Corrects the sums in which a room that has just moved is counted twice or not at all. Must be
     /// called for each decision, with the arguments that gave `metrics`.
     package mutating func settle(
-        _ metrics: inout ClusterMetrics, serving: [String], at moment: Moment, staleAfter: Duration
+        _ metrics: inout ClusterMetrics, serving: [String], at moment: Moment
     ) {
         for metric in Array(moving.keys) {
-            let reporting = serving.filter {
-                value(metric, of: $0, notBefore: moment - staleAfter) != nil
-            }
-            metrics[metric].sum = moving[metric]?.update(reporting: reporting, at: moment) ?? 0
+            let reporting = serving.filter { servers[$0]?.samples[Int(metric.rawValue)] != nil }
+            metrics[metric].setTotal(moving[metric]?.update(reporting: reporting, at: moment) ?? 0)
         }
     }
 
@@ -87,6 +86,13 @@ package struct MetricCollector: Sendable {
         let before = servingSince
         servingSince = [:]
         for name in serving { servingSince[name] = min(before[name] ?? moment, moment) }
+        // The rooms of a server that has stopped serving are elsewhere, also if it returns.
+        for name in before.keys where servingSince[name] == nil {
+            for metric in Array(moving.keys) {
+                servers[name]?.samples[Int(metric.rawValue)] = nil
+                moving[metric]?.remove(name)
+            }
+        }
     }
 
     /// The latest value of one server; for a counter, its rate.
@@ -119,6 +125,10 @@ package struct MetricCollector: Sendable {
             metrics[metric] = MetricSummary(
                 values, expected: isEverywhere ? serving.count : values.count,
                 joining: isEverywhere ? joining : 0)
+            guard isEverywhere, metric.kind == .amount || metric.kind == .counter else { continue }
+            // A silent server counts with its last value, and not with a guess that could buy servers.
+            metrics[metric].setTotal(
+                serving.reduce(0) { $0 + (servers[$1]?.samples[Int(metric.rawValue)]?.value ?? 0) })
         }
         return metrics
     }

@@ -60,11 +60,15 @@ package struct MetricSummary: Hashable, Sendable {
         case .largest: return largest
         case .smallest: return smallest
         case .p95: return p95
-        // Servers that stopped reporting are assumed to have average values.
-        case .sum, .rate:
-            let loaded = max(expected - joining, fresh)
-            return fresh == loaded ? sum : sum * Double(loaded) / Double(fresh)
+        case .sum, .rate: return fresh == loaded ? sum : sum * Double(loaded) / Double(fresh)
         }
+    }
+
+    private var loaded: Int { max(expected - joining, fresh) }
+
+    /// Sets the total of all servers, also of those without a recent value. `sum` is the share of the others.
+    mutating func setTotal(_ total: Double) {
+        sum = fresh == loaded ? total : total * Double(fresh) / Double(loaded)
     }
 
     /// - Parameter quorum: the fraction of the expected servers, 0…1, that must have reported.

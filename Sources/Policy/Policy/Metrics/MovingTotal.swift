@@ -30,11 +30,13 @@ struct MovingTotal: Sendable {
         reports[server] = earlier.suffix(Self.reportsMax - 1) + [(value, moment)]
     }
 
+    mutating func remove(_ server: String) { reports[server] = nil }
+
     mutating func keep(_ present: Set<String>) {
         reports = reports.filter { present.contains($0.key) }
     }
 
-    /// - Parameter reporting: the active servers that have a recent report.
+    /// - Parameter reporting: the active servers that have reported.
     /// - Returns: the total of these servers.
     mutating func update(reporting: [String], at now: Moment) -> Double {
         if servers != Set(reporting) {

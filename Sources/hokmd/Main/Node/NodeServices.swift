@@ -71,7 +71,7 @@ struct NodeServices: Sendable {
             !settings.mode.hasScaler
             ? nil
             : ScalerRuntime(
-                settings, wasMember: start.store.viewNumber != nil, gossip: gossip,
+                settings, gossip: gossip,
                 keyring: start.keyring, reports: reports,
                 instruments: instruments, audit: audit, siteEvents: siteEvents, log: start.log)
         instruments.loops.add(gossip.eventLoop)

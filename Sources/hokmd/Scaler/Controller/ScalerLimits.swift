@@ -26,6 +26,8 @@ package enum ScalerLimits {
     static let earlyLaunchTime = Duration.seconds(10)
     /// A server whose process runs is known to the scaler within this time.
     static let joinTime = Duration.seconds(2)
+    /// A server that ends so soon after it was ready may be in a crash loop.
+    static let probation = Duration.seconds(120)
     /// A version is bad if this many of its servers did not become ready. A single failure may be
     /// chance.
     static let releaseFailures = 2

@@ -20,6 +20,8 @@ package struct ScalerSettings: Equatable, Sendable {
     package var decideEvery = Duration.seconds(1)
     /// Interval between two requests for the provisioner's list.
     package var listEvery = Duration.seconds(5)
+    /// For how long after its launch the provisioner's list may lack a server.
+    package var listedWithin = Duration.zero
     /// The scaler does not act if its last list is older than this: it would not see the results of
     /// its actions.
     package var listStaleAfter = Duration.seconds(30)
@@ -57,7 +59,10 @@ extension ProvisionerPlan {
         switch self {
         // Listing the processes of this machine costs very little.
         case .process: settings.listEvery = .seconds(1)
-        case .command: settings.choosesVersion = true
+        case .command:
+            settings.choosesVersion = true
+            // The lists of clouds are eventually consistent.
+            settings.listedWithin = .seconds(120)
         case .systemd, .nomad: break
         case .docker(let engine):
             settings.choosesVersion = engine.image.version != nil

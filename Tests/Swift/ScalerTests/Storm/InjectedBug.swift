@@ -48,7 +48,7 @@ enum InjectedBug: CaseIterable {
 
     func beforeTurn(_ machine: inout ScalerMachine, at stage: Stage) {
         switch self {
-        case .noBackoff: machine.planner.engine.launchSucceeded()
+        case .noBackoff: machine.roster.backoff.wait = .zero
         case .listNotAwaited:
             if case .preparing = machine.leadership.role {
                 machine.state.instances.removeAll()

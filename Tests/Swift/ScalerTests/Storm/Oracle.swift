@@ -90,7 +90,9 @@ struct Oracle {
     private mutating func checkBackoff(
         _ action: ScalerAction, _ machine: ScalerMachine, at stage: Stage
     ) {
-        guard !scalersChange, let failedAt = machine.state.failedAt else { return }
+        guard !scalersChange, machine.state.backoff.failures > 0,
+            let failedAt = machine.state.backoff.failedAt
+        else { return }
         let isHeartened =
             lastReady.map { $0 >= failedAt } ?? false
             || machine.state.instances.contains { $0.phase == .ready && $0.since >= failedAt }

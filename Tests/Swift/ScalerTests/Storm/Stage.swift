@@ -229,7 +229,7 @@ final class Stage {
         case .shared(let state, let from): nodes[index].machine.handleSharedState(state, from: from)
         case .listed(let request, let works):
             guard works else {
-                nodes[index].machine.handleListFailure(request: request)
+                nodes[index].machine.handleListFailure(request: request, reason: "no luck")
                 return
             }
             var listed = fakeCluster.sorted.filter(\.isListed).map {

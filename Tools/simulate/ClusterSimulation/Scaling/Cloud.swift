@@ -189,12 +189,6 @@ final class Cloud {
     /// after the other.
     static let recoveryTime = Duration.seconds(150)
 
-    /// The time for which scalers still keep the servers that are out of reach, if these fill the roster.
-    var lostServersTime: Duration {
-        let lost = scalers.values.map { $0.machine.report.instances.count { $0.state == .lost } }
-        return (lost.max() ?? 0) > 2 * policy.limits.max - 2 ? settings.lostFor : .zero
-    }
-
     func conclude(in world: inout World) {
         oracle.conclude(self, in: world)
         if let fault = oracle.fault { world.reportViolation(.scaling, fault) }

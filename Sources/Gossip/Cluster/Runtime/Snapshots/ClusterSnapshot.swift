@@ -45,6 +45,11 @@ public struct ClusterSnapshot: Sendable, Equatable {
     /// The name of a node for operators. It is the id only if no running node ever knew the name.
     public func name(of id: NodeID) -> String { self[id]?.name ?? names[id] ?? "\(id)" }
 
+    /// A server that a scaler has drained and is ending has not failed, even if it could not announce its end.
+    package func hasFailed(_ member: ClusterMember) -> Bool {
+        member.status == .failed && !(member.state == .draining && view?.fences(member.id) == true)
+    }
+
     public func member(named name: String) -> ClusterMember? {
         members.first { $0.name == name }
     }

@@ -228,8 +228,12 @@ package struct AlarmDefinition: Sendable {
             logged: "too few servers send the metrics that the policy needs",
             todo: "Check the links between the servers and the scaler."),
         .init(
+            .scalerEmergencyPersists, .warning,
+            logged: "more servers have not ended an emergency",
+            todo: "Restart the server that it names, or raise that server's limits."),
+        .init(
             .scalerLaunchesFail, .critical,
-            logged: "three launches failed in a row",
+            logged: "fewer servers are ready than wanted",
             todo: "Check the provisioner, and the logs of the launched servers."),
         .init(
             .scalerProvisionerSilent, .critical,

@@ -68,6 +68,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case scalerPlayersCollapsed = "scaler_players_collapsed"
     case scalerFlapping = "scaler_flapping"
     case scalerMetricsMissing = "scaler_metrics_missing"
+    case scalerEmergencyPersists = "scaler_emergency_persists"
 
     /// The answer time above which `answersSlow` has a cause. Players begin to notice it.
     package static let slowAnswerSeconds = 0.2

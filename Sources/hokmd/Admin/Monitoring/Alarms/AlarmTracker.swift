@@ -18,7 +18,7 @@ package struct AlarmTracker<Time: InstantProtocol<Duration>>: Sendable {
 
     package init() {}
 
-    package var raised: [Entry] { entries.filter(\.isRaised) }
+    package var raised: [Entry] { entries.filter { $0.isRaised } }
 
     /// Updates the causes and returns the raised alarms.
     ///

@@ -10,7 +10,7 @@ struct FailedNodes {
     let replaced: Set<NodeID>
 
     var causes: [AlarmCause] {
-        let failed = snapshot.members.filter { $0.status == .failed }
+        let failed = snapshot.members.filter(snapshot.hasFailed)
         return [
             missing(failed.filter { !replaced.contains($0.id) }),
             notice(failed.filter { replaced.contains($0.id) }.map(\.name)),
@@ -67,7 +67,7 @@ struct FailedNodes {
         guard !names.isEmpty else { return nil }
         return .advising(
             .serverReplaced,
-            "\(names.joined(separator: ", ")) failed, and the cluster has enough servers again.",
+            "\(names.joined(separator: ", ")) failed, and the scaler has launched a replacement.",
             about: names)
     }
 }

@@ -48,7 +48,7 @@ struct ClusterObserver {
             node: member.name)
         if member.instance != before.instance {
             if let failure = unconfirmed.removeValue(forKey: member.id) { outbox.add(failure) }
-        } else if member.status == .failed, before.status.isPresent {
+        } else if snapshot.hasFailed(member), before.status.isPresent {
             if snapshot.seesMajority
                 || snapshot.present.contains(where: { $0.modes.contains(.scaler) })
             {

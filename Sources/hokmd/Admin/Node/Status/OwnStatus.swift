@@ -23,6 +23,7 @@ extension NodeReport.Status {
                     name: $0.name, isCritical: $0.severity == .critical, text: $0.text,
                     ageSeconds: $0.ageSeconds)
             }, figures: figures, cluster: scaler?.figures)
+        policyFile = scaler?.edition == nil ? nil : scaler?.file
     }
 }
 

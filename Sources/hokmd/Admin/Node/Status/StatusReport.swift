@@ -1,5 +1,5 @@
 internal import Calls
-import Link
+package import Link
 package import Monitoring
 package import StoreRuntime
 
@@ -77,6 +77,8 @@ package struct StatusReport: CallAnswer, Codable {
         package var starting: Int?
         package var min: Int?
         package var max: Int?
+        package var booting: [ClusterFigures.Booting]?
+        package var lastError: String?
     }
 
     package struct Matches: Codable, Sendable {
@@ -167,7 +169,7 @@ package struct StatusReport: CallAnswer, Codable {
         commitP99Seconds = reading.slowest?.seconds
         servers = Servers(
             ready: ready, wanted: scaling?.wanted, starting: scaling?.starting, min: scaling?.min,
-            max: scaling?.max)
+            max: scaling?.max, booting: scaling?.booting, lastError: scaling?.lastError)
         balancers = BalancerDemand(reading)
         matchesToday = Matches(
             started: today[.matchesStarted], completed: today[.matchesCompleted],

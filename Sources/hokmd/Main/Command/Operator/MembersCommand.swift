@@ -48,7 +48,9 @@ enum MemberCells {
             }
         return [
             .init(name), .init(status.rawValue, tone),
-            .init(state, state == "ready" ? .plain : .warning),
+            // The last state of a node that is gone no longer holds.
+            [.failed, .left].contains(status)
+                ? .init("-") : .init(state, state == "ready" ? .plain : .warning),
             .init(modes.joined(separator: "+")), .init(zone.isEmpty ? "-" : zone), .init(version),
         ]
     }

@@ -38,7 +38,9 @@ struct StatusScreen {
             "limit": status.balancers?.text.map { style.text($0, .warning) },
             "queue": shown(plain(queue), from: status.queue == 0 ? .figures : .brief),
             "answers": shown(availability.map(plain), from: .figures),
-            "scaler": plain(scaler), "policy": policyFile.map(plain),
+            "scaler": plain(scaler), "servers": servers.map(plain),
+            "error": status.servers.lastError.map { style.text($0, .warning) },
+            "policy": policyFile.map(plain), "unused": unusedFiles.map(plain),
             "fallback": shown(fallback.map(plain), from: .reasons),
             "decided": shown(decision.map(plain), from: .reasons),
             "changed": shown(change.map(plain), from: .reasons),
@@ -165,13 +167,27 @@ struct StatusScreen {
         return "\(policy.file) of \(node) decides"
     }
 
+    private var unusedFiles: String? {
+        guard let nodes = status.scaler?.otherFiles, !nodes.isEmpty else { return nil }
+        return "the policy file of \(nodes.joined(separator: ", ")), which differs"
+    }
+
     private var scaler: String {
         guard let scaler = status.scaler else { return "none" }
         var parts = [scaler.acting.map { "acts on \($0)" } ?? "does not act"]
         let mode = status.scalerMode.flatMap { $0 == "act" ? nil : " (mode \($0))" } ?? ""
         if let policy = scaler.policy?.name { parts.append("policy \(policy)\(mode)") }
-        parts.append(Quantities.counted(scaler.instances, "instance"))
         return parts.joined(separator: ", ")
+    }
+
+    private var servers: String? {
+        let servers = status.servers
+        guard let wanted = servers.wanted, status.scalerMode == "act" else { return nil }
+        let booting = (servers.booting ?? []).map {
+            "\($0.name) for \(Quantities.time(seconds: $0.seconds))"
+        }
+        return "\(servers.ready) ready, \(wanted) wanted"
+            + (booting.isEmpty ? "" : "; starting: \(booting.joined(separator: ", "))")
     }
 
     /// What keeps the selected policy from deciding.
@@ -188,10 +204,7 @@ struct StatusScreen {
     }
 
     private func text(of decision: DecisionReport) -> String {
-        let what = decision.action == "none" ? "nothing" : "\(decision.action) \(decision.count)"
-        let rule = decision.rule.map { " by \($0)" } ?? ""
-        return
-            "\(what)\(rule) \(Quantities.time(seconds: decision.ageSeconds)) ago (\(decision.reason))"
+        "\(Quantities.time(seconds: decision.ageSeconds)) ago, \(decision.reason)"
     }
 
     private var addresses: String {

@@ -148,10 +148,14 @@ struct PolicyBacktestCommand: ParsableCommand {
             )
         }
         let start = period?.from ?? trace.start
+        var learned = period?.history.serverLimit
         if capacity == nil,
             policies.contains(where: { $0.policy.capacity.playersPerInstance == nil })
         {
-            let learned = period?.history.serverLimit
+            // Neither a trace nor a state directory has the limit, but a running scaler has.
+            learned =
+                learned
+                ?? (try? RecordedPeriod.fetch(with: options.client(), pagesMax: 1))?.serverLimit
             note(
                 "playersPerInstance is auto: assuming \(Int(learned ?? Capacity.unlearnedPlayers)) "
                     + "players a server (\(learned == nil ? "a small server" : "from the scaler")) "
@@ -167,6 +171,7 @@ struct PolicyBacktestCommand: ParsableCommand {
                 period.history.prepare(&test)
                 test.warmUp = start - trace.start
             }
+            test.serverLimit = learned
             var plot = self.plot.map { _ in
                 Plot(title: name, from: start, to: trace.end)
             }

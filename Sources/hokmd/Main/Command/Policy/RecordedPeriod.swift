@@ -32,12 +32,17 @@ struct RecordedPeriod {
     }
 
     /// Requests the history of a running scaler through any node, newest minutes first.
-    static func fetch(with client: AdminClient) throws(Failure) -> DemandHistory {
+    static func fetch(with client: AdminClient, pagesMax: Int = .max) throws(Failure)
+        -> DemandHistory
+    {
         var history = DemandHistory()
         var call = GetHistory()
         call.range = .fiveWeeks
         call.minutes = "1"
-        while let end = history.prepend(page: try client.send(call).value) { call.before = end }
+        for _ in 0..<pagesMax {
+            guard let end = history.prepend(page: try client.send(call).value) else { break }
+            call.before = end
+        }
         return history
     }
 }

@@ -9,8 +9,8 @@ import ServiceLifecycle
 
 /// Tells the operator of an edited policy file on a node without a scaler, where an edit has no effect.
 ///
-/// The file counts as edited if it is newer than the cluster's policy, and differs from that and from the
-/// shipped one. So a restart keeps the alarm, and the next edit on a scaler ends it.
+/// The file counts as edited if it differs from the cluster's policy and from the shipped one. The next edit on a
+/// scaler outdates it, and ends the alarm until this node restarts.
 struct UnusedPolicyWatch: Service {
     let settings: Settings
     let gossip: GossipService
@@ -29,27 +29,28 @@ struct UnusedPolicyWatch: Service {
     private func watch(_ path: String) async {
         var stamp: FileStamp?
         var policy: ScalingPolicy?
-        // Until a scaler reports, only an edit after this node's start counts.
-        var cluster = PolicyStamp(time: SystemClock.milliseconds, digest: 0)
+        // Nil until a scaler reports. Scalers with the shipped policy announce no stamp, and count as 0.
+        var cluster: UInt64?
+        var isOutdated = false
         var secondsUnused = 0
         for await _ in gossip.seconds() {
             if exchange(&stamp, with: FileStamp(path)) != stamp {
-                policy = try? PolicyFile.read(path)
+                let former = exchange(&policy, with: try? PolicyFile.read(path))
+                if former?.digest != policy?.digest { isOutdated = false }
             }
             let scalers = gossip.snapshot.participants.filter { $0.metadata.scalerRank != nil }
                 .compactMap { reports.status(of: $0.id) }
-            // Scalers with the shipped policy announce no stamp.
             if !scalers.isEmpty {
-                cluster =
-                    scalers.compactMap(\.figures?.policy).max() ?? PolicyStamp(time: 0, digest: 0)
+                let newest = scalers.compactMap(\.figures?.policy).max()?.digest ?? 0
+                if (exchange(&cluster, with: newest) ?? newest) != newest { isOutdated = true }
             }
-            let isKnown = policy.map { $0.digest == cluster.digest || DefaultPolicy.isShipped($0) }
+            let isKnown = policy.map { $0.digest == cluster || DefaultPolicy.isShipped($0) }
             // If a scaler shares the file and refuses it, that scaler's alarm has the better advice.
             let isRefused = scalers.flatMap(\.alarms).contains {
                 $0.name == AlarmKind.policyRefused.rawValue
             }
-            let isNewer = (stamp?.milliseconds ?? 0) > cluster.time
-            secondsUnused = isNewer && isKnown != true && !isRefused ? secondsUnused + 1 : 0
+            let differs = stamp != nil && cluster != nil && isKnown != true
+            secondsUnused = differs && !isOutdated && !isRefused ? secondsUnused + 1 : 0
             let deciding = scalers.compactMap(\.scaler?.policy?.node).first
             let reason = secondsUnused < Self.graceSeconds ? nil : reason(path, deciding: deciding)
             alarms.post(.policyRefused, reason)

@@ -22,7 +22,6 @@ internal import Synchronization
 final class ScalerRuntime: Service {
     private let settings: Settings
     /// Whether the node has been in its cluster before this start.
-    private let wasMember: Bool
     /// Why the scaler does not run yet; nil unless it waits for a valid policy.
     private let mistake = Mutex<String?>(nil)
     private let reports: ReportStore
@@ -56,12 +55,11 @@ final class ScalerRuntime: Service {
     private static let policyInterval = TimeAmount.milliseconds(400)
 
     init(
-        _ settings: Settings, wasMember: Bool, gossip: GossipService, keyring: Keyring,
+        _ settings: Settings, gossip: GossipService, keyring: Keyring,
         reports: ReportStore, instruments: Instruments, audit: AuditTrail, siteEvents: SiteEvents,
         log: Logger
     ) {
         self.settings = settings
-        self.wasMember = wasMember
         self.reports = reports
         self.instruments = instruments
         self.audit = audit
@@ -98,7 +96,6 @@ final class ScalerRuntime: Service {
             settings: scaling, stateFolder: settings.stateDirectory?.text,
             identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
             hasRooms: settings.mode.hasRooms, ports: ports)
-        options.wasMember = wasMember
         options.inherited = settings.inheritedText
         options.inheritedOnThisMachine = settings.inheritedTextWithMachine
         if policy.provisioner.type == .systemd { writeInheritedOptions() }

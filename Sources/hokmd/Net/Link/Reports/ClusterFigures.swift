@@ -65,11 +65,28 @@ public struct ClusterFigures: Equatable, Sendable {
         }
     }
 
+    /// A launched server that is not ready yet.
+    public struct Booting: Codable, Equatable, Sendable {
+        public var name: String
+        public var seconds: Int
+
+        public init(name: String, seconds: Int) {
+            self.name = name
+            self.seconds = seconds
+        }
+    }
+
+    /// The others only count in `starting`.
+    private static let bootingMax = 10
+
     /// The policy's `playersPerInstance`.
     public var seatsPerServer: Int
     /// Numbers of servers, including those that were started by hand.
     public var wanted = 0
     public var starting = 0
+    public var booting: [Booting] = []
+    /// Why the provisioner's last list or launch failed; nil if they succeeded.
+    public var lastError: String?
     public var min = 0
     public var max = 0
     /// For how long seats were short, since the scaler's process started.
@@ -110,6 +127,13 @@ public struct ClusterFigures: Equatable, Sendable {
         ] {
             writer.digestText(text ?? "")
         }
+        guard lastError != nil || !booting.isEmpty else { return }
+        writer.digestText(lastError ?? "")
+        writer.count(Swift.min(booting.count, Self.bootingMax))
+        for server in booting.prefix(Self.bootingMax) {
+            writer.digestText(server.name)
+            writer.figure(server.seconds)
+        }
     }
 
     @_lifetime(reader: copy reader)
@@ -143,5 +167,11 @@ public struct ClusterFigures: Equatable, Sendable {
             mode: mode, fallback: policy.isEmpty ? nil : .init(policy: policy, reason: reason))
         let seatsReason = try reader.digestText()
         steering.seatsReason = seatsReason.isEmpty ? nil : seatsReason
+        guard reader.remaining > 0 else { return }
+        let error = try reader.digestText()
+        lastError = error.isEmpty ? nil : error
+        for _ in 0..<(try reader.count(max: Self.bootingMax)) {
+            booting.append(Booting(name: try reader.digestText(), seconds: try reader.figure()))
+        }
     }
 }

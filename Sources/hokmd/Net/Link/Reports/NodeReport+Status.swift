@@ -18,6 +18,8 @@ extension NodeReport {
         public var figures: NodeFigures?
         /// Nil unless the node has the active scaler.
         public var cluster: ClusterFigures?
+        /// Nil unless the node has a scaler that knows an edition of the policy.
+        public var policyFile: PolicyFileReport?
 
         static let alarmsMax = 16
 
@@ -82,7 +84,11 @@ extension NodeReport.Status {
             // Each has its own length, so that it can get more fields. An absent one is empty.
             writer.run { figures?.encode(to: &$0) }
             writer.run { cluster?.encode(to: &$0) }
-            if let node = scaler?.policy?.node { writer.digestText(node) }
+            guard scaler?.policy?.node != nil || policyFile != nil else { return }
+            writer.digestText(scaler?.policy?.node ?? "")
+            guard let policyFile else { return }
+            writer.fixed(policyFile.digest)
+            writer.bits([policyFile.isIgnored])
         }
     }
 
@@ -108,7 +114,10 @@ extension NodeReport.Status {
         if !ofCluster.isEmpty { cluster = try ClusterFigures(from: &clusterFields) }
         guard fields.remaining > 0 else { return }
         let node = try fields.digestText()
-        scaler?.policy?.node = node
+        scaler?.policy?.node = node.isEmpty ? nil : node
+        guard fields.remaining > 0 else { return }
+        policyFile = PolicyFileReport(
+            digest: try fields.fixed(), isIgnored: try fields.bits(count: 1)[0])
     }
 }
 

@@ -14,3 +14,16 @@ public struct PolicyStamp: Comparable, Sendable {
         (left.time, left.digest) < (right.time, right.digest)
     }
 }
+
+/// A scaler's own policy file.
+public struct PolicyFileReport: Equatable, Sendable {
+    /// Identifies the content, like the digest of a `PolicyStamp`.
+    public var digest: UInt64
+    /// Whether the file is not in force, although no later edit has outdated it.
+    public var isIgnored: Bool
+
+    public init(digest: UInt64, isIgnored: Bool) {
+        self.digest = digest
+        self.isIgnored = isIgnored
+    }
+}

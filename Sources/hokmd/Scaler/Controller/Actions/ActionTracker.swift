@@ -21,16 +21,15 @@ struct ActionTracker: Sendable {
     /// The number of actions that wait because the audit log can't be written.
     var blockedByAudit: Int { auditFails ? actions.values.count(where: \.waitsForAudit) : 0 }
 
-    /// Whether a list was requested after the last action on the instance, so that its absence
-    /// from the list is significant.
-    func isReflected(_ instance: Instance, in listing: Listing) -> Bool {
-        guard listing.requestedAt >= instance.since else { return false }
+    /// Whether a list of that time follows the last action on the instance, so that its absence is significant.
+    func isReflected(_ instance: Instance, inListOf time: Moment) -> Bool {
+        guard time >= instance.since else { return false }
         if instance.phase == .stopping {
             return self[.terminate, instance.id]?.wasPerformed ?? false
         }
         guard let launch = self[.launch, instance.id] else { return true }
         guard case .accepted(let since) = launch.stage else { return false }
-        return listing.requestedAt >= since
+        return time >= since
     }
 
     mutating func mapTimes(_ map: (Moment) -> Moment) {
@@ -100,6 +99,7 @@ struct ActionTracker: Sendable {
         guard runningCalls[kind, default: 0] < ScalerLimits.callsAtOnce else { return }
         runningCalls[kind, default: 0] += 1
         pending.stage = .performing(since: context.now)
+        pending.sentAt = context.now
         pending.place = ""
         pending.outcome = nil
         context.effects.append(.perform(pending.action))

@@ -17,6 +17,8 @@ struct PendingAction: Equatable, Sendable {
 
     var action: ScalerAction
     var stage: Stage
+    /// When the latest attempt was sent.
+    var sentAt: Moment?
     /// Where the server runs, according to the provisioner.
     var place = ""
     /// The last reported outcome of this attempt.
@@ -48,6 +50,7 @@ struct PendingAction: Equatable, Sendable {
     }
 
     mutating func mapTimes(_ map: (Moment) -> Moment) {
+        sentAt = sentAt.map(map)
         switch stage {
         case .auditing(let since): stage = .auditing(since: map(since))
         case .performing(let since): stage = .performing(since: map(since))

@@ -8,11 +8,13 @@ internal import Text
 struct ScalerAlarmWatch: Sendable {
     private var tracker = AlarmTracker<Moment>()
     private var collapse = CollapseWatch()
+    var shortage = Shortage()
 
     /// The alarms that follow from an alert in a decision. That of the budget has a condition of its own.
     private static let alerts: [(kind: AlarmKind, alert: Alert)] = [
         (.scalerBudgetBelowMinimum, .budgetBelowMinimum), (.scalerAtMaximum, .atMaximum),
         (.scalerFlapping, .flapping), (.scalerMetricsMissing, .metricsMissing),
+        (.scalerEmergencyPersists, .emergencyPersists),
     ]
     /// There is a decision every second, and a load near a limit crosses it again and again. So these alarms end
     /// only after a minute without their cause.
@@ -37,19 +39,28 @@ struct ScalerAlarmWatch: Sendable {
     }
     mutating func mapTimes(_ map: (Moment) -> Moment) { tracker.mapTimes(map) }
 
-    /// - Parameter rollout: the running rollout, or else the last one.
+    /// - Parameters:
+    ///   - rollout: the running rollout, or else the last one.
+    ///   - isFirst: whether this scaler acts, or is about to.
     mutating func update(
-        _ leadership: Leadership, _ decision: Decision?, _ rollout: Rollout?, _ goal: Goal,
-        _ roster: Roster, _ context: inout ScalerContext
+        _ leadership: Leadership, _ planner: Planner, _ rollout: Rollout?, _ goal: Goal,
+        _ roster: Roster, isFirst: Bool, _ context: inout ScalerContext
     ) {
         let now = context.now
         var causes: [AlarmKind: String] = [:]
         if leadership.isActing {
-            causes = Self.causes(in: roster, goal, context)
+            causes = Self.causes(in: roster, context)
             causes[.scalerBadRelease] = Self.badReleases(roster.versions, rollout, at: now)
-            if goal.policy.mode != .off, let decision {
+            if goal.policy.mode != .off, let decision = planner.decisions.latest {
                 addCauses(of: decision, goal.policy, &causes)
+                causes[.scalerEmergencyPersists]? += Self.hotSpots(decision, planner, roster)
             }
+        }
+        // A successor may wait long for its first list.
+        if isFirst {
+            causes[.scalerLaunchesFail] = shortage.update(
+                goal, roster, startTime: goal.policy.capacity.startTime(learned: planner.startTime),
+                isRaised: raised.contains { $0.alarm == .scalerLaunchesFail }, context)
         }
         if leadership.role != .watching, let since = roster.inventory.unansweredSince,
             now - since >= context.settings.listStaleAfter
@@ -57,18 +68,45 @@ struct ScalerAlarmWatch: Sendable {
             causes[.scalerProvisionerSilent] =
                 "The provisioner has not listed its servers for \(Int((now - since).inSeconds)) s, "
                 + "so the scaler changes nothing."
+                + (roster.inventory.failure.map { " It reports: \($0)." } ?? "")
         }
-        track(causes, isActing: leadership.isActing, &context)
+        // In a crash loop, each new server would end the alarm for a moment.
+        let isLoop =
+            roster.backoff.isCrashLoop
+            && now - (roster.backoff.retryAt ?? now) < ScalerLimits.probation
+        track(
+            causes, lingering: Self.lingering.union(isLoop ? [.scalerLaunchesFail] : []),
+            isActing: leadership.isActing, &context)
+    }
+
+    /// Names the server with the highest value for each rule that more servers have not helped.
+    private static func hotSpots(_ decision: Decision, _ planner: Planner, _ roster: Roster)
+        -> String
+    {
+        let oldest = decision.time - planner.engine.policy.guards.missing.staleAfter
+        return decision.outcome.rules.compactMap(\.metric).compactMap { metric in
+            roster.members.keys.sorted()
+                .map {
+                    (
+                        name: $0,
+                        value: planner.collector.value(metric, of: $0, notBefore: oldest) ?? 0
+                    )
+                }
+                .max { $0.value < $1.value }.map {
+                    " \($0.name) has the highest value of \(metric.name)."
+                }
+        }.joined()
     }
 
     /// A scaler that does not act ends its alarms at once, since the active one raises its own.
     private mutating func track(
-        _ texts: [AlarmKind: String], isActing: Bool, _ context: inout ScalerContext
+        _ texts: [AlarmKind: String], lingering: Set<AlarmKind>, isActing: Bool,
+        _ context: inout ScalerContext
     ) {
         let before = raised.map(\.alarm)
         let causes = texts.map { kind, text in
             var cause = AlarmCause(kind, text)
-            if Self.lingering.contains(kind) { cause.endsAfter = .seconds(60) }
+            if lingering.contains(kind) { cause.endsAfter = .seconds(60) }
             return cause
         }
         tracker.update(causes, at: context.now, endsAtOnce: !isActing)
@@ -95,21 +133,13 @@ struct ScalerAlarmWatch: Sendable {
         causes[.scalerPlayersCollapsed] = policy.mode == .act ? outage : nil
     }
 
-    private static func causes(in roster: Roster, _ goal: Goal, _ context: ScalerContext)
+    private static func causes(in roster: Roster, _ context: ScalerContext)
         -> [AlarmKind: String]
     {
         func names(of instances: [Instance]) -> String {
             instances.map(\.id.name).joined(separator: ", ")
         }
         var causes: [AlarmKind: String] = [:]
-        let failures = goal.engine.failures
-        let target = goal.engine.target ?? 0
-        if failures >= 3, case let ready = goal.count(roster).ready, ready < target {
-            let last = roster.lastLaunchFailure
-            causes[.scalerLaunchesFail] =
-                "\(failures) launches in a row failed, and \(ready) of \(target) servers are ready."
-                + (last.isEmpty ? "" : " Reason of the last: \(last).")
-        }
         // Only counts actions that are still needed.
         let waiting = roster.actions.blockedByAudit
         if waiting > 0 {

@@ -77,8 +77,8 @@ extension ClusterState.Server {
         self.init(
             name: member.name, version: member.metadata.version, state: state,
             isInView: inView != nil && !isEmptied, rooms: rooms,
-            isCombined: member.metadata.modes != .server,
-            share: load.map { Double($0.capacity) * Double($0.weight) })
+            isCombined: member.metadata.modes != .server)
+        share = load.map { Double($0.capacity) * Double($0.weight) }
         capacity = load.map { Double($0.capacity) }
         isViewAtOdds =
             (state == .warming || state == .draining) && metadata.state == .ready

@@ -36,6 +36,18 @@ package struct ClusterState: Equatable, Sendable {
         /// Whether the view lists it as warming or draining, although it announces that it is ready.
         var isViewAtOdds = false
 
+        package init(
+            name: String, version: String, state: State, isInView: Bool, rooms: Int? = nil,
+            isCombined: Bool = false
+        ) {
+            self.name = name
+            self.version = version
+            self.state = state
+            self.isInView = isInView
+            self.rooms = rooms
+            self.isCombined = isCombined
+        }
+
         /// The last check before a server is ended: it must have no rooms and must not be in the
         /// view.
         var isSafeToEnd: Bool { !state.isPresent || !isInView && (rooms ?? 0) == 0 }

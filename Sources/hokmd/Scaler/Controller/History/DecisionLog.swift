@@ -17,8 +17,8 @@ struct DecisionLog: Sendable {
     /// - Parameter present: the number of servers that are ready or starting.
     /// - Returns: whether it was recorded.
     mutating func add(_ decision: Decision, present: Int, interval: Duration) -> Bool {
-        latest = decision
-        if decision.target != decision.current || present == decision.current || reason.isEmpty {
+        let hasNewMode = exchange(&latest, with: decision)?.outcome.acts != decision.outcome.acts
+        if decision.target != decision.current || present == decision.current || hasNewMode {
             reason = decision.line
         }
         if let last = recorded.last, let recordedAt, decision.time - recordedAt < interval,

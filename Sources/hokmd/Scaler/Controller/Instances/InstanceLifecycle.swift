@@ -20,6 +20,13 @@ struct InstanceLifecycle {
         case unlisted
         /// Neither the cluster nor the provisioner has it.
         case gone
+
+        var isUnplannedEnd: Bool {
+            switch self {
+            case .restarted, .drainedExternally, .left, .died: true
+            case .enter, .becameReady, .launchFailed, .drained, .unlisted, .gone: false
+            }
+        }
     }
 
     let instance: Instance
@@ -63,10 +70,18 @@ struct InstanceLifecycle {
             return instance.hasJoined
                 ? .died : .launchFailed(reason: "it ended before it was ready")
         }
-        guard now - instance.launchedAt >= readyWithin, member != nil || !mayLackMembers else {
+        // Earlier attempts may have had no effect.
+        var start = instance.launchedAt
+        if let launch = actions[.launch, instance.id], case .accepted = launch.stage {
+            start = launch.sentAt ?? start
+        }
+        guard now - start >= readyWithin, member != nil || !mayLackMembers else {
             return nil
         }
-        return .launchFailed(reason: "not ready within \(Int(readyWithin.inSeconds)) s")
+        return .launchFailed(
+            reason:
+                "not ready within \(Int(readyWithin.inSeconds)) s (guards.failedAction.readyWithin)"
+        )
     }
 
     private var fromReady: Transition? {

@@ -24,7 +24,7 @@ struct Roster: Sendable {
     private(set) var serial: UInt64 = 0
     /// All servers of the cluster by name, launched or not.
     private(set) var members: [String: ClusterState.Server] = [:]
-    private(set) var lastLaunchFailure = ""
+    var backoff = LaunchBackoff()
     var versions = VersionHistory()
     var inventory: Inventory
     var actions = ActionTracker()
@@ -130,11 +130,19 @@ struct Roster: Sendable {
         _ instance: Instance, _ reason: String, _ policy: ScalingPolicy, _ rollout: Rollout?,
         _ context: inout ScalerContext
     ) {
-        lastLaunchFailure = reason
+        backoff.reason = Instance.bounded(reason)
         if !instance.isOrphan, rollout?.isNew(instance) != true {
             versions.countStart(of: instance, isReady: false, among: instances, at: context.now)
         }
         cancelLaunch(instance, reason, policy, &context)
+    }
+
+    /// Counts a failed launch that is not part of a rollout, and delays the next one.
+    mutating func countFailure(
+        of instance: Instance, _ policy: ScalingPolicy, _ context: inout ScalerContext
+    ) {
+        context.counters[.launchesFailed] += 1
+        backoff.countFailure(of: instance, by: policy.guards.failed.backoff, at: context.now)
     }
 
     /// Stores the reason for the next launch: it replaces this instance.
@@ -236,7 +244,10 @@ struct Roster: Sendable {
                     instances[index].isRetired = true
                     context.mustShare = true
                 }
-            } else if actions.isReflected(instance, in: listing) {
+            } else {
+                let isNew = instance.isPlanned && !inventory.everListed.contains(instance.id)
+                let time = listing.requestedAt - (isNew ? context.settings.listedWithin : .zero)
+                guard actions.isReflected(instance, inListOf: time) else { continue }
                 inventory.absences[instance.id, default: 0] += 1
             }
         }
@@ -260,7 +271,11 @@ struct Roster: Sendable {
             instance: instance, member: members[id.name], absences: inventory.absences[id] ?? 0,
             actions: actions, mayLackMembers: mayLackMembers,
             readyWithin: policy.guards.failed.readyWithin, settings: context.settings, now: now)
-        switch lifecycle.transition {
+        let transition = lifecycle.transition
+        if transition?.isUnplannedEnd == true, rollout?.isNew(instance) != true {
+            backoff.countEnd(of: instance, by: policy.guards.failed.backoff, at: now)
+        }
+        switch transition {
         case nil: break
         case .enter(let phase, let reason): enter(id, phase, reason, &context)
         case .becameReady:
@@ -295,7 +310,12 @@ struct Roster: Sendable {
             remove(id, &context)
             context.effects.append(.release(id))
             return .released
-        case .gone: remove(id, &context)
+        case .gone:
+            // The provisioner has switched it off before it could announce that it leaves.
+            if instance.hasDrained, members[id.name]?.state == .failed {
+                context.effects.append(.forget(node: id.name))
+            }
+            remove(id, &context)
         }
         return nil
     }
@@ -309,14 +329,19 @@ struct Roster: Sendable {
     // MARK: Actions
 
     /// Requests the action that each instance's phase needs.
-    mutating func advanceActions(_ context: inout ScalerContext) {
+    ///
+    /// - Parameter surplus: so many launches without an outcome are not repeated.
+    mutating func advanceActions(surplus: Int, _ context: inout ScalerContext) {
+        let unwanted = instances.filter {
+            $0.phase == .launching && !$0.hasJoined && !isLaunchDone($0.id)
+        }.suffix(max(surplus, 0))
         actions.countRunningCalls()
         fences.update(for: instances, &context)
         for (index, instance) in instances.enumerated() {
             let name = instance.id.name
             let member = members[instance.id.name]
             switch instance.phase {
-            case .launching: advanceLaunch(index, &context)
+            case .launching: advanceLaunch(index, isWanted: !unwanted.contains(instance), &context)
             case .ready, .lost: break
             case .draining:
                 // A node that already drains needs no second order. One that does not has not
@@ -336,7 +361,9 @@ struct Roster: Sendable {
         }
     }
 
-    private mutating func advanceLaunch(_ index: Int, _ context: inout ScalerContext) {
+    private mutating func advanceLaunch(
+        _ index: Int, isWanted: Bool, _ context: inout ScalerContext
+    ) {
         let instance = instances[index]
         let id = ScalerAction.ID(.launch, instance.id.name)
         // If an earlier scaler launched the instance and it exists, the launch is not repeated.
@@ -344,7 +371,7 @@ struct Roster: Sendable {
         if actions[id] != nil || !exists {
             actions.advance(
                 id, version: instance.release ?? instance.version, reason: instance.reason,
-                evidence, &context)
+                maySend: isWanted, evidence, &context)
         }
         if !instance.isRequested, exists || actions[id]?.wasPerformed ?? false {
             instances[index].isRequested = true
@@ -365,6 +392,7 @@ struct Roster: Sendable {
         instances = state.instances
         serial = state.serial
         versions = state.versions
+        backoff = state.backoff
     }
 
     /// Marks all launched instances as having served. They may have become ready while this scaler

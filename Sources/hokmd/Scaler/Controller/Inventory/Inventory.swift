@@ -11,6 +11,8 @@ struct Inventory: Sendable {
     var everListed: Set<InstanceID> = []
     /// When the oldest unanswered request was sent; nil if the last one was answered.
     private(set) var unansweredSince: Moment?
+    /// Why the last request failed; nil if it was answered.
+    private(set) var failure: String?
     /// The number of instances in the last list whose names no scaler gave.
     private(set) var foreignCount = 0
     private var isListingNew = false
@@ -61,6 +63,7 @@ struct Inventory: Sendable {
     ) -> Bool {
         guard let requestedAt = close(request, &context) else { return false }
         unansweredSince = nil
+        failure = nil
         let own = instances.filter { $0.id.serial(prefix: context.settings.namePrefix) != nil }
         foreignCount = instances.count - own.count
         listing = Listing(
@@ -70,8 +73,9 @@ struct Inventory: Sendable {
         return true
     }
 
-    mutating func fail(_ request: UInt64, _ context: inout ScalerContext) {
+    mutating func fail(_ request: UInt64, reason: String, _ context: inout ScalerContext) {
         guard close(request, &context) != nil else { return }
+        failure = Instance.bounded(reason)
         nextRequestAt = context.now + context.settings.retryFirst
     }
 

@@ -14,6 +14,8 @@ extension ScalerState {
         var extras = override.map { [("override", $0.json)] } ?? []
         if rollouts != RolloutRecord() { extras.append(("rollouts", rollouts.json)) }
         if !capacity.isEmpty { extras.append(("capacity", .array(capacity.map(\.json)))) }
+        if let json = backoff.json { extras.append(("backoff", json)) }
+        if let shortSince { extras.append(("shortSince", .milliseconds(shortSince))) }
         if !events.isEmpty { extras.append(("events", .array(events.map(\.json)))) }
         return json.adding(extras).bytes
     }
@@ -43,7 +45,7 @@ extension ScalerState {
             "engine": engine.json,
             "instances": .array(instances.map(\.json)),
             "starts": .array(starts.map { .int($0.wholeMilliseconds) }),
-            "failedAt": failedAt.map { .int($0.milliseconds) } ?? .null,
+            "failedAt": .milliseconds(backoff.failedAt),
             "versions": .array(versions.records.map(\.json)),
         ]
     }
@@ -62,7 +64,8 @@ extension ScalerState {
         self.init(at: at, engine: engine)
         self.revision = revision
         self.serial = serial
-        failedAt = Moment(json: json["failedAt"])
+        backoff = LaunchBackoff(json: json)
+        shortSince = Moment(json: json["shortSince"])
         override = json["override"].flatMap(PolicyOverride.init(json:))
         if let record = json["rollouts"] { rollouts = RolloutRecord(json: record) }
         capacity = json["capacity"]?.array?.compactMap(CapacityMeasurement.init(json:)) ?? []
@@ -81,6 +84,34 @@ extension ScalerState {
             guard let version = VersionRecord(json: value) else { return nil }
             self.versions.records.append(version)
         }
+    }
+}
+
+extension LaunchBackoff {
+    fileprivate var json: JSONValue? {
+        guard self != LaunchBackoff() else { return nil }
+        return [
+            "failures": .whole(failures), "earlyEnds": .whole(earlyEnds),
+            "retryAt": .milliseconds(retryAt),
+            "reason": .text(reason),
+        ]
+    }
+
+    /// Reads its members of a state.
+    fileprivate init(json: JSONValue) {
+        func count(_ value: JSONValue?) -> Int { min(max(value?.int ?? 0, 0), 1_000_000) }
+        failures = count(json["backoff"]?["failures"])
+        earlyEnds = count(json["backoff"]?["earlyEnds"])
+        failedAt = Moment(json: json["failedAt"])
+        reason = json["backoff"]?["reason"]?.string.map(Instance.bounded)
+        guard let failedAt, let retryAt = Moment(json: json["backoff"]?["retryAt"]) else { return }
+        wait = min(max(retryAt - failedAt, .zero), PolicyLimits.durationMax)
+    }
+}
+
+extension JSONValue {
+    fileprivate static func milliseconds(_ moment: Moment?) -> JSONValue {
+        moment.map { .int($0.milliseconds) } ?? .null
     }
 }
 
@@ -134,9 +165,9 @@ extension VersionRecord {
         [
             "version": .string(version), "standing": .string(standing.rawValue),
             "since": .int(since.milliseconds),
-            "readySince": readySince.map { .int($0.milliseconds) } ?? .null,
+            "readySince": .milliseconds(readySince),
             "successes": .whole(successes), "failures": .whole(failures),
-            "erringSince": errorsHighSince.map { .int($0.milliseconds) } ?? .null,
+            "erringSince": .milliseconds(errorsHighSince),
             "reason": .string(reason),
         ]
     }

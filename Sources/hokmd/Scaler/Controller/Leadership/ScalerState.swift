@@ -15,9 +15,9 @@ package struct ScalerState: Equatable, Sendable {
     package internal(set) var instances: [Instance] = []
     /// The times from launch to ready of the last starts, the newest last.
     package internal(set) var starts: [Duration] = []
-    /// When a failed launch was last counted. Failures of instances that were launched before are
-    /// not counted again.
-    package internal(set) var failedAt: Moment?
+    var backoff = LaunchBackoff()
+    /// See `Shortage.since`.
+    var shortSince: Moment?
     var capacity: [CapacityMeasurement] = []
     var versions = VersionHistory()
     var override: PolicyOverride?
@@ -28,7 +28,8 @@ package struct ScalerState: Equatable, Sendable {
         for index in instances.indices { instances[index].mapTimes(map) }
         versions.mapTimes(map)
         if let since = rollouts.latest?.since { rollouts.latest?.since = map(since) }
-        failedAt = failedAt.map(map)
+        backoff.failedAt = backoff.failedAt.map(map)
+        shortSince = shortSince.map(map)
     }
 
     /// Converts another scaler's state to this scaler's clock. The other clock may be wrong, and this

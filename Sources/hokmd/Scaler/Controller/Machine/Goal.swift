@@ -8,8 +8,7 @@ struct Goal {
     /// The numbers of launched servers that are to stay.
     struct Count {
         let ready: Int
-        /// The ready servers that gossip sees now. A scaler that has only just become active may
-        /// remember servers that are long gone.
+        /// Those that gossip shows as ready now. The phases of a scaler that is only about to act may be outdated.
         let serving: Int
         let starting: Int
 
@@ -17,14 +16,15 @@ struct Goal {
     }
 
     let policy: ScalingPolicy
-    let engine: EngineState
+    /// The policy's target, which only the policy changes.
+    private let target: Int?
     let isRollingOut: Bool
     let external: ExternalServers
     private let versions: VersionHistory
 
     init(_ engine: PolicyEngine, _ roster: Roster, isRollingOut: Bool, _ context: ScalerContext) {
         policy = engine.policy
-        self.engine = engine.state
+        target = engine.state.target
         versions = roster.versions
         self.isRollingOut = isRollingOut
         external = Self.external(
@@ -35,7 +35,7 @@ struct Goal {
     var range: ClosedRange<Int> { policy.limits.launched(beside: external.withinLimits) }
 
     /// The policy's target within its limits; nil before the first decision.
-    var desired: Int? { engine.target.map { min(max($0, range.lowerBound), range.upperBound) } }
+    var desired: Int? { target.map { min(max($0, range.lowerBound), range.upperBound) } }
 
     var rolloutPolicy: RolloutPolicy { policy.rollout ?? RolloutPolicy() }
 
@@ -45,16 +45,24 @@ struct Goal {
     func isToStay(_ instance: Instance) -> Bool { !instance.isRetired && !isBad(instance.version) }
 
     func count(_ roster: Roster) -> Count {
-        let ready = roster.ready.filter(isToStay)
+        let staying = roster.instances.filter {
+            ($0.isPlanned || $0.phase == .lost) && isToStay($0)
+        }
         return Count(
-            ready: ready.count,
-            serving: ready.count { roster.members[$0.id.name]?.state == .ready },
-            starting: roster.instances.count { $0.phase == .launching && isToStay($0) })
+            ready: staying.count { $0.phase == .ready },
+            serving: staying.count { roster.members[$0.id.name]?.state == .ready },
+            starting: staying.count { $0.phase == .launching })
     }
 
-    /// A failed launch lowers the target, so it counts as a lack until another one succeeds.
-    func lacksServers(in roster: Roster) -> Bool {
-        engine.failures > 0 || count(roster).serving < (desired ?? .max)
+    func lacksServers(in roster: Roster) -> Bool { count(roster).serving < (desired ?? .max) }
+
+    /// How many more servers may exist. The limit is for servers that remain although they were ended, and a
+    /// rollout may need a second full set. Lost servers do not count: the scaler itself keeps them for a while.
+    func space(in roster: Roster) -> Int {
+        let most = (isRollingOut ? 3 : 2) * policy.limits.max
+        return min(
+            most - roster.instances.count { $0.phase != .lost },
+            ScalerLimits.instancesMax - roster.instances.count)
     }
 
     /// The external servers that serve players, as the policy counts them.

@@ -1,7 +1,7 @@
 internal import Core
 internal import Policy
 
-/// Passes the load and the results of launches to the `PolicyEngine`, which returns the target
+/// Passes the load to the `PolicyEngine`, which returns the target
 /// number of servers.
 struct Planner: Sendable {
     var engine: PolicyEngine
@@ -10,9 +10,8 @@ struct Planner: Sendable {
     private(set) var means = MinuteMeans()
     private(set) var decisions = DecisionLog()
     private(set) var nextDecisionAt: Moment
-    /// See `ScalerState` for these two.
+    /// See `ScalerState.starts`.
     private(set) var starts: [Duration] = []
-    private(set) var failedAt: Moment?
     private var filter = RolloutLoadFilter()
 
     init(_ policy: ScalingPolicy, _ context: ScalerContext) {
@@ -56,7 +55,8 @@ struct Planner: Sendable {
         var metrics = collector.metrics(
             serving: serving, starting: servers.starting, startTime: startTime, at: now,
             staleAfter: staleAfter)
-        collector.settle(&metrics, serving: serving, at: now, staleAfter: staleAfter)
+        collector.settle(&metrics, serving: serving, at: now)
+        metrics.paid = roster.instances.count(where: \.isRequested)
         // A scaler that may not act has launched no server. It reports what it would do if the
         // present servers were its own.
         let acts = goal.policy.mode == .act
@@ -81,40 +81,15 @@ struct Planner: Sendable {
         }
     }
 
-    // MARK: Launches
-
-    /// Counts a launch whose server became ready.
-    mutating func countStart(
-        of instance: Instance, _ goal: Goal, _ roster: Roster, _ context: inout ScalerContext
-    ) {
-        guard !goal.isBad(instance.version) else {
-            // The server will be removed, and another launch would bring the same version.
-            if !context.settings.choosesVersion {
-                countFailure(of: instance, goal, roster, &context)
-            }
-            return
-        }
-        engine.launchSucceeded()
-        starts = starts.suffix(ScalerLimits.startsMax - 1) + [context.now - instance.launchedAt]
-    }
-
-    /// Counts a failed launch. Instances that were launched together count as one failure.
-    mutating func countFailure(
-        of instance: Instance, _ goal: Goal, _ roster: Roster, _ context: inout ScalerContext
-    ) {
-        context.counters[.launchesFailed] += 1
-        guard failedAt.map({ instance.launchedAt > $0 }) ?? true else { return }
-        engine.launchFailed(
-            present: goal.count(roster).planned, external: goal.external.withinLimits,
-            at: context.now)
-        failedAt = context.now
+    /// Measures the start of a server that has become ready.
+    mutating func countStart(of instance: Instance, at now: Moment) {
+        starts = starts.suffix(ScalerLimits.startsMax - 1) + [now - instance.launchedAt]
     }
 
     // MARK: Takeover and the clock
 
     mutating func restore(_ state: ScalerState) {
         starts = state.starts
-        failedAt = state.failedAt
         sizer.learner.measurements = state.capacity
     }
     mutating func startActing(at now: Moment) { nextDecisionAt = now }

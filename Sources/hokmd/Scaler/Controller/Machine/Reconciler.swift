@@ -87,16 +87,12 @@ struct Reconciler {
         _ missing: Int, reason: String? = nil, for rollout: Rollout.Order? = nil,
         _ roster: inout Roster, _ context: inout ScalerContext
     ) {
-        if rollout == nil, let until = goal.engine.retryAt, until > context.now { return }
-        // Limits the total, in case instances remain although they were ended. A rollout may need
-        // a second full set.
-        let sets = goal.isRollingOut ? 3 : 2
-        let most = min(sets * goal.policy.limits.max, ScalerLimits.instancesMax)
-        for _ in 0..<max(min(missing, most - roster.instances.count), 0) {
+        if rollout == nil, let until = roster.backoff.retryAt, until > context.now { return }
+        for _ in 0..<max(min(missing, goal.space(in: roster)), 0) {
             let text = reason ?? roster.takeReplacement() ?? self.reason
             var instance = Instance(
                 id: roster.nextID(context), launchedAt: context.now,
-                version: rollout == nil ? fallbackVersion(roster.versions, context) : nil,
+                version: rollout == nil ? fallbackVersion(roster, context) : nil,
                 reason: text)
             if instance.version == nil { instance.release = rollout?.version ?? release }
             instance.rollout = rollout?.id
@@ -109,9 +105,10 @@ struct Reconciler {
     /// For a while after a rollback it is the last trusted version. Then the default is tried
     /// again, since it may have been fixed. The trusted version is also used after several failed
     /// launches in a row: a server that ends during its start may never report its version.
-    private func fallbackVersion(_ versions: VersionHistory, _ context: ScalerContext) -> String? {
+    private func fallbackVersion(_ roster: Roster, _ context: ScalerContext) -> String? {
+        let versions = roster.versions
         let hasRolledBack = !versions.recentRollBacks(at: context.now).isEmpty
-        let failsInRow = goal.engine.failures >= ScalerLimits.releaseFailures && release == nil
+        let failsInRow = roster.backoff.failures >= ScalerLimits.releaseFailures && release == nil
         guard context.settings.choosesVersion, hasRolledBack || failsInRow else { return nil }
         return versions.lastTrusted
     }

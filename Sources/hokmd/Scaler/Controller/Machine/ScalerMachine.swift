@@ -127,8 +127,8 @@ package struct ScalerMachine: Sendable {
         roster.inventory.reportEnded(among: cluster.missing, serial: roster.serial, &context)
     }
 
-    package mutating func handleListFailure(request: UInt64) {
-        roster.inventory.fail(request, &context)
+    package mutating func handleListFailure(request: UInt64, reason: String) {
+        roster.inventory.fail(request, reason: reason, &context)
     }
 
     /// - Parameter failure: why the synthetic match failed; nil if it passed.
@@ -167,7 +167,7 @@ package struct ScalerMachine: Sendable {
         if isActing { updateRoster() }
         if now >= nextDeadline, let cluster { decide(in: cluster) }
         if isActing {
-            if rollouts.active == nil { ReleaseGuard.evaluate(&planner, &roster, &context) }
+            if rollouts.active == nil { ReleaseGuard.evaluate(planner, &roster, &context) }
             orders.followNamedVersion(&rollouts, goal, &roster, &context)
         }
         if isActing, policy.mode == .act {
@@ -177,7 +177,8 @@ package struct ScalerMachine: Sendable {
             failedServers.forgetDue(roster, &context)
         }
         alarms.update(
-            leadership, planner.decisions.latest, rollouts.record.latest, goal, roster, &context)
+            leadership, planner, rollouts.record.latest, goal, roster,
+            isFirst: cluster.map { $0.firstScaler == $0.own } ?? false, &context)
         share()
         defer { context.effects.removeAll() }
         return context.effects
@@ -194,14 +195,20 @@ package struct ScalerMachine: Sendable {
                 at: index, mayLackMembers: mayLackMembers, policy, rollouts.active, &context)
             {
             case nil: break
+            case .becameReady(let instance) where goal.isBad(instance.version):
+                // The server will be removed, and another launch would bring the same version.
+                guard !context.settings.choosesVersion else { break }
+                roster.backoff.reason = "it runs a version that was rolled back"
+                roster.countFailure(of: instance, policy, &context)
             case .becameReady(let instance):
-                planner.countStart(of: instance, goal, roster, &context)
+                roster.backoff.countSuccess()
+                planner.countStart(of: instance, at: now)
             case .launchFailed(let instance, let reason):
                 // A rollout's bad version must not delay launches of the old one.
                 if rollouts.active?.isNew(instance) == true {
                     rollouts.countFailedLaunch(reason, goal, &roster, &context)
                 } else {
-                    planner.countFailure(of: instance, goal, roster, &context)
+                    roster.countFailure(of: instance, policy, &context)
                 }
             case .crashed(let instance): rollouts.countCrash(of: instance)
             case .released: planner.engine.adjustTarget(-1)
@@ -227,11 +234,12 @@ package struct ScalerMachine: Sendable {
         if let step = rollouts.step(goal, roster, context) {
             reconciler.follow(step, &roster, &context)
         } else {
-            ReleaseGuard.rollBack(&planner, &roster, &context)
+            ReleaseGuard.rollBack(planner, &roster, &context)
             reconciler.scale(&roster, &context)
         }
         reconciler.drainRetired(&roster, &context)
-        roster.advanceActions(&context)
+        let surplus = rollouts.active == nil ? servers.planned - (goal.desired ?? 0) : 0
+        roster.advanceActions(surplus: surplus, &context)
     }
 
     private var reconciler: Reconciler {
@@ -247,7 +255,8 @@ package struct ScalerMachine: Sendable {
             state.instances = roster.instances
             state.serial = roster.serial
             state.starts = planner.starts
-            state.failedAt = planner.failedAt
+            state.backoff = roster.backoff
+            state.shortSince = alarms.shortage.since
             state.versions = roster.versions
             state.rollouts = rollouts.record
             state.capacity = planner.sizer.learner.measurements
@@ -260,6 +269,7 @@ package struct ScalerMachine: Sendable {
             planner.restore(newValue)
             rollouts.restore(newValue)
             selection.override = newValue.override
+            alarms.shortage = Shortage(since: newValue.shortSince)
         }
     }
 
@@ -269,8 +279,9 @@ package struct ScalerMachine: Sendable {
         // Launches fail while a machine shuts down, and operators restart after a repair. So no
         // launch from before the restart delays the next one.
         var state = state
-        state.engine.retryAt = nil
-        state.failedAt = state.instances.map(\.launchedAt).max() ?? state.failedAt
+        state.backoff.wait = .zero
+        state.backoff.failedAt = state.at
+        state.shortSince = nil
         adopt(state)
         roster.assumeLaunchedHaveServed()
     }

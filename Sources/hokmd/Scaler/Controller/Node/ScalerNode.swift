@@ -114,7 +114,9 @@ package struct ScalerNode {
             advance(to: now, in: cluster()) { $0.handleList(instances, request: request) }
         case .listFailed(let reason, let request):
             effects.append(.log(.listFailed(reason)))
-            advance(to: now, in: cluster()) { $0.handleListFailure(request: request) }
+            advance(to: now, in: cluster()) {
+                $0.handleListFailure(request: request, reason: reason)
+            }
         }
         while !saver.isSaving, !queued.isEmpty {
             translate(queued.removeFirst(), now: now, cluster: cluster)
@@ -298,6 +300,7 @@ package struct ScalerStatus: Sendable {
     package var figures: ClusterFigures?
     /// The edition of the policy that this scaler offers to the others.
     package var edition: PolicyStamp?
+    package var file: PolicyFileReport?
 }
 
 /// Decides which of the scaler's states are written to disk, and tracks the running write.

@@ -156,6 +156,10 @@ struct ClusterRecords: Sendable {
         figures.min = range.lowerBound + others
         figures.max = range.upperBound + others
         figures.starting = machine.servers.starting
+        figures.booting = machine.roster.instances.filter { $0.phase == .launching }.map {
+            .init(name: $0.id.name, seconds: Int((now - $0.launchedAt).inSeconds))
+        }
+        figures.lastError = machine.roster.inventory.failure ?? machine.roster.backoff.reason
         figures.shortSeconds = Int(meter.shortSeconds)
         figures.today = today.counts
         figures.override = machine.selection.override.map {
@@ -172,9 +176,10 @@ struct ClusterRecords: Sendable {
         guard let cost = policy.cost else { return figures }
         let spent = max(today[.cost] ?? 0, budgetUse.day == now.day ? budgetUse.spent : 0)
         let price = cost.blendedPrice / 60
-        let expected = expectedMinuteCost ?? Double(metrics.ready + metrics.starting) * price
-        let rate = min(
-            max(expected, Double(range.lowerBound) * price), Double(range.upperBound) * price)
+        let expected = expectedMinuteCost ?? Double(metrics.paid) * price
+        let least = policy.mode == .act ? range.lowerBound : 0
+        let most = policy.mode == .act ? range.upperBound : metrics.paid
+        let rate = min(max(expected, Double(least) * price), Double(most) * price)
         let left = Moment(minute: (now.day + 1) * DemandHistory.minutesPerDay) - now
         figures.cost = ClusterFigures.Cost(
             currency: cost.currency ?? "", today: spent,

@@ -68,7 +68,7 @@ struct RolloutOrders: Sendable {
         -> String?
     {
         // If the old version does not start any more, a rollback might never end.
-        if running?.phase == .rollingBack, goal.engine.failures > 0 { return nil }
+        if running?.phase == .rollingBack, roster.backoff.failures > 0 { return nil }
         if let running, running.phase != .holding {
             return "the rollout of \(running.order.version) has not ended: wait for it, or undo it"
         }

@@ -40,6 +40,7 @@ final class ScalerLoop {
     let policies: PolicyFollower
     /// Whether the provisioner lists servers on this machine; nil until it has answered.
     private var hasLocalServers: Bool?
+    private var launchedAt: ContinuousClock.Instant?
 
     private var loop: SocketLoop { hub.eventLoop }
 
@@ -156,10 +157,12 @@ final class ScalerLoop {
     }
 
     private func noteServers(_ listed: [ListedInstance]) {
-        let prefix = node.machine.context.settings.namePrefix
+        let settings = node.machine.context.settings
+        // A list can be older than a launch. After a takeover, no further list would show that server.
+        let isLaunching = launchedAt.map { .now - $0 < settings.outcomeWithin } ?? false
         hasLocalServers =
             provisioner.launchesOnThisMachine
-            && listed.contains { $0.id.serial(prefix: prefix) != nil }
+            && (isLaunching || listed.contains { $0.id.serial(prefix: settings.namePrefix) != nil })
     }
 
     /// Keeps the policy current, and tells the other scalers how well this one is suited to act.
@@ -278,6 +281,8 @@ final class ScalerLoop {
         case .drain(let server, _): gossip.drain(server)
         case .forget(let server): gossip.forget(server)
         case .launch(let request, let action):
+            launchedAt = .now
+            noteServers([])
             let near = options.inheritedOnThisMachine
             let far = options.inherited
             callProvisioner(for: action) { provisioner in
@@ -323,7 +328,8 @@ final class ScalerLoop {
         var status = node.status
         if status.report.isActing { status.figures = recorder.records.summary(of: node.machine) }
         status.policy.origin = policies.origin
-        status.edition = policies.sharing.held?.stamp
+        status.edition = policies.sharing.edition?.stamp
+        status.file = policies.sharing.report
         let ignored = policies.ignoredEdit.map { "\($0). \(policies.advice)" }
         status.policy.refusal = status.policy.refusal ?? policies.refusal?.reason ?? ignored
         status.policy.refusals += policies.ignoredCount

@@ -22,8 +22,6 @@ package struct ScalerOptions: Sendable {
     package var inherited = ""
     /// The same for servers that run on the scaler's machine.
     package var inheritedOnThisMachine = ""
-    /// Whether the node has been in its cluster before this start.
-    package var wasMember = false
 
     package init(
         policy: ScalingPolicy, policyFile: String?, policySignature: FileStamp?,

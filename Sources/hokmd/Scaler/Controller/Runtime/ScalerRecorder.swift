@@ -78,7 +78,7 @@ final class ScalerRecorder {
         for case .member(let member, let was) in update.events
         where !snapshot.isOfOtherCluster(member) {
             // To an isolated node, all others seem to fail.
-            if member.status == .failed, was?.isPresent == true, !snapshot.isIsolated {
+            if snapshot.hasFailed(member), was?.isPresent == true, !snapshot.isIsolated {
                 let rooms = reports.load(of: member.id)?.rooms
                 records.timeline.add(TimelineEvent(failed: member.name, rooms: rooms, at: now))
             }

@@ -119,7 +119,7 @@ package final class ScalerService: Sendable {
 
     /// The edition of the policy that this scaler offers to the others.
     package func policyEdition() async throws -> CallReply {
-        CallReply(json: try await onLoop { $0.policies.sharing.held?.json })
+        CallReply(json: try await onLoop { $0.policies.sharing.edition?.json })
     }
 
     /// - Parameter body: returns nil if the scaler has stopped.

@@ -11,7 +11,7 @@ struct PolicyEdition: Equatable, Sendable {
     /// A `ScalingPolicy.sharedText`.
     let text: String
     /// The time of the edition that the edited scaler had, or 0 if it had none. It is nil if the file was
-    /// not edited, or if release 0.4.0 has stored this edition.
+    /// not edited.
     let follows: Int64?
 
     init(_ text: String, node: String, file: String, time: Int64, follows: Int64? = nil) {

@@ -6,7 +6,6 @@ internal import Link
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
-internal import Platform
 internal import Policy
 
 /// Drives a `PolicySharing`: fetches the editions of other scalers, and stores this scaler's. Must be used
@@ -17,22 +16,23 @@ final class PolicyFollower {
         var sharing: PolicySharing
         /// The policy in force.
         var policy: ScalingPolicy
+        /// The edition of the last run.
+        var stored: ScalingPolicy?
 
         /// Blocks on the disk.
         init(_ options: ScalerOptions, node: String, store: ScalerStore?) {
             let own = options.policy
             let file = PolicySharing.OwnFile(
                 node: node, path: options.policyFile ?? DefaultPolicy.name, text: own.sharedText,
-                since: min(options.policySignature?.milliseconds ?? 0, SystemClock.milliseconds),
                 isShipped: DefaultPolicy.isShipped(own))
-            sharing = PolicySharing(
-                file, stored: store?.policyRecord(), wasMember: options.wasMember)
+            sharing = PolicySharing(file, stored: store?.policyRecord())
             policy = own
-            guard let foreign = sharing.foreign else { return }
-            if case .loaded(let shared) = options.ports.parse(Array(foreign.text.utf8), own) {
-                policy = shared
+            guard let edition = sharing.edition, edition.text != own.sharedText else { return }
+            if case .loaded(let shared) = options.ports.parse(Array(edition.text.utf8), own) {
+                stored = shared
+                if sharing.foreign != nil { policy = shared }
             } else {
-                sharing = PolicySharing(file, stored: nil, wasMember: false)
+                sharing = PolicySharing(file, stored: nil)
             }
         }
     }
@@ -44,10 +44,12 @@ final class PolicyFollower {
     private(set) var refusal: (stamp: PolicyStamp, reason: String)?
     /// Whether this scaler has had the cluster's policy at some time since its start.
     private(set) var hasCaughtUp = false
-    /// Why the edit of this scaler's file is not in force; nil without such an edit.
+    /// Why this scaler's file is not in force; nil if it is, or if a later edit has outdated it.
     private(set) var ignoredEdit: String?
     private(set) var ignoredCount = 0
     private var own, inForce: ScalingPolicy
+    /// The policy of the latest edition that this scaler has fetched or stored.
+    private var adopted: ScalingPolicy?
     private var saved: (record: JSONValue, own: String, copy: String?)?
     /// Whether the scaler whose file decides is no longer in the cluster.
     private var isAuthorGone = false
@@ -73,6 +75,7 @@ final class PolicyFollower {
     ) {
         sharing = start.sharing
         inForce = start.policy
+        adopted = start.stored
         own = options.policy
         ports = options.ports
         self.reports = reports
@@ -128,25 +131,19 @@ final class PolicyFollower {
         let others = scalers.filter { $0.id != snapshot.own.id }
             .map { (id: $0.id, status: reports.status(of: $0.id)) }
         let stamps = others.compactMap { $0.status?.figures?.policy }
-        let hadForeign = sharing.foreign != nil
-        let wanted = sharing.observe(stamps, at: .now)
-        if hadForeign, sharing.foreign == nil {
-            save()
-            use(own)
-        }
+        let wanted = sharing.observe(stamps)
         if wanted != refusal?.stamp { refusal = nil }
         let isCurrent =
             wanted == nil && snapshot.view != nil && others.allSatisfy { $0.status != nil }
         hasCaughtUp = hasCaughtUp || isCurrent || .now - began > Self.catchingUpMax
-        if isActing, isCurrent, sharing.edition == nil {
-            sharing.offerOwnFile()
-            save()
-        }
         let author = sharing.edition?.node ?? sharing.own.node
         isAuthorGone = author != sharing.own.node && !scalers.contains { $0.name == author }
-        if isAuthorGone, isCurrent, sharing.foreign == nil {
-            sharing.succeedAuthor()
-            save()
+        if isCurrent {
+            let before = sharing
+            sharing.update(
+                beside: others.map { $0.status?.policyFile }, isAuthorGone: isAuthorGone,
+                isActing: isActing, at: .now)
+            if sharing != before { follow() }
         }
         guard let wanted, refusal == nil, !isFetching,
             let holder = others.first(where: { $0.status?.figures?.policy == wanted })
@@ -172,22 +169,27 @@ final class PolicyFollower {
     }
 
     private func receive(_ edition: PolicyEdition, _ change: PolicyChange) {
-        guard case .loaded(var policy) = change else {
+        guard case .loaded(let policy) = change else {
             guard case .refused(let reason) = change else { return }
             refusal = (
                 edition.stamp, "\(edition.file) of \(edition.node) is invalid here: \(reason)"
             )
             return log.error("policy refused", metadata: ["reason": "\(refusal?.reason ?? "")"])
         }
-        sharing.adopt(edition, at: .now)
-        if sharing.edition == edition { isAuthorGone = false }
-        save()
-        guard sharing.edition == edition, edition.text != inForce.sharedText else { return }
-        policy.provisioner = own.provisioner
-        use(sharing.foreign == nil ? own : policy)
+        sharing.adopt(edition)
+        guard sharing.edition == edition else { return }
+        isAuthorGone = false
+        adopted = policy
+        follow()
     }
 
-    private func use(_ policy: ScalingPolicy) {
+    /// Puts the policy in force that decides now.
+    private func follow() {
+        save()
+        guard var policy = sharing.foreign == nil ? own : adopted,
+            policy.sharedText != inForce.sharedText
+        else { return }
+        policy.provisioner = own.provisioner
         inForce = policy
         let fields = [("of", origin.node), ("file", origin.file), ("policy", policy.active)]
         log.notice("policy adopted", metadata: Logger.Metadata(fields.map { ($0, "\($1)") }) { $1 })
@@ -212,8 +214,12 @@ final class PolicyFollower {
         let undone = sharing.undone
         let named = undone.prefix(Self.settingsNamedMax).joined(separator: ", ")
         let more = undone.count > Self.settingsNamedMax ? ", and more" : ""
-        let reason = "the edit of \(sharing.own.path) would undo a newer one (\(named)\(more))"
-        let former = exchange(&ignoredEdit, with: undone.isEmpty ? nil : reason)
+        let path = sharing.own.path
+        let reason =
+            undone.isEmpty
+            ? "\(path) differs from the cluster's policy"
+            : "the edit of \(path) would undo a newer one (\(named)\(more))"
+        let former = exchange(&ignoredEdit, with: sharing.isIgnored ? reason : nil)
         guard let ignoredEdit, ignoredEdit != former else { return }
         ignoredCount += 1
         log.error("policy refused", metadata: ["reason": "\(ignoredEdit). \(advice)"])

@@ -3,115 +3,72 @@ internal import JSON
 internal import Link
 internal import Policy
 
-/// Decides whether this scaler follows its own policy file or another scaler's. It does no I/O.
+/// Decides whether this scaler follows its own policy file or another scaler's. It does no I/O, and goes by
+/// the content of files, never by their time.
 ///
-/// An edit on any scaler becomes the cluster's policy, unless it would undo an edit on another one. Say that
-/// m1 has changed `limits.max`, and the file of m2 still has the old value. Then m2 *ignores* an edit that
-/// leaves this value as it is, and tells the operator.
+/// 1. An edit on any scaler becomes the cluster's policy, unless it would undo an edit on another one. Say
+///    that m1 has changed `limits.max`, and the file of m2 still has the old value. Then m2 refuses an edit
+///    that leaves this value as it is.
+/// 2. A file that differs from the cluster's policy is *ignored*, unless a later edit has outdated it.
+/// 3. If all scalers have the same ignored file, that file decides.
 ///
-/// The cluster's policy is a register in which the last writer wins. Each scaler announces the stamp of the
-/// edition that it *holds*, and the others fetch a newer one. Only these events write the register:
-///
-/// | event | stamp |
-/// |---|---|
-/// | the file changes while the scaler runs | now, and above all known stamps |
-/// | the scaler starts with a file that has changed since its last run | the file's time |
-/// | a member of the cluster starts for the first time with this release | the file's time |
-/// | the scaler acts, and no scaler has an edition | the file's time |
-/// | the edited scaler is gone, and this one's file has the same content | 1 ms after the edition |
-///
-/// Two scalers may be edited before either has the other's edition. The later edit wins then, and the
-/// scaler with the earlier one reports its file as ignored.
-///
-/// A node that joins changes nothing. If its file is newer than the edition, the operator may be
-/// deploying that file to new nodes. Such a node only *borrows* the edition, and returns to its file when
-/// the last holder is gone. The shipped policy never counts as a change of a file that the scaler has not
-/// seen before.
-struct PolicySharing: Sendable {
+/// The cluster's policy is a register in which the last writer wins. Each scaler announces the stamp of its
+/// edition, and the others fetch a newer one. The shipped policy counts only as an edit that a scaler has seen.
+struct PolicySharing: Equatable, Sendable {
     /// This scaler's policy file.
     struct OwnFile: Equatable, Sendable {
         var node, path: String
         /// A `ScalingPolicy.sharedText`.
         var text: String
-        /// When the file got this content, in milliseconds since 1970.
-        var since: Int64
         /// Whether it is the default policy.
         var isShipped: Bool
 
-        var digest: String { String(PolicyEdition.digest(of: text), radix: 16) }
-
-        func edition(follows: Int64? = nil) -> PolicyEdition {
-            PolicyEdition(text, node: node, file: path, time: since, follows: follows)
-        }
-    }
-
-    private enum Tenure {
-        case holding
-        /// The time is that at which a holder was last seen.
-        case borrowing(Moment)
-        case lapsed
+        var digest: UInt64 { PolicyEdition.digest(of: text) }
     }
 
     private(set) var own: OwnFile
     /// Nil while this scaler follows its own file and has none to offer.
     private(set) var edition: PolicyEdition?
-    /// Whether the file has an edit that is not in force, and that no later edition has answered.
-    private var isIgnored = false
-    /// The content of the file before the edits that were ignored.
+    /// Whether the file has changed while the scaler was stopped. `update` judges that edit.
+    private var isEdited = false
+    private var isOutdated: Bool
+    /// The content of the file before the edits that were refused.
     private var base: String
-    private var tenure = Tenure.holding
     /// The time of the newest stamp that any scaler has announced.
     private var newestTime: Int64 = 0
+    private var agreedSince: Moment?
 
-    /// A holder that restarts is back within this time.
-    static let borrowedFor = Duration.seconds(30)
+    /// The edited scaler may only be restarting, and is back within this time.
+    static let agreementTime = Duration.seconds(30)
 
-    /// - Parameters:
-    ///   - stored: the `record` of the last run.
-    ///   - wasMember: whether the node has been in its cluster before this start.
-    init(_ file: OwnFile, stored: JSONValue?, wasMember: Bool) {
+    /// - Parameter stored: the `record` of the last run.
+    init(_ file: OwnFile, stored: JSONValue?) {
         own = file
-        base = file.text
         edition = PolicyEdition(json: stored?["edition"])
-        guard let digest = stored?["own"]?.string else {
-            if wasMember, !own.isShipped { edition = own.edition() }
-            return
-        }
-        own.since = Moment(json: stored?["since"])?.milliseconds ?? file.since
-        // Release 0.4.0 has stored no base.
-        let storedBase = stored?["base"]?.string
-        if digest == own.digest {
-            base = storedBase ?? base
-            isIgnored = stored?["ignored"] == .bool(true)
-        } else if file.since > (edition?.stamp.time ?? 0) {
-            base = storedBase ?? edition?.text ?? base
-            handleEdit(at: file.since)
-        } else {
-            // An older file is back. Other scalers return the edition, and a single one follows the file.
-            own.since = file.since
-            isIgnored = own.text != edition?.text
-            if edition?.node == own.node { edition = nil }
-        }
+        base = stored?["base"]?.string ?? file.text
+        isOutdated = file.isShipped
+        guard let digest = stored?["own"]?.string else { return }
+        isEdited = digest != String(file.digest, radix: 16) || stored?["edited"] == .bool(true)
+        isOutdated = edition == nil ? file.isShipped : stored?["ignored"] != .bool(true)
     }
 
     /// What a restart needs.
     var record: JSONValue {
         [
-            "own": .string(own.digest), "since": .int(own.since), "edition": held?.json ?? .null,
-            "base": .string(base), "ignored": .bool(isIgnored),
+            "own": .string(String(own.digest, radix: 16)), "edition": edition?.json ?? .null,
+            "base": .string(base), "ignored": .bool(isIgnored), "edited": .bool(isEdited),
         ]
     }
 
-    /// The edition that this scaler offers to the others.
-    var held: PolicyEdition? { if case .holding = tenure { edition } else { nil } }
+    /// The edition that decides instead of this scaler's file; nil if the file decides.
+    var foreign: PolicyEdition? { isEdited || edition?.text == own.text ? nil : edition }
 
-    /// The edition that decides instead of this scaler's file; nil if both have the same content.
-    var foreign: PolicyEdition? { edition?.text == own.text ? nil : edition }
+    var isIgnored: Bool { foreign != nil && !isOutdated }
 
-    /// The settings of the cluster that the file's ignored edit would undo; empty without such an edit.
+    /// The settings of the cluster that the file's refused edit would undo; empty without such an edit.
     var undone: [String] {
-        guard isIgnored, let foreign else { return [] }
-        return foreign.undone(byEditFrom: base, to: own.text)
+        guard isIgnored, base != own.text else { return [] }
+        return edition?.undone(byEditFrom: base, to: own.text) ?? []
     }
 
     /// Handles a valid content of the file. Comments and the provisioner are not part of `text`.
@@ -119,76 +76,79 @@ struct PolicySharing: Sendable {
         guard text != own.text else { return }
         own.text = text
         own.isShipped = false
-        handleEdit(at: max(now.milliseconds, max(newestTime, edition?.stamp.time ?? 0) + 1))
+        if !isEdited { handleEdit(at: now) }
     }
 
-    private mutating func handleEdit(at time: Int64) {
-        if let foreign, !foreign.undone(byEditFrom: base, to: own.text).isEmpty {
-            // The operator may also have taken an ignored edit back.
-            isIgnored = own.text != base
+    private mutating func handleEdit(at now: Moment) {
+        isEdited = false
+        // The operator may have taken a refused edit back.
+        isOutdated = own.text == base
+        guard let foreign else {
+            // A copy of the cluster's policy is no new edition.
+            if edition == nil { publish(at: now) }
+            base = own.text
             return
         }
-        if let edition, edition.text == own.text {
-            // A copy of the cluster's policy is no new edition.
-            own.since = edition.stamp.time
-        } else {
-            own.since = time
-            edition = own.edition(follows: edition?.stamp.time ?? 0)
-        }
-        base = own.text
-        isIgnored = false
-        tenure = .holding
+        if foreign.undone(byEditFrom: base, to: own.text).isEmpty { publish(at: now) }
     }
 
-    /// Handles the stamps of the other scalers, and ends a loan whose holders are gone.
+    private mutating func publish(at now: Moment) {
+        let former = edition?.stamp.time ?? 0
+        edition = PolicyEdition(
+            own.text, node: own.node, file: own.path,
+            time: max(now.milliseconds, max(newestTime, former) + 1), follows: former)
+        base = own.text
+    }
+
+    /// Handles the stamps of the other scalers.
     ///
     /// - Returns: the stamp to fetch; nil if this scaler is up to date.
-    mutating func observe(_ stamps: [PolicyStamp], at now: Moment) -> PolicyStamp? {
-        if case .borrowing(let seenAt) = tenure {
-            if stamps.contains(where: { $0 == edition?.stamp }) || now < seenAt {
-                tenure = .borrowing(now)
-            } else if now - seenAt > Self.borrowedFor {
-                edition = nil
-                base = own.text
-                isIgnored = false
-                tenure = .lapsed
-            }
-        }
+    mutating func observe(_ stamps: [PolicyStamp]) -> PolicyStamp? {
         guard let newest = stamps.max(), isNewer(newest) else { return nil }
         newestTime = max(newestTime, newest.time)
         return newest
     }
 
-    mutating func adopt(_ other: PolicyEdition, at now: Moment) {
+    mutating func adopt(_ other: PolicyEdition) {
         guard isNewer(other.stamp) else { return }
-        let isDeployed = own.since > other.stamp.time && !own.isShipped && own.text != other.text
-        // The same policy under a new stamp, as from a successor, does not answer an ignored edit.
-        if other.text != edition?.text {
-            if let edition {
-                let isOwnEdit = edition.node == own.node && edition.follows != nil
-                isIgnored = isOwnEdit && (other.follows ?? .max) < edition.stamp.time
-            }
+        // The same policy under a new stamp, as from a successor, is no later edit.
+        if let edition, other.text != edition.text, !isEdited {
+            // Two scalers may be edited before either has the other's edition. The earlier edit is ignored then.
+            let isOwnEdit = edition.node == own.node && edition.follows != nil
+            isOutdated = !(isOwnEdit && (other.follows ?? .max) < edition.stamp.time)
             base = own.text
         }
-        if other.text == own.text { isIgnored = false }
         edition = other
-        tenure = isDeployed ? .borrowing(now) : .holding
     }
 
-    /// Call this while the scaler acts and is up to date.
-    mutating func offerOwnFile() {
-        guard edition == nil else { return }
-        isIgnored = false
-        if !own.isShipped, case .holding = tenure { edition = own.edition() }
+    /// Applies the rules that need the cluster's newest edition. Call it regularly while this scaler has that.
+    ///
+    /// - Parameters:
+    ///   - others: the files of the other scalers; nil for one that does not report its file.
+    ///   - isAuthorGone: whether the scaler whose file decides has failed or stopped.
+    mutating func update(
+        beside others: [PolicyFileReport?], isAuthorGone: Bool, isActing: Bool, at now: Moment
+    ) {
+        if let foreign, foreign.node == own.node, base == own.text, !own.isShipped {
+            // This scaler has no record of its file, but the edition shows what the file was.
+            base = foreign.text
+            isEdited = true
+        }
+        if isEdited { handleEdit(at: now) }
+        if edition == nil, isActing, !own.isShipped {
+            // Any edit outranks a file that no scaler has seen change.
+            edition = PolicyEdition(own.text, node: own.node, file: own.path, time: 1)
+        }
+        if isAuthorGone, let edition, edition.text == own.text {
+            self.edition = PolicyEdition(
+                own.text, node: own.node, file: own.path, time: edition.stamp.time + 1)
+        }
+        let isAgreed = isIgnored && others.allSatisfy { $0 == report }
+        agreedSince = isAgreed ? min(agreedSince ?? now, now) : nil
+        if let agreedSince, now - agreedSince >= Self.agreementTime { publish(at: now) }
     }
 
-    /// Lets this scaler's file decide if it has the cluster's policy. Call this while the scaler is up to
-    /// date, and the edited one is gone.
-    mutating func succeedAuthor() {
-        guard let held, held.text == own.text else { return }
-        own.since = held.stamp.time + 1
-        edition = own.edition()
-    }
+    var report: PolicyFileReport { PolicyFileReport(digest: own.digest, isIgnored: isIgnored) }
 
     private func isNewer(_ stamp: PolicyStamp) -> Bool { edition.map { $0.stamp < stamp } ?? true }
 }

@@ -23,9 +23,7 @@ struct ScalingWatch: Sendable {
         draining = Set(leaving.map(\.id))
         launchesFailed = failures.upperBound
         guard machine.isActing else { return }
-        let reason =
-            machine.roster.lastLaunchFailure.isEmpty
-            ? "bad version" : machine.roster.lastLaunchFailure
+        let reason = machine.roster.backoff.reason ?? "bad version"
         for number in failures {
             timeline.add(
                 TimelineEvent(

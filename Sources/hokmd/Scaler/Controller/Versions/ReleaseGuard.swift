@@ -6,7 +6,7 @@ internal import Policy
 enum ReleaseGuard {
     /// Decides for each watched version whether it is trusted or given up.
     static func evaluate(
-        _ planner: inout Planner, _ roster: inout Roster, _ context: inout ScalerContext
+        _ planner: Planner, _ roster: inout Roster, _ context: inout ScalerContext
     ) {
         let policy = planner.engine.policy
         let now = context.now
@@ -29,7 +29,7 @@ enum ReleaseGuard {
                 roster.planReplacement(of: instance.id, why, policy)
             }
             // The failures of the bad version must not delay launches of the former one.
-            if context.settings.choosesVersion { planner.engine.launchSucceeded() }
+            if context.settings.choosesVersion { roster.backoff.countSuccess() }
         }
     }
 
@@ -51,7 +51,7 @@ enum ReleaseGuard {
     /// Moves players away from bad versions. Their servers get no new rooms while other servers are
     /// ready, and are drained as their replacements become ready, so that enough servers remain.
     static func rollBack(
-        _ planner: inout Planner, _ roster: inout Roster, _ context: inout ScalerContext
+        _ planner: Planner, _ roster: inout Roster, _ context: inout ScalerContext
     ) {
         for (index, record) in roster.versions.records.enumerated() where record.standing == .bad {
             guard roster.auditRollBack(of: record, &context) else { continue }
@@ -71,7 +71,7 @@ enum ReleaseGuard {
                 // If the former version can't be requested, the next launch may bring the bad one
                 // again. So this one counts as a failure.
                 roster.failLaunch(instance, reason, goal.policy, nil, &context)
-                if !instance.isOrphan { planner.countFailure(of: instance, goal, roster, &context) }
+                if !instance.isOrphan { roster.countFailure(of: instance, goal.policy, &context) }
             }
             let serving = bad.filter { $0.phase == .ready }
             let hasOthers = roster.members.values.contains {

@@ -93,7 +93,7 @@ struct ContractScaler {
                 fixture.machine.handleList(try await provisioner.list(), request: request)
             } catch {
                 errors.append("\(error)")
-                fixture.machine.handleListFailure(request: request)
+                fixture.machine.handleListFailure(request: request, reason: "no luck")
             }
         case .perform(let action) where action.id.kind == .drain:
             drained.append(action.id.subject)

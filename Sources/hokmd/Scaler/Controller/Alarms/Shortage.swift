@@ -1,0 +1,88 @@
+internal import Core
+internal import Policy
+internal import Text
+
+/// Keeps the promise that the scaler is never silently short: while fewer servers are ready than wanted for
+/// longer than a start takes, the alarm `scaler_launches_fail` stands, whatever the cause is.
+struct Shortage: Sendable {
+    /// Since when each missing server has been wanted, by its place in the count: 3 is the third.
+    private var missing: [Int: Moment] = [:]
+    /// The oldest of these times. It is part of the shared state, so a takeover leaves no gap.
+    private(set) var since: Moment?
+
+    /// Other nodes get only 400 bytes of an alarm.
+    private static let errorLengthMax = 150
+
+    init(since: Moment? = nil) { self.since = since }
+
+    /// - Returns: the alarm's text, if it has a cause.
+    mutating func update(
+        _ goal: Goal, _ roster: Roster, startTime: Duration, isRaised: Bool,
+        _ context: ScalerContext
+    ) -> String? {
+        let ready = goal.count(roster).serving
+        guard let wanted = goal.desired, ready < wanted else {
+            self = Shortage()
+            return nil
+        }
+        let now = context.now
+        let inherited = missing.isEmpty ? since : nil
+        missing = (ready + 1...wanted).reduce(into: [:]) {
+            $0[$1] = missing[$1] ?? inherited ?? now
+        }
+        since = missing.values.min()
+        let start = since ?? now
+        let backoff = roster.backoff
+        let hasFailed =
+            (backoff.failures > 0 || backoff.isCrashLoop) && backoff.failedAt ?? now >= start
+        // Starts vary, and one in twenty is slower than `startTime`.
+        guard isRaised || hasFailed || now - start > startTime * 1.5 + .seconds(5) else {
+            return nil
+        }
+        let others = goal.external.count
+        return "Servers: \(ready + others) ready, \(wanted + others) wanted. "
+            + Self.diagnosis(goal, roster, context)
+    }
+
+    /// The first thing that keeps a server away, and what the operator can do.
+    private static func diagnosis(_ goal: Goal, _ roster: Roster, _ context: ScalerContext)
+        -> String
+    {
+        let backoff = roster.backoff
+        let wait = backoff.retryAt.map { Int(($0 - context.now).inSeconds.rounded(.up)) } ?? 0
+        let next = wait > 0 ? " The next launch follows in \(Quantities.time(seconds: wait))." : ""
+        let starting = roster.instances.first { $0.phase == .launching }
+        if roster.actions.blockedByAudit > 0 {
+            return
+                "No launch can be written to the audit log. Free its disk, or correct its permissions."
+        }
+        if !roster.inventory.isFresh(context) {
+            let error = roster.inventory.failure?.prefix(errorLengthMax) ?? "it does not answer"
+            return
+                "The provisioner lists no servers: \(error). Check its command and its permissions."
+        }
+        if backoff.failures > 0, let reason = backoff.reason {
+            return "A launch failed: \(reason.prefix(errorLengthMax)).\(next) "
+                + "Check the provisioner, its quota, and the server's log."
+        }
+        if backoff.isCrashLoop, wait > 0 || starting != nil {
+            return
+                "Servers have ended soon after their start \(backoff.earlyEnds) times in a row.\(next) "
+                + "Look for the reason in their logs."
+        }
+        guard let starting else {
+            return goal.space(in: roster) > 0
+                ? "The scaler is about to launch."
+                : "Servers that the scaler has drained or ended still exist, and it launches no further ones. "
+                    + "End them by hand."
+        }
+        guard roster.isLaunchDone(starting.id) else {
+            return
+                "The provisioner has not confirmed the launch of \(starting.id). Check its command."
+        }
+        let age = Quantities.time(seconds: Int((context.now - starting.launchedAt).inSeconds))
+        return
+            "\(starting.id) has been starting for \(age). Read its log. If such a time is usual, set "
+            + "capacity.startTime, and guards.failedAction.readyWithin above it."
+    }
+}

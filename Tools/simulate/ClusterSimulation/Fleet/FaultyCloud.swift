@@ -1,0 +1,154 @@
+internal import Core
+internal import Policy
+internal import Provisioners
+internal import Scaler
+internal import Simulation
+
+/// The machines of a provider, with the servers on them. It is the truth that no scaler sees.
+struct FaultyCloud {
+    enum Fault: CaseIterable {
+        case refuses, hangs, bootsSlowly, listsLate, listsNothing, keepsDead, crashLoop
+    }
+
+    struct Machine {
+        enum State { case booting, ready, restarting, left, dead }
+
+        let name: String
+        let launchedAt: Moment
+        var listedFrom: Moment?
+        var state = State.booting
+        var since: Moment
+        /// When it becomes ready, or else when it crashes.
+        var changesAt: Moment?
+        /// Changes with each start of its process.
+        var instance: UInt64 = 1
+        var hasLeak = false
+    }
+
+    var faults: Set<Fault> = []
+    var players = 0
+    /// In the order of their launches, also the deleted ones for as long as gossip remembers them.
+    var machines: [Machine] = []
+    var random: Randomness
+    /// Until when a scaler may still wait for a call that has hung.
+    var hangsUntil = Moment(seconds: 0)
+
+    static let refusal = "quota exceeded"
+    static let capacity = 40
+    /// The time in which gossip notices a crash, and in which a new server gets rooms.
+    static let delay = Duration.seconds(2)
+    static let bootTimeMax = Duration.seconds(200)
+
+    var ready: [Machine] { machines.filter { $0.state == .ready } }
+    var launched: [Machine] { machines.filter { $0.listedFrom != nil } }
+
+    mutating func addExternalServer(at now: Moment) {
+        machines.append(Machine(name: "all", launchedAt: now, state: .ready, since: now))
+    }
+
+    mutating func advance(to now: Moment) {
+        for (index, machine) in machines.enumerated()
+        where machine.changesAt ?? now + .seconds(1) <= now {
+            guard machine.state != .ready else {
+                crash(index, at: now)
+                continue
+            }
+            enter(.ready, index, at: now)
+            if faults.contains(.crashLoop) {
+                machines[index].changesAt = now + .seconds(random.pick(2...20))
+            }
+        }
+        machines.removeAll {
+            $0.state != .ready && $0.listedFrom == nil && now - $0.since > .seconds(60)
+        }
+    }
+
+    mutating func crash(_ index: Int, at now: Moment) {
+        enter(.dead, index, at: now)
+        if !faults.contains(.keepsDead) { machines[index].listedFrom = nil }
+    }
+
+    mutating func restart(_ index: Int, at now: Moment) {
+        enter(.restarting, index, at: now)
+        machines[index].changesAt = now + .seconds(random.pick(1...6))
+        machines[index].instance += 1
+    }
+
+    private mutating func enter(_ state: Machine.State, _ index: Int, at now: Moment) {
+        (machines[index].state, machines[index].since, machines[index].changesAt) = (
+            state, now, nil
+        )
+    }
+
+    // MARK: What a scaler does and sees
+
+    /// - Returns: nil if the call hangs.
+    mutating func perform(_ action: ScalerAction, at now: Moment) -> ScalerAction.Answer? {
+        let name = action.id.subject
+        let index = machines.firstIndex { $0.name == name }
+        let hangs = faults.contains(.hangs) && action.id.kind != .drain
+        if hangs { hang(at: now) }
+        if hangs, random.chance(0.5) { return nil }
+        switch (action.id.kind, index) {
+        case (.launch, _) where faults.contains(.refuses): return .refused(Self.refusal)
+        case (.launch, nil):
+            let boot = faults.contains(.bootsSlowly) ? random.pick(70...200) : random.pick(3...20)
+            let unlisted = faults.contains(.listsLate) ? random.pick(10...90) : 0
+            machines.append(
+                Machine(
+                    name: name, launchedAt: now, listedFrom: now + .seconds(unlisted), since: now,
+                    changesAt: now + .seconds(boot)))
+        case (.drain, let index?) where [.ready, .restarting].contains(machines[index].state):
+            enter(.left, index, at: now)
+        case (.terminate, let index?):
+            if machines[index].state == .booting {
+                machines.remove(at: index)
+                break
+            }
+            if machines[index].state == .ready { enter(.dead, index, at: now) }
+            machines[index].listedFrom = nil
+            machines[index].changesAt = nil
+        case (.launch, _), (.drain, _), (.terminate, nil), (.rollBack, _): break
+        }
+        return hangs ? nil : .accepted()
+    }
+
+    mutating func hang(at now: Moment) { hangsUntil = now + .seconds(200) }
+
+    func isAnswering(at now: Moment) -> Bool { now > hangsUntil && !faults.contains(.listsNothing) }
+
+    func list(at now: Moment) -> [ListedInstance] {
+        launched.filter { $0.listedFrom ?? now <= now }
+            .map { ListedInstance(id: InstanceID($0.name), launchedAt: $0.launchedAt) }
+    }
+
+    func members(at now: Moment) -> [ClusterState.Server] {
+        machines.compactMap { machine in
+            let state: ClusterState.Server.State
+            switch machine.state {
+            case .booting: return nil
+            case .ready: state = .ready
+            case .restarting: state = .joining
+            case .left: state = .left
+            case .dead: state = now - machine.since < Self.delay ? .ready : .failed
+            }
+            return ClusterState.Server(
+                name: machine.name, version: "1", state: state, isInView: state == .ready, rooms: 0,
+                isCombined: machine.name == "all")
+        }
+    }
+
+    /// The load reports of this second. A server that has just started sends none.
+    func reports(at now: Moment) -> [(machine: Machine, values: [Metric: Double])] {
+        let loaded = ready.filter { now - $0.since >= Self.delay }
+        return loaded.map { machine in
+            let share = Double(players) / Double(loaded.count)
+            let load = share / Double(Self.capacity)
+            let memory = machine.hasLeak ? 0.9 : 0.1
+            return (
+                machine,
+                [.players: share, .cpu: min(load * 0.2, 0.7), .memory: memory, .queueLength: 0]
+            )
+        }
+    }
+}

@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterSimulation
+import Glibc
 
 /// `hokmd-simulate --fleet`: simulates scalers that buy machines from a faulty cloud.
 struct FleetCommand {
@@ -13,6 +14,7 @@ struct FleetCommand {
             guard let fault = run.simulate() else { continue }
             failed += 1
             print("seed=\(seed) FAILED \(fault)")
+            fflush(nil)
         }
         print("seeds=\(seeds.count) first=\(seeds.lowerBound) failed=\(failed)")
         if failed > 0 { throw ExitCode.failure }

@@ -90,7 +90,7 @@ struct FaultyCloud {
         if hangs { hang(at: now) }
         if hangs, random.chance(0.5) { return nil }
         switch (action.id.kind, index) {
-        case (.launch, _) where faults.contains(.refuses): return .refused(Self.refusal)
+        case (.launch, nil) where faults.contains(.refuses): return .refused(Self.refusal)
         case (.launch, nil):
             let boot = faults.contains(.bootsSlowly) ? random.pick(70...200) : random.pick(3...20)
             let unlisted = faults.contains(.listsLate) ? random.pick(10...90) : 0

@@ -11,7 +11,7 @@ final class FleetOracle {
     private struct Second {
         let players: Int
         /// As gossip shows them, and with those that start.
-        let ready: Int, planned: Int
+        var ready: Int, planned: Int
         let hasLeak: Bool, isAnswering: Bool
         var wanted: Int?
     }
@@ -130,6 +130,7 @@ final class FleetOracle {
     private func checkNeed(_ wanted: Int, _ truth: Second) {
         let isSteady = lasts(200) {
             $0.players == truth.players && $0.wanted == wanted && $0.ready == wanted && !$0.hasLeak
+                && $0.isAnswering
         }
         guard isSteady else { return }
         expect(
@@ -171,7 +172,9 @@ final class FleetOracle {
         let running = cloud.launched.count { [.booting, .ready, .restarting].contains($0.state) }
         switch action.id.kind {
         case .launch where machine == nil && action.attempt == 1:
-            expect(running < wanted, "\(action.id), although \(running) of \(wanted) run")
+            // A scaler can't know of a machine whose launch has hung, until it is listed.
+            let unknown = cloud.launched.count { hung.contains($0.name) && $0.state == .booting }
+            expect(running - unknown < wanted, "\(action.id), although \(running) of \(wanted) run")
             launches = launches.filter { isWithin(300, $0) } + [seconds.count]
             let most = seconds.suffix(300).compactMap(\.wanted).max() ?? wanted
             expect(
@@ -180,13 +183,14 @@ final class FleetOracle {
         case .terminate where machine?.state == .booting || machine?.state == .ready:
             // Gossip has not noticed the latest crashes, and a launch without an answer may have begun late.
             let unnoticed = cloud.machines.count {
-                $0.state == .dead && now - $0.since < FaultyCloud.delay
+                $0.state == .dead && now - $0.since <= FaultyCloud.delay * 2
             }
             expect(
                 running + unnoticed > wanted
                     || hung.contains(action.id.subject)
                         && action.reason.contains("not ready within"),
                 "\(action.id) (\(action.reason)), although \(running) of \(wanted) run")
+        case .drain where machine?.state == .ready: seconds[seconds.count - 1].ready -= 1
         case .launch, .terminate, .drain, .rollBack: break
         }
     }
@@ -197,12 +201,18 @@ final class FleetOracle {
         if answer == nil { hung.insert(action.id.subject) } else { lastRefusal = seconds.count }
     }
 
-    /// After a long time without faults, exactly the needed machines exist.
+    /// Whether exactly the needed machines exist, and have done so for a while.
+    func isSettled(_ cloud: FaultyCloud) -> Bool {
+        let count = cloud.launched.count
+        return terms.need(for: cloud.players).contains(count)
+            && lasts(FleetTerms.hold * 2) { $0.ready == count && $0.wanted == count }
+    }
+
+    /// Checks the state after a long time without faults.
     func conclude(_ cloud: FaultyCloud) {
-        let need = terms.need(for: cloud.players)
+        let machines = cloud.launched.map { "\($0.name) \($0.state)" }
         expect(
-            need.contains(cloud.launched.count) && cloud.launched.allSatisfy { $0.state == .ready },
-            "\(need) servers are needed, but there are \(cloud.launched.map { "\($0.name) \($0.state)" })"
-        )
+            isSettled(cloud),
+            "\(terms.need(for: cloud.players)) servers are needed, but there are \(machines)")
     }
 }

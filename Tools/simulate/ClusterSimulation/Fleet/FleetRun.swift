@@ -7,7 +7,7 @@ internal import Scaler
 internal import Simulation
 
 /// Runs one or two scalers with the settings of the `command` provisioner against a `FaultyCloud`, second by second.
-/// It has no network and no rooms, so that a seed covers 40 minutes in a fraction of a second.
+/// It has no network and no rooms, so that a seed takes a fraction of a second.
 package struct FleetRun {
     private struct Node {
         let own: ClusterState.Scaler
@@ -28,7 +28,7 @@ package struct FleetRun {
 
     private static let faultSeconds = 1_200
     /// Longer than a lost server is kept and the longest back-off, one after the other.
-    private static let calmSeconds = 1_200
+    private static let calmSeconds = 1_500
 
     package init(seed: UInt64, reader: ((String) -> Void)?) throws {
         self.reader = reader
@@ -51,6 +51,7 @@ package struct FleetRun {
         reader?("\(terms)")
         let kinds = FaultyCloud.Fault.allCases.filter { _ in random.chance(0.4) }
         for second in 0..<Self.faultSeconds + Self.calmSeconds where oracle.fault == nil {
+            if second > Self.faultSeconds + FleetTerms.hold * 2, oracle.isSettled(cloud) { break }
             now = now + .seconds(1)
             if second < Self.faultSeconds {
                 injectFaults(kinds)

@@ -66,10 +66,14 @@ struct AdminResponder: Sendable {
         case "/": reply = .ready(request.acceptsGzip ? Dashboard.compressed : Dashboard.plain)
         case "/metrics":
             let type = "text/plain; version=0.0.4; charset=utf-8"
-            let asksOthers = request.parameter("nodes") != "own"
+            let nodes = request.parameter("nodes") ?? "all"
+            guard nodes == "all" || nodes == "own" else {
+                return .ready(AdminResponse(AdminRefusal(.invalid, "nodes must be all or own")))
+            }
             reply = .later {
                 AdminResponse(
-                    200, contentType: type, body: await source.metricsPage(asksOthers: asksOthers))
+                    200, contentType: type,
+                    body: await source.metricsPage(asksOthers: nodes == "all"))
             }
         default: return .ready(AdminResponse(AdminRefusal(.notFound, "no such path")))
         }

@@ -40,6 +40,11 @@ struct Roster: Sendable {
 
     var ready: [Instance] { instances.filter { $0.phase == .ready } }
 
+    /// The launches of which nothing shows yet that they have taken effect.
+    var unconfirmed: [Instance] {
+        instances.filter { $0.phase == .launching && !$0.hasJoined && !isLaunchDone($0.id) }
+    }
+
     /// The members that have no entry.
     var unmanaged: [ClusterState.Server] {
         let launched = Set(instances.map(\.id.name))
@@ -332,9 +337,7 @@ struct Roster: Sendable {
     ///
     /// - Parameter surplus: so many launches without an outcome are not repeated.
     mutating func advanceActions(surplus: Int, _ context: inout ScalerContext) {
-        let unwanted = instances.filter {
-            $0.phase == .launching && !$0.hasJoined && !isLaunchDone($0.id)
-        }.suffix(max(surplus, 0))
+        let unwanted = unconfirmed.suffix(max(surplus, 0))
         actions.countRunningCalls()
         fences.update(for: instances, &context)
         for (index, instance) in instances.enumerated() {

@@ -74,10 +74,12 @@ struct Reconciler {
         // Only a fence keeps rooms from a server that joins while the provisioner ends it.
         guard roster.fences.present != nil else { return }
         let count = goal.count(roster)
-        let surplus = max(count.serving + count.starting - desired, 0)
-        let booting = roster.instances.filter { $0.isBooting && goal.isToStay($0) }
-        // The call to end a server could overtake a launch that is still under way.
-        for instance in booting.suffix(surplus) where roster.isLaunchDone(instance.id) {
+        // A launch without an outcome may come to nothing, and the call to end its server could overtake it.
+        let surplus = max(count.serving + count.starting - roster.unconfirmed.count - desired, 0)
+        let booting = roster.instances.filter {
+            $0.isBooting && goal.isToStay($0) && roster.isLaunchDone($0.id)
+        }
+        for instance in booting.suffix(surplus) {
             roster.cancelLaunch(instance, reason, goal.policy, &context)
         }
     }

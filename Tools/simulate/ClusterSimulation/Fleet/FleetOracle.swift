@@ -31,6 +31,8 @@ final class FleetOracle {
     private var lastFailure: Int?
     private var launches: [Int] = []
     private var hung: Set<String> = []
+    /// The machines that a scaler has asked to delete.
+    private var givenUp: Set<String> = []
 
     /// A start, with the scaler's margin.
     private static let grace = FleetTerms.startSeconds * 3 / 2 + 8
@@ -153,7 +155,8 @@ final class FleetOracle {
         if words.count > 3, let index = words.firstIndex(where: { $0.hasPrefix("player") }),
             let shown = Int(words[index - 1])
         {
-            let most = recent.map(\.players).max() ?? 0
+            // The total does not fall while servers come and go.
+            let most = seconds.suffix(40).map(\.players).max() ?? 0
             expect(shown <= most, "'\(line)' with at most \(most) players")
         }
         guard decision.target > decision.current else { return }
@@ -169,7 +172,13 @@ final class FleetOracle {
     func check(_ action: ScalerAction, wanted: Int?, _ cloud: FaultyCloud) {
         let machine = cloud.machines.first { $0.name == action.id.subject }
         let wanted = wanted ?? 0
-        let running = cloud.launched.count { [.booting, .ready, .restarting].contains($0.state) }
+        let running = cloud.launched.count {
+            [.booting, .ready, .restarting].contains($0.state) && !givenUp.contains($0.name)
+        }
+        if action.reason.hasPrefix("taken back: not ready"), action.attempt == 1 {
+            lastFailure = max(lastFailure ?? 0, seconds.count)
+        }
+        if action.id.kind == .terminate, !givenUp.insert(action.id.subject).inserted { return }
         switch action.id.kind {
         case .launch where machine == nil && action.attempt == 1:
             // A scaler can't know of a machine whose launch has hung, until it is listed.
@@ -185,6 +194,8 @@ final class FleetOracle {
             let unnoticed = cloud.machines.count {
                 $0.state == .dead && now - $0.since <= FaultyCloud.delay * 2
             }
+            // The decision precedes the call by the time for a fence.
+            let wanted = seconds.suffix(4).compactMap(\.wanted).min() ?? wanted
             expect(
                 running + unnoticed > wanted
                     || hung.contains(action.id.subject)

@@ -70,12 +70,7 @@ struct InstanceLifecycle {
             return instance.hasJoined
                 ? .died : .launchFailed(reason: "it ended before it was ready")
         }
-        // Earlier attempts may have had no effect.
-        var start = instance.launchedAt
-        if let launch = actions[.launch, instance.id], case .accepted = launch.stage {
-            start = launch.sentAt ?? start
-        }
-        guard now - start >= readyWithin, member != nil || !mayLackMembers else {
+        guard now - instance.launchedAt >= readyWithin, member != nil || !mayLackMembers else {
             return nil
         }
         return .launchFailed(

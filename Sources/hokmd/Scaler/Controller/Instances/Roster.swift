@@ -270,6 +270,12 @@ struct Roster: Sendable {
         if let member = members[id.name], instances[index].copyState(of: member) {
             context.mustShare = true
         }
+        // The time for a start begins with the attempt that was accepted. Earlier ones may have had no effect.
+        if let launch = actions[.launch, id], case .accepted = launch.stage,
+            let sentAt = launch.sentAt
+        {
+            instances[index].launchedAt = sentAt
+        }
         let instance = instances[index]
         let crash: Event? = instance.phase == .ready ? .crashed(instance) : nil
         let lifecycle = InstanceLifecycle(

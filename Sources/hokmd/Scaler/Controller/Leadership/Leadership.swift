@@ -67,7 +67,8 @@ struct Leadership: Sendable {
             precedingSharedAt.map({ now - $0 >= yieldFor }) ?? true
         else {
             guard role != .watching else { return nil }
-            if isActing { sharesUntil = now + yieldFor }
+            // Also one that was only preparing may have a newer state than its successor.
+            sharesUntil = now + yieldFor
             role = .watching
             return role
         }

@@ -38,7 +38,7 @@ const DECISION_COLUMNS = [
   ]],
   ["Rule", "wide soft", ({ rule }) => clipped(rule ?? DASH)],
   // The reason begins with the change, which has a column of its own.
-  ["Why", "wraps", ({ reason }) => text(reason.replace(/^(Adding|Removing) [^:]*: (they are )?/, ""))],
+  ["Why", "wraps", ({ reason }) => text(reason.replace(/^servers [^:]*: /, ""))],
   ["Result", "wide soft wraps", resultCell],
 ];
 

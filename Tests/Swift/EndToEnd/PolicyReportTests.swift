@@ -57,7 +57,7 @@ extension EndToEnd {
                 let command = try await ServerProcess.spawn(["status", "--admin", address])
                 #expect(try await command.ended() == .exit(0))
                 let output = try await command.allOutput()
-                #expect(output.contains("acts on n0, policy busy (mode dry-run), "))
+                #expect(output.contains("acts on n0, policy busy (mode dry-run)\n"))
 
                 try edit(file, active: "nowhere")
                 for node in [scaler, server] {

@@ -33,7 +33,7 @@ def wait_for_replicas(nodes: Sequence[SiteNode]) -> list[SiteNode]:
 def wait_for_three_voters(nodes: Sequence[SiteNode]) -> None:
     """Waits until the quorum survives any one node."""
     def views() -> list[str]:
-        return [["", *re.findall(r"view installed (.*)", node.process.text())][-1] for node in nodes]
+        return [["", *re.findall(r"info view installed (.*)", node.process.text())][-1] for node in nodes]
     wait("three nodes vote", lambda: all("voters=3" in view for view in views()), details=views)
 
 

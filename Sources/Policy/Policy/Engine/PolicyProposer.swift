@@ -25,6 +25,7 @@ struct PolicyProposer {
     private static let busyCPU = 0.75
 
     private var now: Moment { input.time }
+    private var isBusy: Bool { input.metrics[.cpu].value(.average) ?? 0 >= Self.busyCPU }
     private var external: ExternalServers { input.metrics.external }
 
     init(_ plan: Plan, _ input: DecisionInput, current: Int, isWidened: Bool) {
@@ -161,7 +162,9 @@ struct PolicyProposer {
     private func isWaiting(_ number: Int) -> Bool {
         let rule = plan.rules[number]
         guard rule.change > 0, let fired = timers[number].fired, fired <= now else { return false }
-        return input.metrics.ready < current
+        // Busy servers need not wait for those that were added for another reason.
+        let mayOvertake = isBusy && input.metrics.starting > 0 && fired != input.state.lastOut
+        return input.metrics.ready < current && !mayOvertake
             || rule.ignoresCooldown
                 && (now - fired).inSeconds < max(rule.hold.inSeconds, context.startTimeSeconds)
     }
@@ -171,7 +174,7 @@ struct PolicyProposer {
         let rule = plan.rules[number]
         return rule.ignoresCooldown && rule.change > 0 && timers[number].value != nil
             && !isWaiting(number) && !rule.condition.left.contains { $0 == .instances }
-            && (input.metrics[.cpu].value(.average) ?? 0) < Self.busyCPU
+            && !isBusy
     }
 
     // MARK: Targets

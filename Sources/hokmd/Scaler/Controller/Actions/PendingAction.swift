@@ -49,6 +49,8 @@ struct PendingAction: Equatable, Sendable {
         }
     }
 
+    var isAccepted: Bool { if case .accepted = stage { true } else { false } }
+
     mutating func mapTimes(_ map: (Moment) -> Moment) {
         sentAt = sentAt.map(map)
         switch stage {

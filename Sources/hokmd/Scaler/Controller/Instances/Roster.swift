@@ -250,7 +250,9 @@ struct Roster: Sendable {
                     context.mustShare = true
                 }
             } else {
-                let isNew = instance.isPlanned && !inventory.everListed.contains(instance.id)
+                let isEnded = actions[.terminate, instance.id]?.isAccepted ?? false
+                let mayExist = instance.isPlanned || instance.phase == .stopping && !isEnded
+                let isNew = mayExist && !inventory.everListed.contains(instance.id)
                 let time = listing.requestedAt - (isNew ? context.settings.listedWithin : .zero)
                 guard actions.isReflected(instance, inListOf: time) else { continue }
                 inventory.absences[instance.id, default: 0] += 1
@@ -270,10 +272,8 @@ struct Roster: Sendable {
         if let member = members[id.name], instances[index].copyState(of: member) {
             context.mustShare = true
         }
-        // The time for a start begins with the attempt that was accepted. Earlier ones may have had no effect.
-        if let launch = actions[.launch, id], case .accepted = launch.stage,
-            let sentAt = launch.sentAt
-        {
+        // The time for a start begins with the last attempt that may have created the server.
+        if let sentAt = actions[.launch, id]?.sentAt, !inventory.everListed.contains(id) {
             instances[index].launchedAt = sentAt
         }
         let instance = instances[index]
@@ -392,7 +392,7 @@ struct Roster: Sendable {
     mutating func auditRollBack(of record: VersionRecord, _ context: inout ScalerContext) -> Bool {
         let id = ScalerAction.ID(.rollBack, record.version)
         actions.advance(id, reason: record.reason, evidence, &context)
-        return if case .accepted = actions[id]?.stage { true } else { false }
+        return actions[id]?.isAccepted ?? false
     }
 
     // MARK: Takeover

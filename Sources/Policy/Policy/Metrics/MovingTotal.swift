@@ -14,11 +14,15 @@ struct MovingTotal: Sendable {
     private var total: Double?
     private var servers: Set<String> = []
     private var serversChangedAt: Moment?
+    /// The sums of the largest values during the last `holdMax`, oldest first.
+    private var upperBounds: [(value: Double, at: Moment)] = []
 
     /// A silent server delays the total by at most this. A dead one leaves the view sooner.
     private static let delayMax = Duration.seconds(5)
     /// For this long after a server came or went, the reports may lack the rooms that moved.
     private static let moveTime = Duration.seconds(3)
+    /// While servers keep coming and going, as in a crash loop, the total follows a fall after this time.
+    private static let holdMax = Duration.seconds(6)
     /// The age of a report when it arrives: a server measures and sends on different timers.
     private static let reportAgeMax = Duration.seconds(1)
     /// Several times the reports of one server in `delayMax`.
@@ -57,7 +61,9 @@ struct MovingTotal: Sendable {
             most += values.max() ?? 0
             latest += values.last ?? 0
         }
-        let settled = total.map { max(least, isMoving ? $0 : min($0, most)) } ?? latest
+        upperBounds = upperBounds.filter { $0.at < now && now - $0.at <= Self.holdMax } + [(most, now)]
+        if isMoving { most = upperBounds.map(\.value).max() ?? most }
+        let settled = total.map { max(least, min($0, most)) } ?? latest
         total = series.isEmpty ? nil : settled
         return settled
     }

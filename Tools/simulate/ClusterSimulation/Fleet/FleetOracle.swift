@@ -155,8 +155,8 @@ final class FleetOracle {
         if words.count > 3, let index = words.firstIndex(where: { $0.hasPrefix("player") }),
             let shown = Int(words[index - 1])
         {
-            // The total does not fall while servers come and go.
-            let most = seconds.suffix(40).map(\.players).max() ?? 0
+            // The total falls late while servers come and go.
+            let most = seconds.suffix(16).map(\.players).max() ?? 0
             expect(shown <= most, "'\(line)' with at most \(most) players")
         }
         guard decision.target > decision.current else { return }

@@ -307,9 +307,10 @@ package struct ScalerMachine: Sendable {
 
     private mutating func share() {
         guard leadership.beginSharing(&context) else { return }
+        // The times of an inherited state are those of this scaler's clock too.
+        shared.at = now
         if isActing {
             shared.revision += 1
-            shared.at = now
             shared.engine = engine.state
         }
         context.effects.insert(.share(state), at: 0)

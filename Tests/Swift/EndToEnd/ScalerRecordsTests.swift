@@ -62,6 +62,32 @@ extension EndToEnd {
             }
         }
 
+        @Test func `a backtest assumes the scaler's server for a trace too`() async throws {
+            try write(
+                """
+                apiVersion: hokmd/v1
+                kind: ScalingPolicy
+                policy: buffer
+                mode: dry-run
+                capacity: {playersPerInstance: auto}
+                policies: {buffer: {of: players, free: 10}}
+                """, to: policy)
+            let trace = "\(folder.path)/trace.csv"
+            try write("time,players\n2026-03-12 20:00,10\n2026-03-12 21:00,300\n", to: trace)
+            try await withCluster { add in
+                let node = try await ClusterNode.start(
+                    "n0", mode: "all",
+                    ["--players", "127.0.0.1:0", "--policy", policy, "--capacity", "70"])
+                add(node)
+                let admin = "127.0.0.1:\(try await node.waitForPort("admin"))"
+                let backtest = ["policy", "backtest", "--policy", policy, "--trace", trace]
+                try await node.wait(until: "the backtest has the scaler's server") {
+                    try await hokmd(backtest + ["--admin", admin]).errors.joined()
+                        .contains("assuming 70 players a server (from the scaler)")
+                }
+            }
+        }
+
         @Test func `a backtest reads the history from a directory or from a node`() async throws {
             let state = "\(folder.path)/state"
             // So few players need two servers at all times, which cost two cents a minute.

@@ -59,7 +59,7 @@ extension EngineState {
 }
 
 extension Moment {
-    fileprivate var json: JSONValue { .int(milliseconds) }
+    package var json: JSONValue { .int(milliseconds) }
 
     /// The end of the year 9999. Later times are refused, so that sums do not overflow.
     fileprivate static let millisecondsMax = 253_402_300_799_000

@@ -106,7 +106,7 @@ package struct FleetRun {
 
     private mutating func start(_ index: Int) {
         trace("\(nodes[index].own.name) starts")
-        oracle.noteHandover(isInformed: nodes.last?.machine?.isActing == true)
+        oracle.noteHandover(isInformed: nodes.count == 1 || nodes.last?.machine?.isActing == true)
         var machine = ScalerMachine(terms.policy, settings: settings, at: now)
         if let state = nodes[index].disk { machine.restore(state) }
         nodes[index].machine = machine

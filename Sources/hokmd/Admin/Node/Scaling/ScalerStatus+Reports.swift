@@ -110,7 +110,7 @@ extension DecisionReport {
     init(_ decision: Policy.Decision, at now: Moment) {
         self.init(
             ScalerDigest.Decision(decision), at: now, figures: Figures(values: decision.figures))
-        let others = decision.input.metrics.external.count
+        let others = decision.others
         from = decision.current + others
         to = decision.target + others
     }

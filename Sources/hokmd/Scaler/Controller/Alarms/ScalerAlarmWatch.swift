@@ -84,18 +84,16 @@ struct ScalerAlarmWatch: Sendable {
         -> String
     {
         let oldest = decision.time - planner.engine.policy.guards.missing.staleAfter
-        return decision.outcome.rules.compactMap(\.metric).compactMap { metric in
-            roster.members.keys.sorted()
-                .map {
-                    (
-                        name: $0,
-                        value: planner.collector.value(metric, of: $0, notBefore: oldest) ?? 0
-                    )
-                }
-                .max { $0.value < $1.value }.map {
-                    " \($0.name) has the highest value of \(metric.name)."
-                }
-        }.joined()
+        let servers = roster.members.keys.sorted()
+        var text = ""
+        for metric in decision.outcome.rules.compactMap(\.metric) {
+            func value(_ server: String) -> Double {
+                planner.collector.value(metric, of: server, notBefore: oldest) ?? 0
+            }
+            guard let server = servers.max(by: { value($0) < value($1) }) else { continue }
+            text += " \(server) has the highest value of \(metric.name)."
+        }
+        return text
     }
 
     /// A scaler that does not act ends its alarms at once, since the active one raises its own.

@@ -1,4 +1,5 @@
 internal import Core
+internal import Monitoring
 internal import Policy
 internal import Text
 
@@ -54,12 +55,12 @@ struct Shortage: Sendable {
         let starting = roster.instances.first { $0.phase == .launching }
         if roster.actions.blockedByAudit > 0 {
             return
-                "No launch can be written to the audit log. Free its disk, or correct its permissions."
+                "No launch can be written to the audit log. \(AlarmKind.scalerAuditFails.definition.todo)"
         }
         if !roster.inventory.isFresh(context) {
             let error = roster.inventory.failure?.prefix(errorLengthMax) ?? "it does not answer"
             return
-                "The provisioner lists no servers: \(error). Check its command and its permissions."
+                "The provisioner lists no servers: \(error). \(AlarmKind.scalerProvisionerSilent.definition.todo)"
         }
         if backoff.failures > 0, let reason = backoff.reason {
             return "A launch failed: \(reason.prefix(errorLengthMax)).\(next) "

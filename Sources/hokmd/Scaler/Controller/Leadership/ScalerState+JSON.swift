@@ -15,7 +15,7 @@ extension ScalerState {
         if rollouts != RolloutRecord() { extras.append(("rollouts", rollouts.json)) }
         if !capacity.isEmpty { extras.append(("capacity", .array(capacity.map(\.json)))) }
         if let json = backoff.json { extras.append(("backoff", json)) }
-        if let shortSince { extras.append(("shortSince", .milliseconds(shortSince))) }
+        if let shortSince { extras.append(("shortSince", shortSince.json)) }
         if !events.isEmpty { extras.append(("events", .array(events.map(\.json)))) }
         return json.adding(extras).bytes
     }
@@ -40,12 +40,12 @@ extension ScalerState {
             "format": .whole(Self.format),
             // Written as text, because many JSON parsers read numbers as doubles.
             "revision": .string("\(revision)"),
-            "at": .int(at.milliseconds),
+            "at": at.json,
             "serial": .string("\(serial)"),
             "engine": engine.json,
             "instances": .array(instances.map(\.json)),
             "starts": .array(starts.map { .int($0.wholeMilliseconds) }),
-            "failedAt": .milliseconds(backoff.failedAt),
+            "failedAt": backoff.failedAt?.json ?? .null,
             "versions": .array(versions.records.map(\.json)),
         ]
     }
@@ -92,7 +92,7 @@ extension LaunchBackoff {
         guard self != LaunchBackoff() else { return nil }
         return [
             "failures": .whole(failures), "earlyEnds": .whole(earlyEnds),
-            "retryAt": .milliseconds(retryAt),
+            "retryAt": retryAt?.json ?? .null,
             "reason": .text(reason),
         ]
     }
@@ -109,12 +109,6 @@ extension LaunchBackoff {
     }
 }
 
-extension JSONValue {
-    fileprivate static func milliseconds(_ moment: Moment?) -> JSONValue {
-        moment.map { .int($0.milliseconds) } ?? .null
-    }
-}
-
 extension Instance {
     fileprivate var json: JSONValue {
         let optional: [(String, JSONValue)] = [
@@ -123,8 +117,8 @@ extension Instance {
         ]
         let json: JSONValue = [
             "id": .string(id.name), "phase": .string(phase.rawValue),
-            "since": .int(since.milliseconds), "reason": .string(reason),
-            "launchedAt": .int(launchedAt.milliseconds),
+            "since": since.json, "reason": .string(reason),
+            "launchedAt": launchedAt.json,
             "version": .text(version),
             "isAsked": .bool(isRequested), "hasJoined": .bool(hasJoined),
             "wasInView": .bool(wasInView), "isTold": .bool(hasDrained),
@@ -164,10 +158,10 @@ extension VersionRecord {
     fileprivate var json: JSONValue {
         [
             "version": .string(version), "standing": .string(standing.rawValue),
-            "since": .int(since.milliseconds),
-            "readySince": .milliseconds(readySince),
+            "since": since.json,
+            "readySince": readySince?.json ?? .null,
             "successes": .whole(successes), "failures": .whole(failures),
-            "erringSince": .milliseconds(errorsHighSince),
+            "erringSince": errorsHighSince?.json ?? .null,
             "reason": .string(reason),
         ]
     }

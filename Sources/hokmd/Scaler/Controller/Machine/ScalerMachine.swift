@@ -279,9 +279,7 @@ package struct ScalerMachine: Sendable {
         // Launches fail while a machine shuts down, and operators restart after a repair. So no
         // launch from before the restart delays the next one.
         var state = state
-        state.backoff.wait = .zero
-        state.backoff.failedAt = state.at
-        state.shortSince = nil
+        state.backoff = LaunchBackoff(failedAt: state.at)
         adopt(state)
         roster.assumeLaunchedHaveServed()
     }

@@ -15,7 +15,7 @@ extension TimelineEvent {
             id: Self.id(of: decision), at: decision.time, kind: .scaling, text: decision.line,
             change: ScalingChange(
                 from: decision.current, to: decision.target,
-                others: decision.input.metrics.external.count, rule: decision.rule,
+                others: decision.others, rule: decision.rule,
                 figures: figures, state: decision.target > decision.current ? .starting : .draining
             ))
     }

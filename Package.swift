@@ -155,7 +155,7 @@ let sources: [Target] = [
 
     .module(
         "Provisioners", "Sources/hokmd/Scaler/Provisioners",
-        ["CSodium", "HTTPClient", "Policy"] + io),
+        ["CSodium", "Gossip", "HTTPClient", "Policy"] + io),
     .module(
         "Scaler", "Sources/hokmd/Scaler/Controller",
         ["Backtest", "CZlib", "Calls", "EmbeddedFiles", "Monitoring", "Provisioners"] + io),

@@ -1285,6 +1285,7 @@ components:
           properties:
             ready: {type: integer}
             needed: {type: integer}
+            wanted: {type: [integer, "null"], description: It is null unless the scaler adds and removes balancers.}
             bottleneck: {enum: [connections, cpu, null], description: It is null while the balancers suffice.}
             usage: {type: number, description: The mean share of the tighter limit.}
         backup_age_seconds: {type: [integer, "null"], description: The age of the answering node's latest backup.}

@@ -56,6 +56,16 @@ public struct Address: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Whether the address is 0.0.0.0 or ::. A node can listen on it, but not send to it.
+    /// Whether clients on the internet could reach it: it is in no range of RFC 1918, RFC 6598 or RFC 4193.
+    package var isPublic: Bool {
+        guard isIPv4 else { return high >> 61 == 1 }
+        let number = UInt32(truncatingIfNeeded: low)
+        let isPrivate =
+            number >> 24 == 10 || number >> 20 == 0xAC1 || number >> 16 == 0xC0A8
+            || number >> 22 == 0x191
+        return !isPrivate && !isLoopback && !isLinkLocal
+    }
+
     public var isUnspecified: Bool {
         high == 0 && (low == 0 || low == Address.mappedPrefix)
     }

@@ -48,7 +48,7 @@ package struct Backtest: Sendable {
             var noise = SessionNoise(step: step, seed: noiseSeed)
             for tick in load.indices { load[tick] = noise.players(mean: load[tick]) }
         }
-        let launched = policy.limits.launched(beside: external.withinLimits)
+        let launched = policy.limits.launched(beside: external)
         var limits = policy.limits
         limits.min = launched.lowerBound
         limits.max = launched.upperBound

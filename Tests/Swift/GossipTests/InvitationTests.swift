@@ -18,7 +18,8 @@ import Testing
     private mutating func refusal(of name: String, after seconds: Int = 0, keys: Keyring? = nil)
         throws -> String?
     {
-        let request = book.request(in: InvitationExchange(secret: secret).request(as: name))
+        let request = book.request(
+            in: GuestExchange(secret: secret).request(as: name, mode: "server"))
         return book.redeem(
             try #require(request), members: ["old"], keyring: keys ?? keyring,
             now: Instant.origin.advanced(by: .seconds(seconds)))
@@ -43,19 +44,19 @@ import Testing
     }
 
     @Test mutating func `the secret alone does not open a recorded answer`() throws {
-        let exchange = InvitationExchange(secret: secret)
+        let exchange = GuestExchange(secret: secret)
         var grant = InvitationGrant(keyring: keyring)
         (grant.options, grant.members, grant.configured) = (
             ["a": "1", "b": "2"], ["h:1"], ["auth"]
         )
-        let request = book.request(in: exchange.request(as: "new"))
+        let request = book.request(in: exchange.request(as: "new", mode: "server"))
         let packet = try #require(request?.packet(with: .granted(grant)))
         #expect(exchange.answer(in: packet) == .granted(grant))
-        #expect(InvitationExchange(secret: secret).answer(in: packet) == nil)
+        #expect(GuestExchange(secret: secret).answer(in: packet) == nil)
     }
 
     @Test mutating func `changed and cut requests get no answer, and replays only a few`() {
-        let packet = InvitationExchange(secret: secret).request(as: "new")
+        let packet = GuestExchange(secret: secret).request(as: "new", mode: "server")
         for index in packet.indices {
             var changed = packet
             changed[index] ^= 1

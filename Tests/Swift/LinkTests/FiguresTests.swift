@@ -53,11 +53,12 @@ import Testing
     @Test func `fields and counts of a newer version are skipped`() throws {
         let newer = Self.golden(
             storage: [0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 100, 2, 1, 115, 1, 116],
-            steering: [3, 97, 99, 116, 1, 112, 1, 114, 1, 115, 1, 101, 1, 1, 98, 4],
+            steering: [3, 97, 99, 116, 1, 112, 1, 114, 1, 115, 3, 1, 101, 1, 1, 98, 4],
             author: [0, 5, 0, 0, 0, 0, 0, 0, 0, 1], adding: [9, 9])
         var report = Self.report
         report.status.policyFile = .init(digest: 5, isIgnored: true)
         report.status.cluster?.lastError = "e"
+        report.status.cluster?.balancersWanted = 3
         report.status.cluster?.booting = [.init(name: "b", seconds: 4)]
         report.status.cluster?.steering = .init(
             mode: "act", fallback: .init(policy: "p", reason: "r"))

@@ -158,7 +158,7 @@ import YAML
     }
 
     @Test(arguments: [
-        ("{min: 5, max: 2}", "min 5 is above max 2"), ("{min: 0}", "0 is not between 1 and 10000"),
+        ("{min: 5, max: 2}", "min 5 is above max 2"), ("{max: 0}", "0 is not between 1 and 10000"),
         ("{min: 2, max: 20, maxup: 3}", "did you mean maxUp?"), ("{max: 1e9}", "a whole number"),
     ])
     func `impossible limits are refused`(limits: String, reason: String) throws {

@@ -104,7 +104,7 @@ import Testing
 
     private func check(_ decision: Decision, _ policy: ScalingPolicy, _ hint: Comment) {
         let limits = policy.limits
-        let range = limits.launched(beside: decision.input.metrics.external.withinLimits)
+        let range = limits.launched(beside: decision.input.metrics.external)
         #expect(range.contains(decision.target), hint)
         let step = decision.target - decision.current
         #expect(step <= limits.maxUp || decision.target == range.lowerBound, hint)

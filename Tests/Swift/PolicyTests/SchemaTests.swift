@@ -41,6 +41,8 @@ import Testing
             "Sources/Policy/Policy/File/PolicyDecoder.swift",
             "Sources/Policy/Policy/File/BodyDecoder.swift",
             "Sources/Policy/Policy/File/Guards.swift",
+            "Sources/Policy/Policy/File/BalancerPolicy.swift",
+            "Sources/hokmd/Scaler/Provisioners/DNSPlan.swift",
             "Sources/Policy/Policy/File/RolloutPolicy.swift",
             "Sources/hokmd/Scaler/Provisioners/ProvisionerPlan.swift",
             "Sources/hokmd/Scaler/Provisioners/Docker/DockerSettings.swift",

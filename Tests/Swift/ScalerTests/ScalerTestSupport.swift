@@ -17,7 +17,7 @@ let testSeed: UInt64 = TestSeed.value
 func testPolicy(
     _ body: String = "buffer: {of: players, free: 20, hold: 20s}", active: String = "buffer",
     limits: String = "{min: 2, max: 6, maxUp: 3, maxDown: 2}", mode: String = "act",
-    rollout: String? = nil
+    rollout: String? = nil, more: String = ""
 ) throws -> ScalingPolicy {
     let text = """
         apiVersion: hokmd/v1
@@ -33,6 +33,7 @@ func testPolicy(
           badRelease: {watch: 60s, errors: 5%}
         policies:
           \(body)
+        \(more)
         """
     return try ScalingPolicy(Array(text.utf8).span, file: "p", zone: { _ in nil })
 }
@@ -73,6 +74,14 @@ struct ScalerFixture {
     var performed: [ScalerAction] = []
     /// The outcomes of actions in their order, such as `launch:auto-1 done`.
     var outcomes: [String] = []
+    /// The connections of each balancer that has any.
+    var connections: [String: Int] = [:]
+    /// The share of a balancer's CPU that one connection takes.
+    var connectionCPU = 0.0
+    var connectionsMax = 100
+    /// The lists that the DNS command got, and why it fails.
+    var published: [[String]] = []
+    var publicationFailure: String?
     private(set) var all: [ScalerEffect] = []
 
     init(
@@ -124,11 +133,16 @@ struct ScalerFixture {
             machine.handleAnswer(to: action.id, answer)
         case .conclude(let action, let outcome, _):
             outcomes.append("\(action.id) \(outcome)")
+        case .publish(let hosts, _, _):
+            published.append(hosts)
+            machine.balancers.handlePublication(failure: publicationFailure, at: now)
         case .forget(let node): change(node) { $0.state = .left }
         case .rollout(.assign(let role, let server)):
             if followsRoles { change(server.name) { $0.role = role } }
         case .rollout(.check(let server)): machine.handleCheck(of: server, failure: checkFailure)
-        case .share, .weigh, .rollout, .record, .keep, .alarm, .ended, .release, .fence: break
+        case .share, .weigh, .rollout, .record, .keep, .alarm, .ended, .release, .fence,
+            .movePlayers:
+            break
         }
     }
 
@@ -142,6 +156,9 @@ struct ScalerFixture {
         guard answer == .accepted(), performsAccepted else { return }
         let name = action.id.subject
         switch action.id.kind {
+        case .launch where action.instance?.mode == "balancer":
+            provisioned[name] = now
+            if becomesReady { addBalancer(name, at: "198.18.0.\(name.dropFirst(6))") }
         case .launch:
             provisioned[name] = now
             if becomesReady { serve(name, version: action.version ?? version) }
@@ -162,7 +179,17 @@ struct ScalerFixture {
             .init(name: name, version: version, state: .ready, isInView: true, rooms: rooms))
     }
 
+    mutating func addBalancer(_ name: String, at host: String) {
+        var balancer = ClusterState.Server(
+            name: name, version: version, state: .ready, isInView: true)
+        balancer.address = Address(host: host, port: 7946)
+        cluster.balancers.append(balancer)
+    }
+
     mutating func change(_ name: String, _ body: (inout ClusterState.Server) -> Void) {
+        if let index = cluster.balancers.firstIndex(where: { $0.name == name }) {
+            body(&cluster.balancers[index])
+        }
         guard let index = cluster.servers.firstIndex(where: { $0.name == name }) else { return }
         body(&cluster.servers[index])
     }
@@ -173,6 +200,16 @@ struct ScalerFixture {
     }
 
     private mutating func report() {
+        for balancer in cluster.balancers where balancer.state.isPresent {
+            let count = connections[balancer.name] ?? 0
+            var status = NodeReport.Status(connections: count, memoryBytes: 0)
+            status.figures = NodeFigures(instance: 1, uptimeSeconds: 1)
+            status.figures?.connectionsMax = connectionsMax
+            let values = [Metric.cpu.rawValue: Double(count) * connectionCPU]
+            machine.balancers.receive(
+                NodeReport(node: balancer.name, instance: 1, values: values, status: status),
+                at: now)
+        }
         let serving = cluster.servers.filter { $0.state == .ready && !silent.contains($0.name) }
         for server in serving {
             machine.receive(

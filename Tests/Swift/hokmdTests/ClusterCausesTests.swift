@@ -89,7 +89,7 @@ import Testing
 
             ])
         let launched = causes(snapshot([own, member("auto-7", .server, .failed)] + [failed[1]]))
-        #expect(launched["node_failed"]?.hasPrefix("1 server that the scaler launched") == true)
+        #expect(launched["node_failed"]?.hasPrefix("1 node that the scaler launched") == true)
     }
 
     @Test func `a launched server that was replaced is only an info`() {

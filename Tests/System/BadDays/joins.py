@@ -57,10 +57,12 @@ def test_a_joined_balancer_admits_no_guest_and_a_difference_raises_an_alarm(worl
     second = join(world, first, "balancer")
     assert "copy these" not in second.joining and "on loopback" in second.joining, second.joining
     assert (second.admission(), second.admission(world.signer.token("u1"))) == ("auth_required", "joined")
-    assert (second.home / "shared/brand-dir/brand.json").read_text() == '{"title": {"en": "Café"}}'
+    assert (second.state / "cluster-options/brand-dir/brand.json").read_text() == '{"title": {"en": "Café"}}'
     assert (second.home / "shared/webhook-secret-file").stat().st_mode & 0o77 == 0
 
-    write_secret(second.home / "shared/word-filter", "fool\n")
+    second.stop()
+    second.add_secret("word-filter", "fool\n")
+    second.run()
     first.wait_for_alarm("The nodes differ in word-filter: a1 against a2.")
     write_secret(first.home / "word-filter", "fool\r\n")
     wait("the alarm ends", lambda: "differ" not in first.alarms())

@@ -89,19 +89,25 @@ def check_redirect(address):
 
 
 def secure(first, second, authority):
-    """The authority always asks the balancer that has not made the order."""
+    """The authority always asks the balancer that has not made the order. The second order replaces a followed
+    certificate by an own one."""
     for machine in (first, second):
         machine.write("/etc/letsencrypt/cli.ini", f"server = {authority.url}\nno-verify-ssl = true\n"
                       "agree-tos = true\nregister-unsafely-without-email = true\n")
-    authority.resolve_to(FIRST)
-    assert "got no certificate" in (text := follow(second, "installing.md", "https", fails=True)), text
-    second.run("curl", "-fsSL", "http://127.0.0.1/")
+        machine.run("tee", "-a", "/etc/hosts", text=f"{FIRST} {DOMAIN}\n{SECOND} {DOMAIN}\n")
+    authority.resolve_to(BRIDGE)
+    assert "got no certificate" in (text := follow(first, "installing.md", "https", fails=True)), text
+    first.run("curl", "-fsSL", "http://127.0.0.1/")
     for machine, address, other in ((first, FIRST, SECOND), (second, SECOND, FIRST)):
         for balancer in (first, second):
             balancer.run("curl", "--retry", "60", "--retry-all-errors", "--retry-delay", "1", "-fs", READY)
         authority.resolve_to(other)
         assert f"https://{DOMAIN}/" in follow(machine, "installing.md", "https")
         check_redirect(address)
+        serial = certificate(address, authority.trust())
+        if machine is first:
+            wait("the other balancer has it", lambda serial=serial: certificate(SECOND, authority.trust()) == serial,
+                 tolerated=(OSError,))
         assert machine.run("cat", "/proc/sys/net/ipv4/ip_unprivileged_port_start") == "1024\n"
         machine.run("runuser", "-u", "hokmd", "--", "hokmd", "check", "--config", "/etc/hokmd/hokmd.yaml")
 

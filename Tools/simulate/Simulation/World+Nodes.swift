@@ -15,7 +15,7 @@ extension World {
             showing: Instant(
                 nanoseconds: 1_000_000_000 + Int64(random.next() % 1_000_000_000_000)), at: now)
         clock.wallError = random.duration(in: .milliseconds(-50)...(.milliseconds(50)))
-        let isLaunched = modes == .server && LaunchedServer.isName(name)
+        let isLaunched = modes == .server && LaunchedNode.isName(name)
         let disk = SimulatedDisk(id: newDiskID(isLaunched: isLaunched))
         guard let key = Key(bytes: World.keyBytes) else {
             preconditionFailure("a key must have 32 bytes")
@@ -53,7 +53,7 @@ extension World {
     /// Adds a server like one that a scaler launches.
     package mutating func addLaunched() -> Int {
         // Other nodes recognize a launched server only by its name.
-        let prefix = bug == .launchedVoters ? "unmarked-" : LaunchedServer.namePrefix
+        let prefix = bug == .launchedVoters ? "unmarked-" : LaunchedNode.serverPrefix
         // A scaler counts on from the highest number that it has seen, and must not launch this name too.
         var number = hasScaler ? 100 * nodes.count : nodes.count + 1
         while hasNode(named: "\(prefix)\(number)") { number += 1_000 }

@@ -112,7 +112,7 @@ groups:
 
       - alert: HokmdScalerAlarm
         expr: >-
-          max by (job, namespace, cluster, node, alarm) (hokmd_node_scaler_alarms{alarm=~"launches_fail|provisioner_silent|audit_fails"}) > 0
+          max by (job, namespace, cluster, node, alarm) (hokmd_node_scaler_alarms{alarm=~"launches_fail|provisioner_silent|audit_fails|dns_fails"}) > 0
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -18,7 +18,7 @@ public struct ViewMachine: Sendable {
         /// Whether this node has addresses to join, or a key that other nodes may have too. If so, it
         /// searches for their cluster before it runs one of its own (`ClusterSearch`).
         public var mayHavePeers = false
-        /// Whether a scaler launched this node (`LaunchedServer`).
+        /// Whether a scaler launched this node (`LaunchedNode`).
         public var isLaunched = false
         /// The other members that the node's files name, if it has lost its view. It then founds a cluster
         /// only on an operator's order.

@@ -54,6 +54,6 @@ public struct GossipOptions: Sendable {
     /// Whether a scaler launched this node. A node that founds a cluster was started by an
     /// operator, even if its name looks like a scaler's.
     var isLaunched: Bool {
-        foundersCount == 0 && metadata.modes == .server && LaunchedServer.isName(name)
+        foundersCount == 0 && metadata.modes == LaunchedNode.mode(of: name)
     }
 }

@@ -60,6 +60,10 @@ public struct Metadata: Equatable, Sendable {
     public var diskPace = DiskPace.quick
     /// Whether the node drains in order to leave the cluster for good (`hokmd leave`).
     public var isRetiring = false
+    /// Identifies the players' options that the node has of its cluster; 0 if it keeps none.
+    public var optionsDigest: UInt32 = 0
+    /// The players that all servers of the node's machine can carry together; 0 if that is unknown.
+    public var machineSeats: UInt32 = 0
     /// The fields that a newer release has appended. This node forwards them with the record.
     private var unknownFields: [UInt8] = []
 
@@ -140,6 +144,9 @@ public struct Metadata: Equatable, Sendable {
                 Self.unusedByte, scalerRank?.rawValue ?? 0, rampSteps, diskPace.rawValue,
                 isRetiring ? 1 : 0,
             ]
+            for number in [optionsDigest, machineSeats] {
+                lastBytes += (0..<4).map { UInt8(truncatingIfNeeded: number >> (8 * $0)) }
+            }
             // A reader takes 0 for each of these that is missing.
             while unknownFields.isEmpty, lastBytes.last == 0 { lastBytes.removeLast() }
             body.raw(lastBytes + unknownFields)
@@ -168,7 +175,7 @@ public struct Metadata: Equatable, Sendable {
         lineage = try body.fixed()
         capabilities = []
         guard body.remaining > 0 else { return }
-        for _ in 0..<(try body.count(max: BrokenLink.announcedMax)) {
+        for _ in 0..<(try body.count(max: body.remaining)) {
             brokenLinks.append(try BrokenLink(from: &body))
         }
         if body.remaining > 0 { _ = try body.byte() }
@@ -179,6 +186,10 @@ public struct Metadata: Equatable, Sendable {
         if body.remaining > 0 { rampSteps = try body.byte() }
         if body.remaining > 0 { diskPace = DiskPace(rawValue: try body.byte()) ?? .quick }
         if body.remaining > 0 { isRetiring = try body.byte() != 0 }
+        for number in [\Self.optionsDigest, \.machineSeats] {
+            let bytes = try body.take(min(body.remaining, 4))
+            self[keyPath: number] = bytes.reversed().reduce(0) { $0 << 8 | UInt32($1) }
+        }
         unknownFields = try body.take(body.remaining)
     }
 }

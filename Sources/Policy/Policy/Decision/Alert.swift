@@ -24,6 +24,9 @@ extension Limitation.Step {
 }
 
 extension Decision {
+    private static let addMachines =
+        "Add machines: run `hokmd invite`, or let the scaler launch them with the provisioner `command`."
+
     /// Returns an alert of this decision as a sentence with its values.
     package func text(of alert: Alert) -> String {
         let budget = number(outcome.budgetPerDay ?? 0)
@@ -33,19 +36,20 @@ extension Decision {
             return "The policy's minimum costs \(number(outcome.leastCostPerDay)) a day, more than "
                 + "the budget of \(budget)."
         case .flapping:
-            return "The number of servers changed direction \(input.state.reversals.count) times "
+            return "The number of \(noun)s changed direction \(input.state.reversals.count) times "
                 + "lately, so it falls later than usual."
         case .collapsed:
             let until = input.state.frozenUntil.map { " until \($0.clock)" } ?? ""
-            return "No server goes\(until), since \(collapse)."
+            return "No \(noun) goes\(until), since \(collapse)."
         case .atMaximum:
             let needed = max(outcome.wanted, outcome.urgent) + others
-            return "\(needed) servers are needed, but limits.max is \(limit(outcome.bounds.max))."
+            return "\(needed) \(noun)s are needed, but \(maximum)."
+                + (isMachineFull ? " \(Self.addMachines)" : "")
         case .emergencyPersists:
             let rules = outcome.rules.filter(\.isFutile).map(\.name).joined(separator: ", ")
             return
                 "More servers have not helped against \(rules), so the scaler adds no further ones."
-        case .metricsMissing: return "No server goes while \(missingMetricsText)."
+        case .metricsMissing: return "No \(noun) goes while \(missingMetricsText)."
         }
     }
 
@@ -68,17 +72,17 @@ extension Decision {
     /// Explains which metrics are incomplete.
     var missingMetricsText: String {
         let metrics = input.metrics
-        guard metrics.serving > 0 else { return "no server serves" }
+        guard metrics.serving > 0 else { return "no \(noun) serves" }
         let ordered = [Metric.players] + Metric.allCases.filter { $0 != .players }
         let silent = ordered.first {
             metrics[$0].fresh < metrics[$0].expected - metrics[$0].joining
         }
         guard outcome.alerts.contains(.metricsMissing), let silent else {
-            return "servers that have just joined have not reported yet"
+            return "\(noun)s that have just joined have not reported yet"
         }
         let summary = metrics[silent]
-        guard summary.fresh > 0 else { return "no server reports '\(silent.name)'" }
-        return "only \(summary.fresh) of \(summary.expected) servers report '\(silent.name)'"
+        guard summary.fresh > 0 else { return "no \(noun) reports '\(silent.name)'" }
+        return "only \(summary.fresh) of \(summary.expected) \(noun)s report '\(silent.name)'"
     }
 
     /// Explains how many players left at once, if that is still known.

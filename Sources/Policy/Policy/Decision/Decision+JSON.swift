@@ -22,7 +22,8 @@ extension Proposal {
     fileprivate var json: JSONValue {
         .fields([
             ("wish", .whole(desired)), ("value", value.map(JSONValue.double)),
-            ("bound", bound.map(JSONValue.double)), ("why", .string(text ?? load ?? "no change")),
+            ("bound", bound.map(JSONValue.double)),
+            ("why", .string(text ?? load(of: .server) ?? "no change")),
         ])
     }
 }
@@ -78,6 +79,7 @@ extension ExternalServers {
     fileprivate var json: JSONValue {
         .fields([
             ("count", .whole(count)), ("withinLimits", .whole(withinLimits)),
+            ("room", room.map(JSONValue.whole)),
             ("capacity", .double(capacity)),
         ])
     }

@@ -8,8 +8,21 @@ extension Decision {
             remarks.append("The chain is at \(input.links.joined(separator: ", ")).")
         }
         let change = target == current ? "" : "\(current + others) → "
-        let head = "servers \(change)\(target + others)\(outcome.acts ? "" : " (not carried out)")"
+        let head = "\(noun)s \(change)\(target + others)\(outcome.acts ? "" : " (not carried out)")"
         return "\(head): \(reason)" + (remarks.isEmpty ? "" : ". " + remarks.joined(separator: " "))
+    }
+
+    var noun: String { outcome.tier.rawValue }
+    private var section: String { outcome.tier.section }
+
+    /// Whether the scaler's machine can't use as many servers as the policy allows.
+    var isMachineFull: Bool {
+        outcome.range.upperBound < outcome.bounds.max - input.metrics.external.withinLimits
+    }
+
+    /// What keeps the number from rising further.
+    var maximum: String {
+        isMachineFull ? "this machine is full" : "\(section).max is \(limit(outcome.bounds.max))"
     }
 
     /// The largest proposal. Among equal ones, the first that has a reason.
@@ -22,9 +35,11 @@ extension Decision {
     private var reason: String {
         guard let winner, let basis = basis(of: winner) else {
             let players = input.metrics[.players].value(.sum)
-            let load = players.map { counted($0, "player") } ?? "no server reports its players"
-            let isLeast = target == outcome.range.lowerBound && target > 0
-            return load + (isLeast ? "; limits.min is \(limit(outcome.bounds.min))" : "")
+            let load =
+                players.map { counted($0, outcome.tier.unit) }
+                ?? "no \(noun) reports its \(outcome.tier.unit)s"
+            let isLeast = target == outcome.range.lowerBound && target > 0 && !isMachineFull
+            return load + (isLeast ? "; \(section).min is \(limit(outcome.bounds.min))" : "")
         }
         guard let step = outcome.limits.last, target != winner.desired else { return basis }
         return "\(basis); needs \(winner.desired + others), \(obstacle(step))"
@@ -32,10 +47,10 @@ extension Decision {
 
     private func basis(of proposal: Proposal) -> String? {
         if proposal.source == .fixed { return "fixed at \(limit(Int(proposal.bound ?? 0)))" }
-        guard let load = proposal.load else { return proposal.text }
+        guard let load = proposal.load(of: outcome.tier) else { return proposal.text }
         let size = outcome.size
-        return "\(load), \(number(size.players.rounded(.down))) a server"
-            + (size.survivesFailure ? " + 1 server in reserve" : "")
+        return "\(load), \(number(size.players.rounded(.down))) a \(noun)"
+            + (size.survivesFailure ? " + 1 \(noun) in reserve" : "")
     }
 
     private func obstacle(_ step: Limitation) -> String {
@@ -44,13 +59,13 @@ extension Decision {
         return switch step.step {
         case .hold: "if that lasts\(until)"
         case .cooldown: "but the last change is too recent\(until)"
-        case .maxUp: "but limits.maxUp is \(bounds.maxUp)"
-        case .maxDown: "but limits.maxDown is \(bounds.maxDown)"
-        case .min: "but limits.min is \(limit(bounds.min))"
-        case .max: "but limits.max is \(limit(bounds.max))"
+        case .maxUp: "but \(section).maxUp is \(bounds.maxUp)"
+        case .maxDown: "but \(section).maxDown is \(bounds.maxDown)"
+        case .min: "but \(section).min is \(limit(bounds.min))"
+        case .max: "but \(maximum)"
         case .budget: "but the day's budget is \(number(outcome.budgetPerDay ?? 0))"
         case .missingMetrics: "but \(missingMetricsText)"
-        case .collapse: "but \(collapse), so the servers stay\(until)"
+        case .collapse: "but \(collapse), so the \(noun)s stay\(until)"
         case .flap:
             "but the number has changed direction \(input.state.reversals.count) times lately"
         case .mode: "but the mode is off"

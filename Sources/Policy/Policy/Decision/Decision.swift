@@ -43,6 +43,7 @@ package struct DecisionOutcome: Equatable, Sendable {
     var range = 0...PolicyLimits.instancesMax
     /// The policy's own limits, and what it plans for one server.
     var bounds = InstanceLimits(min: 1, max: 1, maxUp: 1, maxDown: 1)
+    var tier = Tier.server
     var size = ServerSize(players: 1, survivesFailure: false)
     /// The budget for a day, and the daily cost of the minimum number of servers.
     var budgetPerDay: Double?

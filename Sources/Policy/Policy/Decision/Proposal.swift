@@ -29,15 +29,16 @@ package struct Proposal: Equatable, Sendable {
 extension Proposal {
     /// Describes the load that the servers are needed for: `60 players + 12 spare`. `nil`
     /// if the proposal is not based on a load.
-    var load: String? {
+    func load(of tier: Tier) -> String? {
         guard let value, let bound else { return nil }
         switch source {
         case .buffer(let text):
             guard metric == .metric(.players, .sum) else { return "\(amount(bound)) (\(text))" }
             let free = bound - value
-            let players = counted(value, "player")
+            let players = counted(value, tier.unit)
             return free > 0 ? "\(players) + \(amount(free)) spare" : players
         case .forecastOut, .forecastIn:
+            let noun = tier == .server ? noun : "\(tier.unit)s"
             return "up to \(amount(bound)) \(noun) expected (now \(amount(value)))"
         case .rule, .target, .fixed, .notYet, .disagrees, .stay: return nil
         }

@@ -43,11 +43,12 @@ struct PolicyEvaluator {
         self.input = input
         self.step = step
         state = input.state
-        let range = plan.policy.limits.launched(beside: input.metrics.external.withinLimits)
+        let range = plan.policy.limits.launched(beside: input.metrics.external)
         let present = input.metrics.ready + input.metrics.starting
         let current = input.state.target ?? min(max(present, range.lowerBound), range.upperBound)
         outcome = DecisionOutcome(current: current, target: current, acts: true)
         outcome.range = range
+        outcome.tier = plan.policy.tier
         outcome.bounds = plan.policy.limits
         outcome.size = plan.policy.capacity.size(learned: input.metrics.serverLimit)
         if let cost = plan.policy.cost {

@@ -19,7 +19,7 @@ extension ScalingPolicy {
         }
         let zones = try PolicyZones(root, hasZones: hasZones, zone: zone)
         self = try PolicyDecoder(root: root, zones: zones).policy(with: provisioner)
-        let shared = try root.mapping().filter { $0.key != "provisioner" }
+        let shared = try root.mapping().filter { !ProvisionerChoice.keys.contains($0.key) }
         sharedText = YAMLNode(mark: root.mark, content: .mapping(shared)).canonicalText
         try requireUsable(active)
         warnings = Lint(policy: self, root: root).warnings
@@ -37,7 +37,7 @@ private struct PolicyDecoder {
     func policy(with given: ProvisionerChoice?) throws(YAMLError) -> ScalingPolicy {
         let known = [
             "apiVersion", "kind", "policy", "mode", "limits", "capacity", "cost", "guards",
-            "policies", "provisioner", "rollout",
+            "policies", "provisioner", "rollout", "balancers", "dns",
         ]
         _ = try root.mapping(allowedKeys: known)
         for (key, word) in [("apiVersion", "hokmd/v1"), ("kind", "ScalingPolicy")] {
@@ -49,7 +49,8 @@ private struct PolicyDecoder {
             throw YAMLError(at: entries[0].keyMark, "more than \(PolicyLimits.rulesMax) policies")
         }
         let names = entries.map(\.key)
-        let limits = try instanceLimits(root["limits"])
+        _ = try root["limits"]?.mapping(allowedKeys: ["min", "max", "maxUp", "maxDown"])
+        let limits = try InstanceLimits(root["limits"])
         let activeNode = try root.required("policy")
         let active = try activeNode.string()
         var bodies = BodyDecoder(limits: limits, zones: zones.loaded)
@@ -80,23 +81,8 @@ private struct PolicyDecoder {
             guards: try Guards(root["guards"], readyWithin: provisioner.type.readyWithin),
             policies: policies,
             provisioner: provisioner, rollout: try root["rollout"].map(RolloutPolicy.init),
+            balancers: try root["balancers"].map(BalancerPolicy.init),
             conflicts: zones.missing + bodies.conflicts, warnings: [])
-    }
-
-    private func instanceLimits(_ node: YAMLNode?) throws(YAMLError) -> InstanceLimits {
-        var limits = InstanceLimits(min: 2, max: 20, maxUp: 3, maxDown: 2)
-        guard let node else { return limits }
-        _ = try node.mapping(allowedKeys: ["min", "max", "maxUp", "maxDown"])
-        let range = 1...PolicyLimits.instancesMax
-        if let value = node["min"] { limits.min = try value.int(in: range) }
-        if let value = node["max"] { limits.max = try value.int(in: range) }
-        if let value = node["maxUp"] { limits.maxUp = try value.int(in: range) }
-        if let value = node["maxDown"] { limits.maxDown = try value.int(in: range) }
-        guard limits.min <= limits.max else {
-            throw YAMLError(
-                at: (node["min"] ?? node).mark, "min \(limits.min) is above max \(limits.max)")
-        }
-        return limits
     }
 
     private func capacity(_ node: YAMLNode) throws(YAMLError) -> Capacity {
@@ -150,9 +136,25 @@ private struct PolicyDecoder {
     }
 
     private func provisioner(_ node: YAMLNode?) throws(YAMLError) -> ProvisionerChoice {
-        guard let node else { return ProvisionerChoice(type: .process, settings: nil) }
+        guard let node else {
+            return ProvisionerChoice(type: .process, settings: nil, dns: root["dns"])
+        }
         _ = try node.mapping()
-        return ProvisionerChoice(type: try node.required("type").choice(), settings: node)
+        return ProvisionerChoice(
+            type: try node.required("type").choice(), settings: node, dns: root["dns"])
+    }
+}
+
+extension InstanceLimits {
+    init(_ node: YAMLNode?) throws(YAMLError) {
+        let range = 1...PolicyLimits.instancesMax
+        self.init(
+            min: try node?["min"]?.int(in: 0...range.upperBound) ?? 2,
+            max: try node?["max"]?.int(in: range) ?? 20,
+            maxUp: try node?["maxUp"]?.int(in: range) ?? 3,
+            maxDown: try node?["maxDown"]?.int(in: range) ?? 2)
+        guard let node, min > max else { return }
+        throw YAMLError(at: (node["min"] ?? node).mark, "min \(min) is above max \(max)")
     }
 }
 

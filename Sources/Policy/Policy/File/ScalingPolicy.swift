@@ -13,11 +13,13 @@ package struct ScalingPolicy: Equatable, Sendable {
     package var policies: [NamedPolicy]
     package var provisioner: ProvisionerChoice
     package var rollout: RolloutPolicy?
+    package var balancers: BalancerPolicy?
     var conflicts: [PolicyConflict]
     /// Settings that are valid but probably not intended.
     package var warnings: [PolicyWarning]
-    /// The file as other scalers get it: without its comments and its provisioner.
+    /// The file as other scalers get it: without its comments, its provisioner and its `dns`.
     package internal(set) var sharedText = ""
+    package internal(set) var tier = Tier.server
 
     package enum Mode: String, CaseIterable, Sendable {
         /// Decide and carry out the decisions.
@@ -107,9 +109,16 @@ package struct ProvisionerChoice: Equatable, Sendable {
     /// The other settings of the provisioner, which reads them itself.
     package var settings: YAMLNode?
 
-    /// The section `provisioner`, which completes a `sharedText` to a policy file.
+    /// The section `dns`. It names a program too, so no other node may set it.
+    package var dns: YAMLNode?
+
+    /// The keys of the sections that are each machine's own.
+    static let keys = ["provisioner", "dns"]
+
+    /// These sections, which complete a `sharedText` to a policy file.
     package var text: String {
-        settings?.lines(after: "provisioner:").map { $0 + "\n" }.joined() ?? ""
+        zip(Self.keys, [settings, dns]).flatMap { $1?.lines(after: "\($0):") ?? [] }
+            .map { $0 + "\n" }.joined()
     }
 
     package enum Kind: String, CaseIterable, Sendable {

@@ -1,4 +1,4 @@
-internal import YAML
+package import YAML
 
 /// Readers for the kinds of values that only policy files have.
 extension YAMLNode {
@@ -75,7 +75,7 @@ extension YAMLNode {
     }
 
     /// Returns the value of a key, or throws an error if the key is missing.
-    func required(_ key: String) throws(YAMLError) -> YAMLNode {
+    package func required(_ key: String) throws(YAMLError) -> YAMLNode {
         guard let value = self[key] else {
             throw YAMLError(at: mark, "key \(quoted(key)) is missing")
         }

@@ -39,6 +39,8 @@ package struct ExternalServers: Equatable, Sendable {
     /// Their capacity, measured in launched servers: 2 if they carry as many players as two of
     /// those.
     package var capacity: Double
+    /// How many launched servers the scaler's machine can use beside them; nil if they run elsewhere.
+    package var room: Int?
 
     package init(count: Int, withinLimits: Int, capacity: Double) {
         self.count = count
@@ -50,10 +52,11 @@ package struct ExternalServers: Equatable, Sendable {
 }
 
 extension InstanceLimits {
-    /// Returns how many servers the scaler itself may run in addition to this number of external
-    /// ones.
-    package func launched(beside external: Int) -> ClosedRange<Int> {
-        let most = Swift.max(max - external, 0)
-        return Swift.min(Swift.max(min - external, 0), most)...most
+    /// Returns how many servers the scaler itself may run in addition to the external ones.
+    package func launched(beside external: ExternalServers) -> ClosedRange<Int> {
+        let most = Swift.min(Swift.max(max - external.withinLimits, 0), external.room ?? .max)
+        // Without any server there are no metrics, so none would ever be added.
+        let least = Swift.max(min - external.withinLimits, external.count == 0 ? 1 : 0)
+        return Swift.min(least, most)...most
     }
 }

@@ -61,7 +61,8 @@ struct MovingTotal: Sendable {
             most += values.max() ?? 0
             latest += values.last ?? 0
         }
-        upperBounds = upperBounds.filter { $0.at < now && now - $0.at <= Self.holdMax } + [(most, now)]
+        upperBounds.removeAll { $0.at >= now || now - $0.at > Self.holdMax }
+        upperBounds.append((most, now))
         if isMoving { most = upperBounds.map(\.value).max() ?? most }
         let settled = total.map { max(least, min($0, most)) } ?? latest
         total = series.isEmpty ? nil : settled

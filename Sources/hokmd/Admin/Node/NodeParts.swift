@@ -35,6 +35,8 @@ package protocol NodeParts: Sendable {
     /// Writes an entry into this node's own audit log.
     func audit(_ event: String, _ details: [(key: String, value: String)])
         async throws(AdminRefusal)
+    /// Asks so many players to move to other balancers.
+    func movePlayers(_ count: Int, after delay: Duration)
     /// What an ACME client has written for this token on this node.
     func challengeAnswer(to token: String) async -> String?
 }

@@ -77,7 +77,7 @@ struct Daemon: Sendable {
             inheritance: inheritance, manager: manager, output: output, log: log)
         let services = NodeServices(start)
         let outcome = await result {
-            try await serve(services, from: start, connectionsMax: connectionsMax, until: signals)
+            try await serve(services, from: start, until: signals)
         }
         await services.scaler?.end()
         if case .success = outcome { services.recent?.close() }
@@ -89,12 +89,12 @@ struct Daemon: Sendable {
 
     /// Runs the services until a signal or a failure has stopped them.
     private func serve(
-        _ services: NodeServices, from start: NodeServices.Start, connectionsMax: Int,
+        _ services: NodeServices, from start: NodeServices.Start,
         until signals: Signals
     ) async throws {
-        let admin = services.makeAdmin(connectionsMax: connectionsMax)
+        let admin = services.makeAdmin()
         var configuration = ServiceGroupConfiguration(
-            services: services.all(with: admin, connectionsMax: connectionsMax).map {
+            services: services.all(with: admin).map {
                 .init(service: $0, successTerminationBehavior: .gracefullyShutdownGroup)
             }, logger: start.log)
         configuration.maximumGracefulShutdownDuration = settings.replicaStopTimeMax

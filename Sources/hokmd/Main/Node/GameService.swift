@@ -24,6 +24,7 @@ struct GameService: Service {
     let journal: RoomJournal
     let certificates: Certificates
     let revocations: RevocationFollower
+    let options: OptionFollower
     let siteEvents: SiteEvents
     let succession: Succession
     let log: Logger
@@ -75,17 +76,22 @@ struct GameService: Service {
                 await revocations.attach(rooms.service)
                 await store?.attach(rooms.service)
             }
-            players = try await startPlayers(rooms, tokens)
-            try await openRedirect(of: players)
-            let parts = RunningGame.Parts(
+            var needs = playersNeeds(rooms, tokens)
+            if settings.playersAddress != nil {
+                guard let inForce = await cancelWhenGracefulShutdown(options.settingsForStart)
+                else { return await stop(nil, rooms, store, isOrderly: true) }
+                needs.settings = inForce
+            }
+            players = try await PlayersRuntime.start(needs)
+            var parts = RunningGame.Parts(
                 rooms: rooms?.service, players: players, store: store, importer: importer)
             game.phase = .running(parts)
-            // It throws if the task is cancelled, which the stop below considers.
-            try? await gracefulShutdown()
+            await cancelWhenGracefulShutdown { [needs] in await followOptions(needs) }
+            parts = game.parts ?? parts
             game.phase = .stopping(parts)
             // The task is cancelled if the node has failed, for example because it is fenced. No
             // view would take its rooms, and it must not go on serving them.
-            await stop(players, rooms, store, isOrderly: !Task.isCancelled)
+            await stop(parts.players, rooms, store, isOrderly: !Task.isCancelled)
         } catch {
             await stop(players, rooms, store, isOrderly: false)
             throw error
@@ -148,24 +154,41 @@ struct GameService: Service {
         await store?.stop(within: isOrderly ? timeLeft : Self.closingMin)
     }
 
-    private func openRedirect(of players: PlayersRuntime?) async throws {
-        guard let address = settings.redirectAddress, let players else { return }
-        let port = try await players.listener.openRedirect(
-            host: address.host, port: address.port, isShared: inheritance != nil)
-        let bound = HostPort(host: address.host, port: port)
-        log.info("listening", metadata: ["redirect": "\(bound.text)"])
-    }
-
-    private func startPlayers(
-        _ rooms: RoomsRuntime?, _ tokens: SeatTokens
-    ) async throws -> PlayersRuntime? {
-        guard let address = settings.playersAddress else { return nil }
-        let needs = PlayersRuntime.Needs(
+    private func playersNeeds(_ rooms: RoomsRuntime?, _ tokens: SeatTokens) -> PlayersRuntime.Needs
+    {
+        PlayersRuntime.Needs(
             settings: settings, gossip: gossip, keyring: keyring, tokens: tokens, reports: reports,
             instruments: instruments, journal: journal, certificates: certificates,
             revocations: revocations,
             challenges: ACMEChallenges(queries), rooms: rooms?.service, inheritance: inheritance,
             log: log)
-        return try await PlayersRuntime.start(at: address, needs)
+    }
+
+    /// Replaces the gateway whenever the cluster's options change, until the task is cancelled. The new gateway
+    /// opens beside the old one, whose players then move as in a handover.
+    private func followOptions(_ first: PlayersRuntime.Needs) async {
+        var needs = first
+        for await settings in options.changes {
+            guard var parts = game.parts, let old = parts.players,
+                gossip.snapshot.own.state != .draining, !succession.isReplaced
+            else { continue }
+            needs.settings = settings
+            // Players know the port that the kernel chose for the first gateway.
+            if settings.players?.port == 0 { needs.settings.players = old.address }
+            needs.replaces = old.generation
+            do {
+                needs.keyring = try await gossip.keyring()
+                parts.players = try await PlayersRuntime.start(needs)
+            } catch {
+                let reason = Failure.reason(of: error)
+                log.error("cluster's options refused", metadata: ["reason": "\(reason)"])
+                instruments.alarms.post(
+                    .settingsDiffer, "\(queries.name) can't use the cluster's options: \(reason).")
+                continue
+            }
+            instruments.alarms.post(.settingsDiffer, nil)
+            game.phase = .running(parts)
+            Task { await old.giveWay() }
+        }
     }
 }

@@ -39,6 +39,7 @@ struct NodeServices: Sendable {
     private let certificates: Certificates
     private let siteEvents: SiteEvents
     private let revocations: RevocationFollower
+    private let options: OptionFollower
 
     init(_ start: Start) {
         let settings = start.settings
@@ -52,6 +53,7 @@ struct NodeServices: Sendable {
             keyring: start.keyring, timeScale: gossip.timeScale, counted: instruments.counted,
             log: start.log)
         siteEvents = SiteEvents(queries)
+        options = OptionFollower(settings, gossip: gossip, log: start.log)
         revocations = RevocationFollower(queries, stateFolder: settings.stateDirectory?.text)
         recent = settings.stateDirectory.map { [history, succession] folder in
             RecentFile(
@@ -71,11 +73,13 @@ struct NodeServices: Sendable {
             !settings.mode.hasScaler
             ? nil
             : ScalerRuntime(
-                settings, gossip: gossip,
+                settings, queries: queries,
                 keyring: start.keyring, reports: reports,
                 instruments: instruments, audit: audit, siteEvents: siteEvents, log: start.log)
         instruments.loops.add(gossip.eventLoop)
         instruments.metrics.collect { start.output.families }
+        instruments.metrics.collect { [game] in game.parts?.players?.keys.map { [$0.metric] } ?? []
+        }
     }
 
     var reloader: Reloader {
@@ -94,11 +98,8 @@ struct NodeServices: Sendable {
     }
 
     /// The services in the order in which they start. They stop in reverse order.
-    ///
-    /// - Parameter connectionsMax: how many players' connections the process has descriptors for.
-    func all(with admin: AdminService, connectionsMax: Int) -> [any Service] {
-        var settings = start.settings
-        settings.gatewayLimits.connectionsMax = connectionsMax
+    func all(with admin: AdminService) -> [any Service] {
+        let settings = start.settings
         let cluster = ClusterService(
             gossip: start.gossip, succession: succession, log: start.log,
             needsLinks: settings.mode != .scaler,
@@ -107,7 +108,7 @@ struct NodeServices: Sendable {
             settings: settings, game: game, queries: queries, keyring: start.keyring,
             reports: reports,
             instruments: instruments, journal: journal, certificates: certificates,
-            revocations: revocations,
+            revocations: revocations, options: options,
             siteEvents: siteEvents, succession: succession, log: start.log, storeStart: start.store,
             inheritance: start.inheritance?.players)
         let follower = KeyFollower(settings: settings, gossip: start.gossip, reload: start.reload)
@@ -116,19 +117,19 @@ struct NodeServices: Sendable {
             log: start.log)
         let all: [(any Service)?] = [
             cluster, supervisor, JournalLog(journal: journal, gossip: start.gossip, log: start.log),
-            admin, game, MainNode.isBeside ? follower : nil,
+            options, admin, game, MainNode.isBeside ? follower : nil,
             scaler == nil && !MainNode.isBeside ? unusedPolicy : nil, scaler,
         ]
         return all.compactMap { $0 }
     }
 
-    /// Creates the admin port, and lets gossip answer invitations. Call it once.
-    func makeAdmin(connectionsMax: Int) -> AdminService {
+    /// Creates the admin port, and lets gossip answer guests. Call it once.
+    func makeAdmin() -> AdminService {
         let settings = start.settings
         let gossip = start.gossip
         let invitations = InvitationDesk(
-            settings: settings, gossip: gossip, audit: audit, scaler: scaler)
-        invitations.open(log: start.log)
+            settings: settings, gossip: gossip, audit: audit, scaler: scaler, log: start.log)
+        gossip.answerGuests { [options] in options.answer($0) ?? invitations.answer($0, from: $1) }
         let causes = NodeCauses(
             scaler: scaler, audit: audit, certificates: certificates, board: instruments.alarms)
         let alarms = AlarmWatch(
@@ -144,9 +145,8 @@ struct NodeServices: Sendable {
             metrics: instruments.metrics)
         let sampling = NodeSampler.Needs(
             gossip: gossip, game: game, scaler: scaler, counted: instruments.counted,
-            digests: SettingDigests(settings), alarms: alarms, audit: audit, reports: reports,
-            history: history,
-            connectionsMax: connectionsMax)
+            options: options, alarms: alarms, audit: audit, reports: reports,
+            history: history)
         return AdminService(
             settings: settings, node: node, parts: parts, sampling: sampling,
             instruments: instruments,

@@ -65,6 +65,13 @@ struct Setting: Sendable {
     /// Whether the value is the path of a file, or of a folder.
     var isFile: Bool { placeholder == FilePath.placeholder }
     var isFolder: Bool { placeholder == FolderPath.placeholder }
+    var isPath: Bool { isFile || isFolder }
+
+    /// Whether a name of `Settings.files`, which another node has sent, belongs to this option.
+    func hasFile(named file: String) -> Bool {
+        let parts = file.split(separator: "/")
+        return parts.first == name[...] && parts.count == (isFolder ? 2 : 1)
+    }
 
     var flag: String { "--\(name)" }
     var variable: String { "HOKMD_" + name.uppercased().map { $0 == "-" ? "_" : "\($0)" }.joined() }

@@ -2,6 +2,7 @@ internal import Core
 internal import Gossip
 internal import Keys
 internal import Link
+internal import Monitoring
 internal import Rooms
 
 extension Settings {
@@ -21,11 +22,12 @@ extension Settings {
         options.metadata.deliversResults = deliversResults
         options.metadata.isSpot = isSpot
         options.metadata.machine = machineName
+        options.metadata.machineSeats = MachineCapacity.seatsOfHost
         options.metadata.scalerRank = mode.hasScaler ? .reserve : nil
         return options
     }
 
-    var isLaunched: Bool { mode == .server && LaunchedServer.isName(nodeName) }
+    var isLaunched: Bool { mode.modes == LaunchedNode.mode(of: nodeName) }
 
     var machineName: String { (machine ?? .current).announced }
 

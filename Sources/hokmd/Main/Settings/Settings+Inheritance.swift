@@ -66,9 +66,6 @@ extension Settings {
         }
     }
 
-    /// The names of the options that differ from their defaults.
-    var configuredNames: [String] { Self.table.filter { !hasDefault($0) }.map(\.name) }
-
     func hasDefault(_ setting: Setting) -> Bool {
         setting.texts(self) == setting.texts(Settings())
     }

@@ -3,8 +3,18 @@ internal import Provisioners
 
 /// The settings of a scaler that are not part of its policy.
 package struct ScalerSettings: Equatable, Sendable {
+    package struct Machine: Equatable, Sendable {
+        var name: String
+        var seats: Int
+
+        package init(name: String, seats: Int) {
+            self.name = name
+            self.seats = seats
+        }
+    }
+
     /// The name of an instance is this prefix and a number.
-    package var namePrefix = LaunchedServer.namePrefix
+    package var namePrefix = LaunchedNode.serverPrefix
     /// Whether the scaler only records its decisions and changes nothing, whatever the policy's
     /// mode is.
     package var isDryRun = false
@@ -16,6 +26,10 @@ package struct ScalerSettings: Equatable, Sendable {
     package var launchedShare = 500_000.0
     /// Whether launched servers derive their capacity from limits that the scaler can't see.
     package var isLaunchedShareGuessed = false
+    /// The scaler's machine with the players that it can carry; nil unless the servers are launched there.
+    package var machine: Machine?
+    /// Whether each launch gets a `LaunchTicket`.
+    package var invites = false
     /// Interval between two decisions.
     package var decideEvery = Duration.seconds(1)
     /// Interval between two requests for the provisioner's list.
@@ -61,6 +75,7 @@ extension ProvisionerPlan {
         case .process: settings.listEvery = .seconds(1)
         case .command:
             settings.choosesVersion = true
+            settings.invites = true
             // The lists of clouds are eventually consistent.
             settings.listedWithin = .seconds(120)
         case .systemd, .nomad: break

@@ -4,7 +4,7 @@ internal import Platform
 /// contract is described in docs/provisioners.md:
 ///
 ///     COMMAND launch NAME      starts a server, unless it exists
-///     COMMAND list             prints a line per server: NAME [SECONDS-SINCE-1970 [VERSION]]
+///     COMMAND list             prints a line per server: NAME [SECONDS-SINCE-1970 [VERSION [ADDRESSES]]]
 ///     COMMAND terminate NAME   ends a server, if it exists
 ///
 /// Exit code 0 is success, and 75 (EX_TEMPFAIL of sysexits.h) means that there is no capacity for
@@ -13,10 +13,6 @@ internal import Platform
 package struct CommandProvisioner: Provisioner {
     private let script: ProvisionerPlan.Script
     private let cluster: String
-
-    /// The environment variables that the script inherits from this process.
-    private static let inherited = ["PATH", "HOME", "LANG", "TZ", "USER", "XDG_RUNTIME_DIR"]
-    private static let exhausted: Int32 = 75
 
     package init(_ script: ProvisionerPlan.Script, cluster: String) {
         precondition(!script.words.isEmpty, "the command must name a program")
@@ -28,10 +24,15 @@ package struct CommandProvisioner: Provisioner {
         precondition(request.instance.isPlain, "invalid server name: \(request.instance)")
         let labels = request.labels.sorted { $0.key < $1.key }
             .map { "\($0.key)=\($0.value)" }.joined(separator: ",")
+        let cloudInit = request.invitation.map {
+            CloudInit(request: request, invitation: $0, package: script.package).text
+        }
         let outputBytes = try await run(
             ["launch", request.instance.name],
             [
                 "HOKMD_INSTANCE=\(request.instance)",
+                "HOKMD_MODE=\(request.instance.mode)",
+                "HOKMD_INSTANCE_CLOUD_INIT=\(cloudInit ?? "")",
                 "HOKMD_JOIN=\(request.join.joined(separator: ","))",
                 "HOKMD_LABELS=\(labels)", "HOKMD_VERSION=\(request.version ?? "")",
                 "HOKMD_INSTANCE_OPTIONS=\(request.optionAssignments.joined(separator: " "))",
@@ -57,13 +58,27 @@ package struct CommandProvisioner: Provisioner {
     private func run(
         _ arguments: [String], _ variables: [String]
     ) async throws(ProvisionerError) -> [UInt8] {
-        let command = Command(
-            words: script.words,
-            environment: Spawning.inherited(Self.inherited) + variables
-                + ["HOKMD_CLUSTER=\(cluster)"],
-            timeMax: script.timeMax)
-        let outcome = try await command.run(arguments)
-        let what = "\(script.words[0]) \(arguments[0])"
+        try await Command.script(
+            script.words, variables + ["HOKMD_CLUSTER=\(cluster)"], timeMax: script.timeMax
+        ).output(of: arguments, named: "\(script.words[0]) \(arguments[0])")
+    }
+}
+
+extension Command {
+    /// The environment variables that an operator's script inherits from this process.
+    private static let inherited = ["PATH", "HOME", "LANG", "TZ", "USER", "XDG_RUNTIME_DIR"]
+    private static let exhausted: Int32 = 75
+
+    static func script(_ words: [String], _ variables: [String], timeMax: Duration) -> Command {
+        Command(
+            words: words, environment: Spawning.inherited(inherited) + variables, timeMax: timeMax)
+    }
+
+    /// Runs an operator's script, and throws unless it succeeds.
+    func output(of arguments: [String], named what: String) async throws(ProvisionerError)
+        -> [UInt8]
+    {
+        let outcome = try await run(arguments)
         let reason = outcome.lastErrorLine.map { ": \($0)" } ?? ""
         switch outcome.ending {
         case .exit(0): return outcome.output

@@ -1,3 +1,4 @@
+internal import Gossip
 internal import Policy
 
 /// The name of a launched server. The provisioner uses it as the key that makes a launch
@@ -27,6 +28,9 @@ package struct InstanceID: Hashable, Comparable, Sendable, CustomStringConvertib
         else { return nil }
         return serial
     }
+
+    /// The value of the option `mode` for a node of this name.
+    package var mode: String { LaunchedNode.mode(of: name) == .balancer ? "balancer" : "server" }
 
     package var description: String { name }
 

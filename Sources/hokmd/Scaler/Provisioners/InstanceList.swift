@@ -1,7 +1,7 @@
 internal import Core
 
 /// Parses the output of an operator's `list` command: one server per line, as `NAME [SECONDS
-/// [VERSION]]`. Empty lines and lines that begin with `#` are ignored.
+/// [VERSION [ADDRESSES]]]`. Empty lines and lines that begin with `#` are ignored.
 enum InstanceList {
     static let linesMax = 20_000
 
@@ -23,8 +23,8 @@ enum InstanceList {
             }
             let id = InstanceID(String(name))
             guard id.isPlain else { throw invalidOutput("invalid server name") }
-            guard words.count <= 3 else {
-                throw invalidOutput("more than a name, a time and a version")
+            guard words.count <= 4 else {
+                throw invalidOutput("more than a name, a time, a version and addresses")
             }
             guard names.insert(id).inserted else { throw invalidOutput("\(id) is listed twice") }
             guard names.count <= linesMax else {
@@ -37,7 +37,13 @@ enum InstanceList {
                 }
                 instance.launchedAt = Moment(seconds: seconds)
             }
-            if words.count > 2 { instance.version = String(words[2]) }
+            if words.count > 2, words[2] != "-" { instance.version = String(words[2]) }
+            for host in words.dropFirst(3).flatMap({ $0.split(separator: ",") }) {
+                guard let address = Address(host: String(host), port: 0) else {
+                    throw invalidOutput("the addresses must be IP addresses between commas")
+                }
+                instance.addresses.append(address)
+            }
             instances.append(instance)
         }
         return instances

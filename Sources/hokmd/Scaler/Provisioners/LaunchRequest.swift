@@ -1,5 +1,20 @@
-/// A request to start a server.
+/// A request to start a server or a balancer.
 package struct LaunchRequest: Equatable, Sendable {
+    /// What a new machine needs to fetch the cluster's key.
+    package struct Invitation: Equatable, Sendable {
+        var secret: String
+        /// The gossip addresses of all scalers.
+        var scalers: [String]
+        /// The scaler's release, which the machine installs unless the request names a version.
+        var version: String
+
+        package init(secret: String, scalers: [String], version: String) {
+            self.secret = secret
+            self.scalers = scalers
+            self.version = version
+        }
+    }
+
     /// The server's name, also as a member of the cluster. It makes the request idempotent.
     package var instance: InstanceID
     /// The version to run; nil for the provisioner's default.
@@ -13,6 +28,8 @@ package struct LaunchRequest: Equatable, Sendable {
     package var join: [String]
     /// Further options of the server, by name. Their values contain no white space.
     package var options: [String: String]
+    /// Nil if the cluster has no key, or if the provisioner starts no machines.
+    package var invitation: Invitation?
 
     /// The key in `options` for what the server inherits from the scaler.
     package static let inheritedOption = "instance-inherited"

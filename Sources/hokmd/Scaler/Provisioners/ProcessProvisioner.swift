@@ -204,8 +204,13 @@ package final class ProcessProvisioner: Provisioner {
     {
         let log = try ServerLog.open(request.instance.name, in: template.logFolder)
         defer { close(log) }
-        let flags =
-            template.flags + ["--name", request.instance.name]
+        // The template is that of a server.
+        var flags = template.flags
+        if let mode = flags.firstIndex(of: "--mode"), flags.dropFirst(mode + 1).first == "server" {
+            flags[mode + 1] = request.instance.mode
+        }
+        flags +=
+            ["--name", request.instance.name]
             + request.join.flatMap { ["--join", $0] }
         return try state.withLock { state throws(SystemError) -> String in
             if template.endWithScaler, state.lifeline == nil { state.lifeline = try LifelinePipe() }

@@ -100,6 +100,8 @@ package struct ListedInstance: Equatable, Sendable {
     package var version: String?
     /// Whether the engine is emptying its machine. The scaler then replaces it, and drains it.
     package var mustLeave = false
+    /// The addresses at which players reach it, if the provisioner knows them.
+    package var addresses: [Address] = []
 
     package init(id: InstanceID, launchedAt: Moment? = nil, version: String? = nil) {
         self.id = id

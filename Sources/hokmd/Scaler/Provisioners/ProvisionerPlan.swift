@@ -33,6 +33,8 @@ package enum ProvisionerPlan: Equatable, Sendable {
         /// The time limit of each call. After it the script is killed, with all processes that it
         /// started.
         package var timeMax = Duration.seconds(60)
+        /// The URL from which a new machine installs hokmd; nil for the machine's own sources.
+        var package: String?
     }
 
     package struct Units: Equatable, Sendable {
@@ -72,6 +74,13 @@ package enum ProvisionerPlan: Equatable, Sendable {
         case .systemd:
             return "the systemd provisioner starts the installed program: upgrade the package"
         case .docker, .kubernetes, .nomad, .ecs: return ContainerImage.refusal(ofTag: version)
+        }
+    }
+
+    package var launchesBalancers: Bool {
+        switch self {
+        case .process, .command: true
+        case .systemd, .docker, .kubernetes, .nomad, .ecs: false
         }
     }
 
@@ -118,12 +127,13 @@ package enum ProvisionerPlan: Equatable, Sendable {
             guard let node, let command = node["command"] else {
                 throw Self.error(choice, "a command provisioner needs its command")
             }
-            _ = try node.mapping(allowedKeys: ["type", "command", "timeout"])
-            let words = try command.words()
-            guard !words.isEmpty else {
-                throw command.expected("a program, or a list of it and its arguments,")
+            _ = try node.mapping(allowedKeys: ["type", "command", "timeout", "package"])
+            var script = Script(words: try command.program())
+            script.package = try node["package"]?.string()
+            // Root installs that file on each machine.
+            if let source = node["package"], script.package?.hasPrefix("https://") != true {
+                throw source.expected("the https address of hokmd's package")
             }
-            var script = Script(words: words)
             script.timeMax = try node["timeout"]?.timeLimit() ?? script.timeMax
             self = .command(script)
         case .systemd:

@@ -9,6 +9,15 @@ extension YAMLNode {
         return try elements.map { element throws(YAMLError) in try element.string() }
     }
 
+    /// Reads a program with its first arguments.
+    func program() throws(YAMLError) -> [String] {
+        let words = try words()
+        guard !words.isEmpty else {
+            throw expected("a program, or a list of it and its arguments,")
+        }
+        return words
+    }
+
     func plainName() throws(YAMLError) -> String {
         guard InstanceID(try string()).isPlain else {
             throw expected("a name of letters, digits, '-', '_' and '.'")

@@ -209,7 +209,7 @@ import Testing
 
     @Test func `only a server with a scaler's name was launched`() {
         let names = ["auto-1", "auto-20", "auto-", "auto-01", "auto-x", "auto1", "s1"]
-        #expect(names.filter(LaunchedServer.isName) == ["auto-1", "auto-20"])
+        #expect(names.filter(LaunchedNode.isName) == ["auto-1", "auto-20"])
     }
 
     @Test(arguments: ["b9", "auto-1"])

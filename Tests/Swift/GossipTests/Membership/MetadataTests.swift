@@ -27,6 +27,7 @@ import Testing
         longest.machine = text(GossipLimits.machineBytesMax)
         longest.scalerRank = .hasServers
         longest.rampSteps = .max
+        longest.machineSeats = .max
         longest.capabilities = Capabilities(rawValue: .max)
         var writer = WireWriter()
         longest.encode(into: &writer)
@@ -52,7 +53,8 @@ import Testing
     }
 
     @Test func `fields that a newer node adds are forwarded with its record`() throws {
-        let bytes = encoded(metadata, endingWith: [0, 0, 0xF0, 1, 0, 0, 0, 0, 0, 0, 2, 3, 0])
+        let known: [UInt8] = [0, 0, 0xF0, 1] + Array(repeating: 0, count: 14)
+        let bytes = encoded(metadata, endingWith: known + [2, 3, 0])
         var network = Network(seed: 1)
         for index in 0..<2 { network.start(index) }
         network.run(for: .seconds(10))

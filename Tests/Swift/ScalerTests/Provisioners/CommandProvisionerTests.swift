@@ -120,7 +120,8 @@ import Testing
         ("auto-1\nauto-1", "line 2: auto-1 is listed twice"),
         ("<html>", "line 1: invalid server name"),
         ("auto-1 yesterday", "line 1: the time must be seconds since 1970, or -"),
-        ("auto-1 - 2.0 more", "line 1: more than a name, a time and a version"),
+        ("auto-1 - 2.0 more", "line 1: the addresses must be IP addresses between commas"),
+        ("auto-1 - 2.0 ::1 more", "line 1: more than a name, a time, a version and addresses"),
         ("../../etc", "line 1: invalid server name"),
     ])
     func `garbage is refused with its line`(text: String, reason: String) async throws {

@@ -172,7 +172,8 @@ package struct FleetRun {
         case .fence(let request):
             fences = FenceRequest(view: fences.view + 1, servers: request.servers)
             return false
-        case .conclude, .weigh, .forget, .keep, .rollout, .ended: return false
+        case .conclude, .weigh, .forget, .keep, .rollout, .ended, .publish, .movePlayers:
+            return false
         }
         return true
     }

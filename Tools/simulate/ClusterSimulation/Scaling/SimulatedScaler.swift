@@ -112,7 +112,9 @@ final class SimulatedScaler {
             return handle(.saved(failure: nil), now: now)
         case .storeDecision(let decision): cloud.oracle.check(decision, by: self)
         case .log(.invalidState): cloud.oracle.expect(false, "a shared state can't be decoded")
-        case .log, .setOwnWeight, .forget, .check, .replaceProvisioner, .storeMinute: break
+        case .log, .setOwnWeight, .forget, .check, .replaceProvisioner, .storeMinute, .publish,
+            .movePlayers:
+            break
         }
         return []
     }

@@ -126,7 +126,7 @@ spec:
           details, docs/alarms.md what to do.
         summary: 'The scaler on {{ $labels.node }} needs an operator: {{ $labels.alarm
           }}'
-      expr: max by (job, namespace, cluster, node, alarm) (hokmd_node_scaler_alarms{alarm=~"launches_fail|provisioner_silent|audit_fails"})
+      expr: max by (job, namespace, cluster, node, alarm) (hokmd_node_scaler_alarms{alarm=~"launches_fail|provisioner_silent|audit_fails|dns_fails"})
         > 0
       for: 1m
       labels:

@@ -85,7 +85,7 @@ package struct BrokenPaths {
         let balancers = members.filter { hasPlayers($0) }.map { member in
             let unreached = member.metadata.brokenLinks.count { servers.contains($0.server) }
             // A full list stands for a longer one.
-            let reached = unreached == BrokenLink.announcedMax ? 0 : servers.count - unreached
+            let reached = unreached >= BrokenLink.announcedMax ? 0 : servers.count - unreached
             return (id: member.id, reached: reached, isNew: member.metadata.state == .joining)
         }
         let serving = balancers.filter { !$0.isNew }

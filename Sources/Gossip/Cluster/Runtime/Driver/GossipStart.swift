@@ -53,7 +53,7 @@ struct GossipStart: Sendable {
         let disk = VoterID.newDisk(
             isVolatile: state == nil || options.isLaunched, using: &generator)
         let promises = contents.promises ?? Promises(disk: disk)
-        let others = contents.names.filter { $0 != options.name && !LaunchedServer.isName($0) }
+        let others = contents.names.filter { $0 != options.name && !LaunchedNode.isName($0) }
         formerMembers = promises.view == nil ? Set(others.map(NodeID.init(name:))) : []
         // Their cluster may still run, and a second one would give its matches second results.
         if !formerMembers.isEmpty { options.founders = 0 }

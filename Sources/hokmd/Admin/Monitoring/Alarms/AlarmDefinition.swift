@@ -213,7 +213,7 @@ package struct AlarmDefinition: Sendable {
         .init(
             .scalerAtMaximum, .critical,
             logged: "more servers are needed than the policy allows",
-            todo: "Raise limits.max in the policy."),
+            todo: "Raise the maximum in the policy, or add machines."),
         .init(
             .scalerPlayersCollapsed, .critical,
             logged: "many players left at once",
@@ -231,6 +231,10 @@ package struct AlarmDefinition: Sendable {
             .scalerEmergencyPersists, .warning,
             logged: "more servers have not ended an emergency",
             todo: "Restart the server that it names, or raise that server's limits."),
+        .init(
+            .scalerDNSFails, .critical,
+            logged: "the DNS entry does not have the ready balancers",
+            todo: "Check the section dns of the policy, and the credentials of its command."),
         .init(
             .scalerLaunchesFail, .critical,
             logged: "fewer servers are ready than wanted",

@@ -69,6 +69,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case scalerFlapping = "scaler_flapping"
     case scalerMetricsMissing = "scaler_metrics_missing"
     case scalerEmergencyPersists = "scaler_emergency_persists"
+    case scalerDNSFails = "scaler_dns_fails"
 
     /// The answer time above which `answersSlow` has a cause. Players begin to notice it.
     package static let slowAnswerSeconds = 0.2

@@ -105,7 +105,7 @@ package struct ClusterCauses {
         if !apart.isEmpty {
             // A node that has founded a cluster by mistake must not tell the others to give up theirs.
             let own = snapshot.participants.filter { !$0.isLaunched }.map(\.name)
-            let others = apart.filter { !LaunchedServer.isName($0) }
+            let others = apart.filter { !LaunchedNode.isName($0) }
             let smaller = own.count < others.count ? own : others
             let todo =
                 "Move \(smaller.joined(separator: ", ")) to the larger cluster, with `hokmd invite` "
@@ -151,15 +151,21 @@ package struct ClusterLoad: Equatable {
     package var players = 0
     package var capacity = 0
     package var queue = 0
+    /// Each server's part of `capacity`.
+    var capacities: [NodeID: Int] = [:]
 
     /// - Parameter members: the members that are present and belong to the cluster.
     init(of members: [ClusterMember], on reports: ReportStore) {
-        for load in members.compactMap({ reports.load(of: $0.id) }) {
+        let shares = MachineShares(members) { reports.load(of: $0)?.capacity }
+        for member in members {
+            guard let load = reports.load(of: member.id) else { continue }
+            let seats = Int((Double(load.capacity) * shares[member.id]).rounded())
+            capacities[member.id] = seats
             rooms += load.rooms
             unreplicatedRooms += load.unreplicatedRooms
             pausedRooms += load.pausedRooms
             players += load.players
-            capacity += load.capacity
+            capacity += seats
             queue += load.queue
         }
     }

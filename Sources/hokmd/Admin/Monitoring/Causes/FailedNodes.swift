@@ -21,7 +21,7 @@ struct FailedNodes {
     private var stoppedVoters: [String] {
         let voters = snapshot.view?.voters.members.map(\.node) ?? []
         return voters.filter { snapshot[$0].map { $0.status == .left } ?? true }
-            .map(snapshot.name).filter { !LaunchedServer.isName($0) }.sorted()
+            .map(snapshot.name).filter { !LaunchedNode.isName($0) }.sorted()
     }
 
     private func missing(_ failed: [ClusterMember]) -> AlarmCause? {
@@ -54,9 +54,9 @@ struct FailedNodes {
         }
         if !launched.isEmpty {
             facts.append(
-                "\(Quantities.counted(launched.count, "server")) that the scaler launched failed: "
+                "\(Quantities.counted(launched.count, "node")) that the scaler launched failed: "
                     + "\(launched.joined(separator: ", ")).")
-            advice.append("The scaler replaces the servers that it launched.")
+            advice.append("The scaler replaces the nodes that it launched.")
         }
         return .advising(
             .nodeFailed, facts.joined(separator: " "), todo: advice.joined(separator: " "),

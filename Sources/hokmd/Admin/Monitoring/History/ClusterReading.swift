@@ -20,7 +20,7 @@ package struct ClusterReading {
             }
         }
         let ready = members.filter { snapshot.view?.server($0.id)?.state == .serving }
-        capacities = ready.map { reports.load(of: $0.id)?.capacity }
+        capacities = ready.map { [load] in load.capacities[$0.id] }
     }
 
     package var figures: [NodeFigures] { statuses.compactMap(\.status.figures) }

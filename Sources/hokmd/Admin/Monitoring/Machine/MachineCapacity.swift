@@ -11,7 +11,7 @@ package struct MachineCapacity {
     /// The resource that runs out first.
     package let limitedBy: Resource
 
-    /// The rooms run on one thread, so further cores add nothing to this.
+    /// The rooms of a server run on one thread, so it can't use further cores.
     private static let playersPerCore = 100_000.0
     /// The memory of a node without players, with the caches of its store.
     private static let idleBytes = 64e6
@@ -20,8 +20,16 @@ package struct MachineCapacity {
     /// A node that starts at all has room for so many.
     private static let playersMin = 100.0
 
-    package init(cores: Double, memoryBytes: Double?) {
-        let byCPU = min(cores, 1) * Self.playersPerCore
+    /// The players of all servers on this computer, whatever the limits of this process are.
+    package static var seatsOfHost: UInt32 {
+        let host = MachineCapacity(
+            cores: MachineMetrics.cores, memoryBytes: MachineMetrics.memoryBytes, servers: .max)
+        return UInt32(clamping: host.players)
+    }
+
+    /// - Parameter servers: how many servers may share these cores and this memory.
+    package init(cores: Double, memoryBytes: Double?, servers: Int = 1) {
+        let byCPU = min(cores, Double(servers)) * Self.playersPerCore
         let byMemory = ((memoryBytes ?? .infinity) - Self.idleBytes) / Self.playerBytes
         // Machines of one kind differ a little in their memory. With two digits they get equal shares.
         let exact = Int(max(min(byCPU, byMemory), Self.playersMin).rounded())

@@ -6,6 +6,7 @@ internal import Gossip
 extension NodeCalls {
     static let machines: [any NodeCall.Type] = [
         Invite.self, Drain.self, Forget.self, Leave.self, Recover.self, GetChallengeAnswer.self,
+        MovePlayers.self,
     ]
 }
 
@@ -131,6 +132,24 @@ package struct GetChallengeAnswer: NodeCall {
             throw AdminRefusal(.notFound, "no such challenge")
         }
         return Answer(answer: text)
+    }
+}
+
+/// The scaler's order to a balancer that has too many players.
+package struct MovePlayers: NodeCall {
+    package static let topic: UInt8? = 31
+    package static var fields: [CallField<Self>] {
+        [.init("count", \.count, in: 0...1_000_000), .init("delay", \.delaySeconds, in: 0...3_600)]
+    }
+
+    package var count = 0
+    package var delaySeconds = 0
+
+    package init() {}
+
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        node.parts.movePlayers(count, after: .seconds(delaySeconds))
+        return ActionReport("moving \(count) players")
     }
 }
 

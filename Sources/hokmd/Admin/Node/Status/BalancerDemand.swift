@@ -3,7 +3,7 @@ import Link
 import Monitoring
 import Policy
 
-/// How many balancers the present players need. No scaler adds balancers, so the operator has to.
+/// How many balancers the present players need.
 package struct BalancerDemand: Codable, Sendable {
     /// What one balancer uses of its limits, from 0 to 1.
     package struct Usage {
@@ -13,6 +13,8 @@ package struct BalancerDemand: Codable, Sendable {
 
     package var ready: Int
     package var needed: Int
+    /// Nil unless the scaler adds and removes balancers.
+    package var wanted: Int?
     /// `connections` or `cpu`; nil while the balancers suffice.
     package var bottleneck: String?
     /// The mean usage of the tighter of these two limits.
@@ -42,11 +44,13 @@ package struct BalancerDemand: Codable, Sendable {
                     connections: Double(status.connections) / Double(limit),
                     cpu: hasOwnCPU ? Double(status.cpuPermille ?? 0) / 1_000 : 0)
             })
+        wanted = reading.scaling.flatMap { $0.balancersWanted > 0 ? $0.balancersWanted : nil }
     }
 
-    /// Nil while the balancers suffice.
+    /// Nil while the balancers suffice, or the scaler adds them.
     package var text: String? {
-        bottleneck.map {
+        guard wanted == nil else { return nil }
+        return bottleneck.map {
             "the balancers are the bottleneck, at \(Int((usage * 100).rounded())) % of their "
                 + "\($0 == "cpu" ? "CPU" : $0): run \(needed) instead of \(ready), and one more for a failure"
         }

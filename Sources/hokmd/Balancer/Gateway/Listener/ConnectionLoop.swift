@@ -148,6 +148,15 @@ extension ConnectionLoop {
         return index + 1
     }
 
+    /// Asks a share of the players once to move. Those who do not move keep their connections.
+    func askToMove(share: Double, from start: Instant, spread: Duration) {
+        let players = connections.filter(\.isPlayer)
+        let asked = players.prefix(Int((Double(players.count) * share).rounded()))
+        for (index, connection) in asked.enumerated() {
+            connection.leave(from: start + spread * index / asked.count, until: .never)
+        }
+    }
+
     /// Asks all connections to leave, and completes the promise when all have closed.
     func leaveAll(_ departure: PlayerDeparture, promise: EventLoopPromise<Void>) {
         self.departure = departure

@@ -1,3 +1,4 @@
+internal import Core
 public import Gossip
 public import Logging
 public import NIOCore
@@ -48,6 +49,7 @@ public final class PlayerListener: Sendable {
     ///   - host: a name, an IPv4 address or an IPv6 address; `::` accepts both kinds.
     ///   - port: 0 chooses a free port.
     ///   - inherited: a listening socket for each event loop, which waits for `startAccepting`.
+    ///   - isShared: whether another gateway of this user may have the port too.
     ///   - timeScale: the clock for the times in `limits`.
     ///   - secure: returns the TLS handlers for the start of a connection's pipeline. Called on the
     ///     connection's event loop.
@@ -55,7 +57,8 @@ public final class PlayerListener: Sendable {
     ///   - makeSource: called once on each event loop; the source stays on that loop.
     /// - Throws: `ListenError`.
     public static func start<Source: SessionSource>(
-        host: String, port: Int, inherited: [CInt]? = nil, group: SocketLoopGroup,
+        host: String, port: Int, inherited: [CInt]? = nil, isShared: Bool = false,
+        group: SocketLoopGroup,
         limits: GatewayLimits = GatewayLimits(),
         routes: Routes, timeScale: TimeScale = .real, secure: Secure? = nil,
         log: Logger = Logger(label: "gateway") { _ in SwiftLogNoOpLogHandler() },
@@ -74,7 +77,7 @@ public final class PlayerListener: Sendable {
             for eventLoop in group.loops {
                 let socket =
                     try inherited.map { BoundSocket(adopting: $0[ports.count]) }
-                    ?? BoundSocket(address, port: ports.isEmpty ? .first : .further)
+                    ?? BoundSocket(address, port: ports.isEmpty && !isShared ? .first : .further)
                 let port = try await Port.open(
                     socket, isPaused: inherited != nil, on: eventLoop, limits: limits,
                     routes: routes, listeners: listeners, admission: admission,
@@ -93,7 +96,7 @@ public final class PlayerListener: Sendable {
 
     /// Also listens for plain HTTP, which it redirects to the player port. The first event loop serves it.
     ///
-    /// - Parameter isShared: whether the process that this one replaces still has the port.
+    /// - Parameter isShared: whether another gateway of this user may have the port too.
     /// - Returns: the port's number.
     /// - Throws: `ListenError`.
     public func openRedirect(host: String, port: Int, isShared: Bool) async throws -> Int {
@@ -129,6 +132,21 @@ public final class PlayerListener: Sendable {
     /// Stops accepting connections.
     public func stopAccepting() async {
         for port in ports { await port.close() }
+    }
+
+    /// Asks about so many players to move to another balancer, beginning after `delay`.
+    ///
+    /// - Returns: the time after which all of them were asked.
+    package func askToMove(_ count: Int, after delay: Duration) -> Duration {
+        let share = Double(count) / Double(max(connections, 1))
+        let departure = PlayerDeparture.moving(count, patience: .zero)
+        for port in ports {
+            port.eventLoop.execute {
+                let loop = port.loop.value
+                loop.askToMove(share: share, from: loop.now + delay, spread: departure.spread)
+            }
+        }
+        return delay + departure.spread
     }
 
     /// Closes the port and sends all players away. Returns when the last one has gone: at most twice

@@ -26,7 +26,7 @@ public final class GatewayLinks: ServerPort {
     /// The servers that lack the capability `moves`.
     private var olderServers: Set<NodeID> = []
 
-    /// After a handover, a process numbers its event loops from the next multiple of this.
+    /// A gateway that replaces another one numbers its event loops from the next multiple of this.
     package static let loopsPerProcess: UInt16 = 1_024
 
     /// - Parameter local: the rooms of this process, if it has any.

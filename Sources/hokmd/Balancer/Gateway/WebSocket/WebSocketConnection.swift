@@ -311,7 +311,7 @@ extension WebSocketConnection: LoopConnection {
             moveAt = .never
             close(.serviceRestart)
         } else if moveAt <= now {
-            moveAt = now + Self.moveInterval
+            moveAt = isLeaving ? now + Self.moveInterval : .never
             owner?.askToMove()
         }
         if sessionDeadline <= now {

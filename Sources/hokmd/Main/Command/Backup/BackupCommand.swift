@@ -93,7 +93,7 @@ struct BackupCommand: ParsableCommand {
             )
         }
         let members = try client.ask(GetMembers()).members
-        let others = members.filter { $0.node != status.ownName && !LaunchedServer.isName($0.node) }
+        let others = members.filter { $0.node != status.ownName && !LaunchedNode.isName($0.node) }
         return BackupFile.Manifest(
             release: status.version,
             time: RFC3339.text(milliseconds: seconds * 1_000, omitsZeroFraction: true),

@@ -37,10 +37,12 @@ struct NodeFiles {
             try add(folder, followsLinks: true, isRecursive: false, to: &backup)
             trees +=
                 [Keyring.developmentFile(in: folder)]
-                + ["history", ScalerService.policyFile].map { "\(folder)/\($0)" }
+                + ["history", ScalerService.policyFile, ClusterOptions.fileName].map {
+                    "\(folder)/\($0)"
+                }
         }
         for path in trees { try add(path, followsLinks: false, to: &backup) }
-        for setting in Settings.table where setting.isFile || setting.isFolder {
+        for setting in Settings.table where setting.isPath {
             guard !setting.sets(\.stateDirectory), !setting.sets(\.auditLog),
                 let path = setting.texts(settings).first
             else { continue }

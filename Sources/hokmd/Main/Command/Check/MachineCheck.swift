@@ -98,7 +98,7 @@ struct MachineCheck {
                 return CheckFinding(
                     subject, .error,
                     "\(address): \(PortOwner.taken(address)); choose another with --\(port.name)")
-            case .notPermitted where serviceMayOpenLowPorts:
+            case .notPermitted where settings.config?.text == PackageService.configuration:
                 return CheckFinding(subject, .ok, "\(address): only the service may open it")
             case let refusal?: return CheckFinding(subject, .error, refusal.description)
             }
@@ -157,11 +157,6 @@ struct MachineCheck {
         return [
             CheckFinding(subject, .warning, isName ? "\(fault), so it ignores the name" : fault)
         ]
-    }
-
-    private var serviceMayOpenLowPorts: Bool {
-        settings.config?.text == PackageService.configuration
-            && access(PackageService.lowPortsFile, F_OK) == 0
     }
 
     // MARK: Limits

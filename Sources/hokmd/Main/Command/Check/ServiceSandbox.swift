@@ -27,7 +27,7 @@ struct ServiceSandbox {
 
     func findings(for settings: Settings) -> [CheckFinding] {
         Settings.table.compactMap { setting in
-            guard setting.isFile || setting.isFolder, let path = setting.texts(settings).first,
+            guard setting.isPath, let path = setting.texts(settings).first,
                 path.hasPrefix("/")
             else { return nil }
             if let hidden = hiddenFolders.first(where: { Self.contains($0, path) }) {

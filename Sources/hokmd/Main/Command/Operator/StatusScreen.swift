@@ -186,7 +186,10 @@ struct StatusScreen {
         let booting = (servers.booting ?? []).map {
             "\($0.name) for \(Quantities.time(seconds: $0.seconds))"
         }
-        return "\(servers.ready) ready, \(wanted) wanted"
+        let balancers = status.balancers.flatMap { all in
+            all.wanted.map { "; balancers: \(all.ready) ready, \($0) wanted" }
+        }
+        return "\(servers.ready) ready, \(wanted) wanted\(balancers ?? "")"
             + (booting.isEmpty ? "" : "; starting: \(booting.joined(separator: ", "))")
     }
 

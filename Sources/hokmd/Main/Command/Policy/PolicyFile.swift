@@ -21,7 +21,7 @@ enum PolicyFile {
     }
 
     /// Throws if the policy's provisioner does not exist, is configured wrongly, or can't launch the
-    /// policy's version.
+    /// policy's version or its balancers.
     static func checkProvisioner(of policy: ScalingPolicy) throws(Failure) {
         do throws(YAMLError) {
             let plan = try ProvisionerPlan(policy.provisioner)
@@ -30,6 +30,13 @@ enum PolicyFile {
             {
                 throw YAMLError(at: mark, reason)
             }
+            if let mark = policy.balancers?.mark, !plan.launchesBalancers {
+                let type = policy.provisioner.type.rawValue
+                throw YAMLError(
+                    at: mark,
+                    "balancers: the provisioner \(type) launches none; command and process do")
+            }
+            _ = try policy.provisioner.dns.map(DNSPlan.init)
         } catch { throw Failure(.badConfiguration, error.description) }
     }
 

@@ -24,7 +24,10 @@ struct FormerMembership {
                     try DatabaseFiles(path: "\(folder)/\(ReplicaFile.name)").putAside()
                     try FormerFiles(in: folder).putResultsAside()
                 }
-                for name in [ScalerService.stateFile, ScalerService.policyFile, RecentFile.name] {
+                for name in [
+                    ScalerService.stateFile, ScalerService.policyFile, RecentFile.name,
+                    ClusterOptions.fileName,
+                ] {
                     try FormerFile.putAside("\(folder)/\(name)")
                 }
             }

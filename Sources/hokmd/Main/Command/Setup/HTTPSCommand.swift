@@ -1,6 +1,9 @@
 import Admin
 import ArgumentParser
 import Glibc
+import Gossip
+import NIOCore
+import NIOPosix
 import Platform
 import YAML
 
@@ -11,8 +14,8 @@ struct HTTPSCommand: ParsableCommand {
         abstract: "Gets a certificate through certbot, and serves players on the ports 80 and 443.",
         discussion: """
             The DNS entries must point to this machine, or to the cluster's balancers. Run it on \
-            each balancer. The service restarts, and certbot's timer renews the certificate \
-            without a restart.
+            one balancer: the others take its ports and its certificate. The service restarts, and \
+            certbot's timer renews the certificate without a restart.
             """)
 
     @Argument(help: "The host names that players use, separated by commas.")
@@ -27,6 +30,8 @@ struct HTTPSCommand: ParsableCommand {
     private static let hook = "/usr/libexec/hokmd/install-certificate"
     private static let certificate = "/etc/hokmd/https.pem"
     private static let renewal = "/etc/letsencrypt/renewal/hokmd.conf"
+
+    private static let followTimeMax = Duration.seconds(15)
 
     func validate() throws {
         for name in domains.split(separator: ",", omittingEmptySubsequences: false) {
@@ -57,22 +62,25 @@ struct HTTPSCommand: ParsableCommand {
         let secure = HostPort(host: host, port: 443)
         for port in [plain, secure] { try requireFree(port) }
         let folder = old.settings.acmeWebroot?.text ?? Self.webroot
-        let answering = try old.setting([
-            "redirect": plain.text, "acme-webroot": folder,
-            "players": players.with(port: players.port == 80 ? 8080 : players.port).text,
-        ])
+        var answering = try old.setting(["acme-webroot": folder])
+        // A node that has port 80 from the cluster must keep the cluster's certificate until it has its own.
+        if players.port == 80 || PortOwner(of: plain) == nil {
+            let port = players.port == 80 ? 8080 : players.port
+            answering = try answering.setting([
+                "redirect": plain.text, "players": players.with(port: port).text,
+            ])
+        }
         let serving = try answering.setting([
+            "redirect": plain.text,
             "players": secure.text, "players-tls": "true", "tls-cert": Self.certificate,
             "tls-key": Self.certificate,
         ])
 
-        let dropIn = "/usr/share/hokmd/low-ports.conf"
-        try Program.run(["install", "-D", "-m", "644", dropIn, PackageService.lowPortsFile])
         try Program.run(["install", "-d", "-m", "755", folder])
-        try Program.run(["systemctl", "daemon-reload"])
         if answering.text != old.text || PortOwner(of: plain) == nil {
             try PackageService.restart(with: answering, or: old)
         }
+        waitForOtherBalancers()
         try obtainCertificate(webroot: folder)
         guard !isRehearsal else {
             return print(
@@ -92,6 +100,22 @@ struct HTTPSCommand: ParsableCommand {
         guard let owner = PortOwner(of: port), owner.unit != PackageService.unit else { return }
         throw Failure(
             .unavailable, "port \(port.port) is taken by \(owner); stop it, or let it be the proxy")
+    }
+
+    /// The authority may ask any address of a name, and the other balancers open port 80 a moment after this one.
+    /// If an address stays closed, certbot's message has the cause.
+    private func waitForOtherBalancers() {
+        let end = ContinuousClock.now + Self.followTimeMax
+        let names = domains.split(separator: ",").map { SeedAddress(host: String($0), port: 80) }
+        let client = ClientBootstrap(group: NIOSingletons.posixEventLoopGroup).connectTimeout(
+            .seconds(1))
+        for address in names.flatMap({ $0.resolved() }).compactMap(\.socketAddress) {
+            while .now < end,
+                (try? client.connect(to: address).flatMap({ $0.close() }).wait()) == nil
+            {
+                Program.pause(.milliseconds(200))
+            }
+        }
     }
 
     /// Browsers do not trust a certificate of the staging authority, so a test run stores none.
@@ -115,11 +139,10 @@ struct HTTPSCommand: ParsableCommand {
                     "--domains", domains,
                 ] + certbot)
         } catch {
-            // Port 80 stays open, so that it passes on the challenges of other balancers.
             throw Failure(
                 .failed,
-                "certbot got no certificate. Check the DNS entry, and that port 80 is open. If the "
-                    + "name has several balancers, run this on the others too, and then here again")
+                "certbot got no certificate. Check the DNS entry, and that port 80 is open on each balancer"
+            )
         }
     }
 }

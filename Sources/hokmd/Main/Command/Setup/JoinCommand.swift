@@ -64,6 +64,8 @@ struct JoinCommand: ParsableCommand {
             "mode": mode, "name": name, "machine": machine, "zone": zone, "region": region,
             "join": seed.text,
             "key-file": old.keyPath, "bootstrap-expect": "0",
+            // A launched machine is deleted with its disk, so the scaler's log gets its entries.
+            "audit-log": name.map(LaunchedNode.isName) == true ? "" : nil,
         ]
         var new = try old.setting(given.compactMapValues { $0 })
         if !force { try old.requireNothingToLose() }
@@ -116,10 +118,10 @@ struct JoinCommand: ParsableCommand {
     private func redeem(_ secret: Key, at seed: HostPort, as name: String) throws(Failure)
         -> InvitationGrant
     {
-        let exchange = InvitationExchange(secret: secret)
+        let exchange = GuestExchange(secret: secret)
         let packet: [UInt8]?
         do {
-            packet = try GuestStream.request(exchange.request(as: name), to: seed.seed)
+            packet = try GuestStream.request(exchange.request(as: name, mode: mode), to: seed.seed)
         } catch {
             let reason =
                 (error as? IOError).map { BoundSocket.reason($0.errnoCode) }

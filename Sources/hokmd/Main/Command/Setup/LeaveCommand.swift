@@ -58,7 +58,7 @@ struct LeaveCommand: ParsableCommand {
         let names = PackageService.serverNames
         try Program.run(
             ["systemctl", "--quiet", "disable", PackageService.unit]
-                + names.filter { !LaunchedServer.isName($0) }.map(PackageService.unit(ofServer:)))
+                + names.filter { !LaunchedNode.isName($0) }.map(PackageService.unit(ofServer:)))
         try FormerMembership(settings: old.settings, servers: names).end(takesResults: false)
         try new.write()
         if keyFile.text == old.keyPath {
@@ -73,7 +73,7 @@ struct LeaveCommand: ParsableCommand {
     /// The further servers go first, so that none of them takes over the service's vote or data.
     private func handOver(_ settings: Settings) throws(Failure) {
         let client = AdminClient.owner(of: settings)
-        for name in PackageService.serverNames where !LaunchedServer.isName(name) {
+        for name in PackageService.serverNames where !LaunchedNode.isName(name) {
             try Program.run(["systemctl", "stop", PackageService.unit(ofServer: name)])
             // The cluster does not know a server that stopped long ago.
             _ = try? client.ask(Forget { $0.names = name })

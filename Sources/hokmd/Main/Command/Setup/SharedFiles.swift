@@ -21,7 +21,7 @@ struct SharedFiles {
     }
 
     private var withFiles: [Setting] {
-        brought.filter { ($0.isFile || $0.isFolder) && grant.options[$0.name] != "" }
+        brought.filter { $0.isPath && grant.options[$0.name] != "" }
     }
 
     var options: [String: String] {
@@ -44,11 +44,8 @@ struct SharedFiles {
             let path = "\(folder)/\(setting.name)"
             try failing(as: .failed) { try FormerFile.putAside(path) }
             if setting.isFolder { try file(path, isFolder: true).makeFolder() }
-            for (name, text) in grant.files {
-                let parts = name.split(separator: "/")
-                guard parts.first == setting.name[...], parts.count == (setting.isFolder ? 2 : 1),
-                    let bytes = Base64URL.decode(text)
-                else { continue }
+            for (name, text) in grant.files where setting.hasFile(named: name) {
+                guard let bytes = Base64URL.decode(text) else { continue }
                 try file("\(folder)/\(name)", isFolder: false).write(bytes)
             }
         }

@@ -11,6 +11,11 @@ enum DescriptorLimit {
     /// The limit that a node needs to accept this many players' connections.
     static func expected(connections: Int) -> Int { connections + others }
 
+    /// Raises the limit of open files, and returns how many of these connections the node can accept.
+    static func raise(forConnections wanted: Int) -> Int {
+        connections(wanted, allowed: raise(to: expected(connections: wanted)))
+    }
+
     /// How many players' connections a node can accept if `wanted` are configured and it may open
     /// `allowed` descriptors.
     static func connections(_ wanted: Int, allowed: Int) -> Int {

@@ -1,4 +1,5 @@
 import Glibc
+import Gossip
 import Platform
 
 /// The process that listens on a port, as far as /proc shows it to this user.
@@ -41,6 +42,15 @@ struct PortOwner: CustomStringConvertible {
 
     /// False if the process is hokmd, or if this user can't see it.
     var isOtherProgram: Bool { process.map { Self.lines("\($0)/comm") != ["hokmd"] } ?? false }
+
+    /// Whether the process is a balancer that a scaler has launched.
+    var isLaunchedBalancer: Bool {
+        let words =
+            process.flatMap { Self.lines("\($0)/cmdline").first }?.split(separator: "\0") ?? []
+        return zip(words, words.dropFirst()).contains {
+            $0 == "--name" && LaunchedNode.mode(of: String($1)) == .balancer
+        }
+    }
 
     /// The systemd service that the process belongs to.
     var unit: String? {

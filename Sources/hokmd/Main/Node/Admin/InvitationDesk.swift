@@ -17,13 +17,18 @@ final class InvitationDesk: Sendable {
     private let gossip: GossipService
     private let audit: AuditTrail
     private let scaler: ScalerRuntime?
+    private let log: Logger
     private let book = Mutex(InvitationBook())
 
     static let defaultLifetime = "1h"
     /// A new node gets so many further addresses, in case the inviting node is down at its start.
     private static let membersMax = 4
 
-    init(settings: Settings, gossip: GossipService, audit: AuditTrail, scaler: ScalerRuntime?) {
+    init(
+        settings: Settings, gossip: GossipService, audit: AuditTrail, scaler: ScalerRuntime?,
+        log: Logger
+    ) {
+        self.log = log
         self.settings = settings
         self.gossip = gossip
         self.audit = audit
@@ -65,24 +70,47 @@ final class InvitationDesk: Sendable {
         return "sudo hokmd join \(word) \(secret.base64) --mode server"
     }
 
-    /// Answers the requests of new nodes from now on.
-    func open(log: Logger) {
-        gossip.answerGuests { [self] packet, source in
-            book.withLock { $0.request(in: packet) }.map { request in
-                Task { request.packet(with: await answer(request, from: source, log: log)) }
+    /// Returns nil for a packet that is no request of a new node.
+    func answer(_ packet: [UInt8], from source: Address) -> Task<[UInt8]?, Never>? {
+        let typed = book.withLock { $0.request(in: packet) }
+        let launches = typed == nil ? scaler?.status?.report.invited ?? [] : []
+        guard typed != nil || !launches.isEmpty else { return nil }
+        return Task {
+            guard let keyring = try? await gossip.keyring() else { return nil }
+            if let typed {
+                let members = gossip.snapshot.present.map(\.name)
+                let refusal = book.withLock {
+                    $0.redeem(typed, members: members, keyring: keyring, now: now)
+                }
+                return typed.packet(with: await answer(typed, from: source, keyring, refusal))
             }
+            for launch in launches {
+                guard let secret = launch.secret(under: keyring),
+                    let request = InvitationRequest(packet, secret: secret)
+                else { continue }
+                let refusal = await redeem(launch, for: request)
+                return request.packet(with: await answer(request, from: source, keyring, refusal))
+            }
+            return nil
         }
     }
 
+    /// Uses the invitation of a launch up, or returns the reason for a refusal.
+    private func redeem(_ launch: LaunchTicket, for request: InvitationRequest) async -> String? {
+        // Any request uses it up, so that replays can't fill the audit log.
+        guard await scaler?.service?.redeem(launch) == true else {
+            return "the invitation was used, or its launch was given up"
+        }
+        let instance = launch.instance
+        return request.name == instance.name && request.mode == instance.mode
+            ? nil : "the invitation was for \(instance) in mode \(instance.mode)"
+    }
+
     private func answer(
-        _ request: InvitationRequest, from source: Address, log: Logger
+        _ request: InvitationRequest, from source: Address, _ keyring: Keyring, _ refusal: String?
     ) async -> InvitationAnswer {
-        guard let keyring = try? await gossip.keyring(),
-            audit.sink != nil || settings.auditLog == nil
-        else { return .refused("the node is stopping") }
-        let members = gossip.snapshot.present
-        let refusal = book.withLock {
-            $0.redeem(request, members: members.map(\.name), keyring: keyring, now: now)
+        guard audit.sink != nil || settings.auditLog == nil else {
+            return .refused("the node is stopping")
         }
         let event = refusal == nil ? "invitation used" : "invitation refused"
         let fields =
@@ -104,9 +132,11 @@ final class InvitationDesk: Sendable {
         guard let values = try? await NIOThreadPool.singleton.runIfActive({ shared.forInvitation })
         else { return .refused("the node is stopping") }
         (grant.options, grant.files) = values
-        grant.configured = settings.configuredNames
-        grant.members = members.filter { $0.name != gossip.snapshot.own.name && !$0.isLaunched }
-            .prefix(Self.membersMax).map { "\($0.address)" }
+        grant.configured = SharedSettings.sent.filter { !settings.hasDefault($0) }.map(\.name)
+        grant.members = gossip.snapshot.present.filter {
+            $0.name != gossip.snapshot.own.name && !$0.isLaunched
+        }
+        .prefix(Self.membersMax).map { "\($0.address)" }
         return .granted(grant)
     }
 

@@ -105,6 +105,10 @@ final class ProcessParts: NodeParts {
         }
     }
 
+    func movePlayers(_ count: Int, after delay: Duration) {
+        game.parts?.players?.relieve(of: count, after: delay)
+    }
+
     func challengeAnswer(to token: String) async -> String? {
         await ACMEChallenges.read(token, in: game.parts?.players?.acmeWebroot)
     }

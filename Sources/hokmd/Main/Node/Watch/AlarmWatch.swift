@@ -177,7 +177,11 @@ final class AlarmWatch: Sendable {
     ) -> Set<NodeID> {
         let failed = Set(
             snapshot.members.filter { $0.status == .failed && $0.isLaunched }.map(\.id))
-        let hasEnough = reading.scaling.map { reading.readyServers >= max(1, $0.wanted) } ?? false
+        let balancers = snapshot.participants.count(where: \.takesPlayers)
+        let hasEnough =
+            reading.scaling.map {
+                reading.readyServers >= max(1, $0.wanted) && balancers >= $0.balancersWanted
+            } ?? false
         return replaced.withLock { replaced in
             replaced = hasEnough ? failed : replaced.intersection(failed)
             return replaced

@@ -18,12 +18,11 @@ final class NodeSampler {
         let game: RunningGame
         let scaler: ScalerRuntime?
         let counted: NodeMetrics
-        let digests: SettingDigests
+        let options: OptionFollower
         let alarms: AlarmWatch
         let audit: AuditTrail
         let reports: ReportStore
         let history: SharedHistory
-        let connectionsMax: Int
     }
 
     private let needs: Needs
@@ -115,12 +114,12 @@ final class NodeSampler {
         figures.machine = MachineMetrics.bootID
         figures.downSeconds = needs.history.read { $0.formerRun?.downSeconds }
         figures.policy = needs.scaler?.status?.edition
-        figures.settings = needs.digests.current
+        figures.settings = needs.options.digests
         figures.database = needs.game.store?.meter.database
         figures.advice = needs.alarms.advice?.report
         figures.spectators = rooms?.spectators ?? 0
         figures.pausedPlayers = rooms?.pausedPlayers ?? 0
-        figures.connectionsMax = listener == nil ? 0 : needs.connectionsMax
+        figures.connectionsMax = needs.game.parts?.players?.connectionsMax ?? 0
         figures.awaitedServers = rooms?.storage.awaitedServers ?? []
         let writeP99 = writeTimes.add(needs.counted.storeWrites.counts)
         if let store = needs.game.store?.meter.totals, store.isListed {

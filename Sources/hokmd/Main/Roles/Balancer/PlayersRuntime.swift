@@ -21,6 +21,10 @@ struct PlayersRuntime {
     /// The address for players. It contains the actual port, also if port 0 was configured.
     let address: HostPort
     let acmeWebroot: String?
+    /// How many connections the process has descriptors for.
+    let connectionsMax: Int
+    /// Nil if the gateway checks no tokens.
+    let keys: AuthKeys?
     private let group: SocketLoopGroup
     private let links = GatewayLoops()
     private let report: CounterReport
@@ -29,8 +33,9 @@ struct PlayersRuntime {
     private let moderating: RepeatedTask
     private let live: LiveLoops
     private let rooms: RoomsService?
-    private let numbers = GatewayNumbers()
-    private let generation: UInt8
+    private let numbers: GatewayNumbers
+    let generation: UInt8
+    private let relief = Relief()
     let moves: PlayerMoves
 
     /// How often refusals are logged.
@@ -38,9 +43,9 @@ struct PlayersRuntime {
 
     /// What the gateway needs of the node.
     struct Needs: Sendable {
-        let settings: Settings
+        var settings: Settings
         let gossip: GossipService
-        let keyring: Keyring
+        var keyring: Keyring
         let tokens: SeatTokens
         let reports: ReportStore
         let instruments: Instruments
@@ -52,15 +57,48 @@ struct PlayersRuntime {
         let rooms: RoomsService?
         let inheritance: NodeInheritance.Players?
         let log: Logger
+        /// The `generation` of the gateway of this process that the new one replaces; nil for its first one.
+        var replaces: UInt8?
+
+        /// Only the first gateway of a process gets the sockets of a handover.
+        var listeners: [CInt]? { replaces == nil ? inheritance?.listeners : nil }
+
+        /// Whether another gateway may have the port too. Balancers that a scaler launches as processes share the
+        /// ports of their machine, and keep them through a restart of its main node.
+        func shares(_ address: HostPort) -> Bool {
+            guard address.port != 0 else { return false }
+            return replaces != nil || inheritance != nil || MainNode.isBeside
+                || PortOwner(of: address)?.isLaunchedBalancer == true
+        }
     }
 
-    static func start(at players: HostPort, _ needs: Needs) async throws -> PlayersRuntime {
+    /// Returns nil if the node has no player port.
+    static func start(_ needs: Needs) async throws -> PlayersRuntime? {
+        guard let players = needs.settings.playersAddress else { return nil }
         let loops = needs.settings.loops == 0 ? Machine().threads : needs.settings.loops
-        let group = SocketLoopGroup(count: needs.inheritance?.listeners.count ?? loops)
-        do { return try await PlayersRuntime(at: players, on: group, needs) } catch {
-            try? await group.shutdownGracefully()
+        let group = SocketLoopGroup(count: needs.listeners?.count ?? loops)
+        var runtime: PlayersRuntime?
+        do {
+            let started = try await PlayersRuntime(at: players, on: group, needs)
+            runtime = started
+            try await started.openRedirect(needs)
+            needs.gossip.update { $0.playerPort = UInt16(clamping: started.address.port) }
+            return started
+        } catch {
+            if let runtime {
+                await runtime.stop(spread: .zero)
+            } else {
+                try? await group.shutdownGracefully()
+            }
             throw error
         }
+    }
+
+    private func openRedirect(_ needs: Needs) async throws {
+        guard let address = needs.settings.redirectAddress else { return }
+        let port = try await listener.openRedirect(
+            host: address.host, port: address.port, isShared: needs.shares(address))
+        needs.log.info("listening", metadata: ["redirect": "\(address.with(port: port).text)"])
     }
 
     private init(at players: HostPort, on group: SocketLoopGroup, _ needs: Needs) async throws {
@@ -72,20 +110,25 @@ struct PlayersRuntime {
         let files = try await SiteFiles(
             settings, alarms: needs.instruments.alarms, revocations: needs.revocations,
             log: needs.log)
-        if let keys = files.keys { needs.instruments.metrics.collect { [keys.metric] } }
+        keys = files.keys
+        generation = needs.replaces.map { $0 &+ 1 } ?? needs.inheritance?.generation ?? 0
+        numbers = GatewayNumbers(generation: generation)
         var limits = settings.gatewayLimits
+        limits.connectionsMax = DescriptorLimit.raise(forConnections: limits.connectionsMax)
+        connectionsMax = limits.connectionsMax
         limits.overload = settings.rooms.overload
         limits.admitsReturns = files.keys != nil
         if files.keys != nil { limits.gameMessageBytesMax += Authenticator.tokenBytesMax }
         var routes = Routes(
             origins: settings.originPolicy, echo: settings.echo,
-            notReadyReason: { gossip.snapshot.notReadyReason })
+            notReadyReason: { [relief] in gossip.snapshot.notReadyReason ?? relief.reason })
         routes.site = files.site
         routes.unhealthyReason = { needs.instruments.loops.hangReason }
         routes.challenges = { await needs.challenges.answer(to: $0) }
         routes.loads = { needs.reports.loads(within: RoomServer.reportInterval * 3) }
         listener = try await PlayerListener.start(
-            host: players.host, port: players.port, inherited: needs.inheritance?.listeners,
+            host: players.host, port: players.port, inherited: needs.listeners,
+            isShared: needs.shares(players),
             group: group, limits: limits, routes: routes, timeScale: gossip.timeScale,
             secure: tls?.secure, log: needs.log
         ) { [links, numbers] loop in
@@ -97,7 +140,6 @@ struct PlayersRuntime {
         needs.log.info(
             "listening",
             metadata: ["players": "\(address.text)", "tls": tls == nil ? "no" : "yes"])
-        gossip.update { [port = address.port] in $0.playerPort = UInt16(clamping: port) }
         report = CounterReport(listener: listener, log: needs.log)
         reporting = group.next().scheduleRepeatedTask(
             initialDelay: Self.reportInterval, delay: Self.reportInterval
@@ -109,7 +151,6 @@ struct PlayersRuntime {
         self.group = group
         acmeWebroot = settings.acmeWebroot?.text
         rooms = needs.rooms
-        generation = needs.inheritance?.generation ?? 0
         moves = PlayerMoves(
             listener, patience: settings.drainSpread, gossip: gossip, log: needs.log)
     }
@@ -120,11 +161,8 @@ struct PlayersRuntime {
         _ needs: Needs
     ) throws -> PlayerSessions {
         var identity = needs.settings.linkIdentity(.gateway, of: needs.gossip)
-        identity.loop = UInt16(clamping: number.rawValue)
-        if let inheritance = needs.inheritance {
-            identity.instance = inheritance.linkInstance
-            identity.loop &+= UInt16(inheritance.generation) &* GatewayLinks.loopsPerProcess
-        }
+        identity.loop = UInt16(truncatingIfNeeded: number.rawValue)
+        identity.instance = needs.inheritance?.linkInstance ?? identity.instance
         let local = needs.rooms.map { InProcessServer(rooms: $0, gateway: number) }
         let links = try GatewayLinks(
             eventLoop: loop.eventLoop, identity: identity, keyring: needs.keyring,
@@ -154,10 +192,23 @@ struct PlayersRuntime {
             generation: generation &+ 1, servers: reachableServers())
     }
 
-    /// Leaves new connections and the load reports to the new process.
+    /// Leaves new connections and the load reports to the gateway that replaces this one.
     func retire() async {
         await listener.stopAccepting()
         _ = await links.map { $0.stopReporting() }
+    }
+
+    /// Moves all players to the gateway that replaces this one in the same process, and stops.
+    func giveWay() async {
+        await retire()
+        moves.begin()
+        await moves.finish()
+        await stop(spread: .zero)
+    }
+
+    /// Asks so many players to move. Until then `/readyz` fails, so that a load balancer sends them elsewhere.
+    func relieve(of players: Int, after delay: Duration) {
+        relief.begin(lasting: listener.askToMove(players, after: delay))
     }
 
     /// Tells the remaining players to reconnect, evenly spread over `spread`, and returns when all
@@ -203,14 +254,29 @@ private final class GatewayLoops: Sendable {
     }
 }
 
-/// Assigns numbers to the event loops of a node's gateway.
+/// The time in which a gateway gives some of its players to others.
+private final class Relief: Sendable {
+    private let end = Mutex(ContinuousClock.now)
+
+    /// The time for the last player's move.
+    private static let moveTime = Duration.seconds(5)
+
+    var reason: String? { end.withLock { .now < $0 } ? "moving players to other balancers" : nil }
+
+    func begin(lasting time: Duration) { end.withLock { $0 = .now + time + Self.moveTime } }
+}
+
+/// Assigns numbers to the event loops of a node's gateway. They differ from those of the gateway that it replaces.
 final class GatewayNumbers: Sendable {
+    private let base: Int
     private let last = Atomic<Int>(0)
 
+    init(generation: UInt8) { base = Int(generation) * Int(GatewayLinks.loopsPerProcess) }
+
     func next() -> GatewayID {
-        GatewayID(last.add(1, ordering: .relaxed).newValue)
+        GatewayID(base + last.add(1, ordering: .relaxed).newValue)
     }
 
     /// All numbers that were assigned.
-    var all: [GatewayID] { (0..<last.load(ordering: .relaxed)).map { GatewayID($0 + 1) } }
+    var all: [GatewayID] { (0..<last.load(ordering: .relaxed)).map { GatewayID(base + $0 + 1) } }
 }

@@ -20,6 +20,12 @@ struct SiteFiles: Sendable {
     init(_ settings: Settings, alarms: AlarmBoard, revocations: RevocationFollower, log: Logger)
         async throws
     {
+        // The gateway that this one replaces may have had other files.
+        for kind in [
+            AlarmKind.wordFilterRefused, .brandRefused, .authKeysRefused, .authKeysMissing,
+        ] {
+            alarms.post(kind, nil)
+        }
         let stateFolder = settings.stateDirectory?.text
         moderation = Moderation(limits: settings.gatewayLimits)
         words = settings.wordFilterPath.map { [moderation] in

@@ -1,4 +1,5 @@
 internal import Admin
+internal import Calls
 internal import Glibc
 internal import Gossip
 internal import Keys
@@ -21,14 +22,13 @@ internal import Synchronization
 /// that end with this process are stopped last, when the cluster no longer needs them.
 final class ScalerRuntime: Service {
     private let settings: Settings
-    /// Whether the node has been in its cluster before this start.
     /// Why the scaler does not run yet; nil unless it waits for a valid policy.
     private let mistake = Mutex<String?>(nil)
     private let reports: ReportStore
     private let instruments: Instruments
     private let audit: AuditTrail
     private let siteEvents: SiteEvents
-    private let gossip: GossipService
+    private let queries: NodeQueries
     private let keyring: Keyring
     private let log: Logger
     /// The provisioner's connections need an event loop of NIO.
@@ -55,7 +55,7 @@ final class ScalerRuntime: Service {
     private static let policyInterval = TimeAmount.milliseconds(400)
 
     init(
-        _ settings: Settings, gossip: GossipService, keyring: Keyring,
+        _ settings: Settings, queries: NodeQueries, keyring: Keyring,
         reports: ReportStore, instruments: Instruments, audit: AuditTrail, siteEvents: SiteEvents,
         log: Logger
     ) {
@@ -64,7 +64,7 @@ final class ScalerRuntime: Service {
         self.instruments = instruments
         self.audit = audit
         self.siteEvents = siteEvents
-        self.gossip = gossip
+        self.queries = queries
         self.keyring = keyring
         self.log = log
         endsServers = Mutex(settings.serversEndWithScaler)
@@ -72,6 +72,8 @@ final class ScalerRuntime: Service {
         disk.start()
         processes.start()
     }
+
+    private var gossip: GossipService { queries.gossip }
 
     /// Nil until the scaler runs.
     var service: ScalerService? { running.withLock { $0.service } }
@@ -91,11 +93,19 @@ final class ScalerRuntime: Service {
             Double(settings.rooms.capacity) * Double(NodeReport.Load.usualWeight)
         scaling.isLaunchedShareGuessed =
             settings.capacity == .auto && policy.provisioner.type != .process
+        if [.process, .systemd].contains(policy.provisioner.type) {
+            let own = Machine()
+            let seats = MachineCapacity(
+                cores: own.cores, memoryBytes: own.memoryBytes, servers: .max
+            ).players
+            scaling.machine = .init(name: settings.machineName, seats: seats)
+        }
         var options = ScalerOptions(
             policy: policy, policyFile: settings.policy?.text, policySignature: initial.signature,
             settings: scaling, stateFolder: settings.stateDirectory?.text,
             identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
             hasRooms: settings.mode.hasRooms, ports: ports)
+        options.hasKeyFile = settings.keyFile != nil
         options.inherited = settings.inheritedText
         options.inheritedOnThisMachine = settings.inheritedTextWithMachine
         if policy.provisioner.type == .systemd { writeInheritedOptions() }
@@ -214,7 +224,16 @@ final class ScalerRuntime: Service {
             },
             provisioner: { self.makeProvisioner($0) },
             read: { PolicyFile.reload($0) }, parse: { PolicyFile.adopt($0, beside: $1) },
-            checkServer: SyntheticMatch(settings: settings, gossip: gossip).checkServer)
+            checkServer: SyntheticMatch(settings: settings, gossip: gossip).checkServer,
+            movePlayers: { [queries, log] count, balancer, delay in
+                let call = MovePlayers {
+                    $0.count = count
+                    $0.delaySeconds = Int(delay.components.seconds)
+                }
+                do { _ = try await queries.send(call, to: .member(balancer)) } catch {
+                    log.warning("balancer not relieved", metadata: ["reason": "\(error)"])
+                }
+            })
     }
 
     private func makeProvisioner(_ plan: ProvisionerPlan) -> any Provisioner {

@@ -65,7 +65,7 @@ public struct ClusterFigures: Equatable, Sendable {
         }
     }
 
-    /// A launched server that is not ready yet.
+    /// A launched node that is not ready yet.
     public struct Booting: Codable, Equatable, Sendable {
         public var name: String
         public var seconds: Int
@@ -87,6 +87,8 @@ public struct ClusterFigures: Equatable, Sendable {
     public var booting: [Booting] = []
     /// Why the provisioner's last list or launch failed; nil if they succeeded.
     public var lastError: String?
+    /// Counts all balancers; 0 unless the scaler adds and removes them.
+    public var balancersWanted = 0
     public var min = 0
     public var max = 0
     /// For how long seats were short, since the scaler's process started.
@@ -127,7 +129,8 @@ public struct ClusterFigures: Equatable, Sendable {
         ] {
             writer.digestText(text ?? "")
         }
-        guard lastError != nil || !booting.isEmpty else { return }
+        guard lastError != nil || !booting.isEmpty || balancersWanted > 0 else { return }
+        writer.figure(balancersWanted)
         writer.digestText(lastError ?? "")
         writer.count(Swift.min(booting.count, Self.bootingMax))
         for server in booting.prefix(Self.bootingMax) {
@@ -168,6 +171,7 @@ public struct ClusterFigures: Equatable, Sendable {
         let seatsReason = try reader.digestText()
         steering.seatsReason = seatsReason.isEmpty ? nil : seatsReason
         guard reader.remaining > 0 else { return }
+        balancersWanted = try reader.figure()
         let error = try reader.digestText()
         lastError = error.isEmpty ? nil : error
         for _ in 0..<(try reader.count(max: Self.bootingMax)) {

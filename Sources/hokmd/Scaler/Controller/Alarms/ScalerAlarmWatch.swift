@@ -44,23 +44,31 @@ struct ScalerAlarmWatch: Sendable {
     ///   - isFirst: whether this scaler acts, or is about to.
     mutating func update(
         _ leadership: Leadership, _ planner: Planner, _ rollout: Rollout?, _ goal: Goal,
-        _ roster: Roster, isFirst: Bool, _ context: inout ScalerContext
+        _ roster: Roster, _ balancers: inout BalancerFleet, isFirst: Bool,
+        _ context: inout ScalerContext
     ) {
         let now = context.now
         var causes: [AlarmKind: String] = [:]
         if leadership.isActing {
-            causes = Self.causes(in: roster, context)
+            causes = Self.causes(in: roster, context).merging(
+                Self.causes(in: balancers.roster, context)
+            ) { own, _ in own }
+            causes[.scalerDNSFails] = balancers.entry.problem
             causes[.scalerBadRelease] = Self.badReleases(roster.versions, rollout, at: now)
             if goal.policy.mode != .off, let decision = planner.decisions.latest {
                 addCauses(of: decision, goal.policy, &causes)
                 causes[.scalerEmergencyPersists]? += Self.hotSpots(decision, planner, roster)
             }
+            causes[.scalerAtMaximum] = Self.joined(causes[.scalerAtMaximum], balancers.excess)
         }
         // A successor may wait long for its first list.
         if isFirst {
-            causes[.scalerLaunchesFail] = shortage.update(
-                goal, roster, startTime: goal.policy.capacity.startTime(learned: planner.startTime),
-                isRaised: raised.contains { $0.alarm == .scalerLaunchesFail }, context)
+            let text = raised.first { $0.alarm == .scalerLaunchesFail }?.text
+            causes[.scalerLaunchesFail] = Self.joined(
+                shortage.update(
+                    goal, roster,
+                    startTime: goal.policy.capacity.startTime(learned: planner.startTime),
+                    alarm: text, context), balancers.updateShortage(alarm: text, context))
         }
         if leadership.role != .watching, let since = roster.inventory.unansweredSince,
             now - since >= context.settings.listStaleAfter
@@ -77,6 +85,10 @@ struct ScalerAlarmWatch: Sendable {
         track(
             causes, lingering: Self.lingering.union(isLoop ? [.scalerLaunchesFail] : []),
             isActing: leadership.isActing, &context)
+    }
+
+    private static func joined(_ servers: String?, _ balancers: String?) -> String? {
+        servers.map { text in balancers.map { "\(text) \($0)" } ?? text } ?? balancers
     }
 
     /// Names the server with the highest value for each rule that more servers have not helped.

@@ -16,9 +16,10 @@ struct Shortage: Sendable {
 
     init(since: Moment? = nil) { self.since = since }
 
-    /// - Returns: the alarm's text, if it has a cause.
+    /// - Parameter alarm: the text of the alarm while it is raised, which may be about the other tier.
+    /// - Returns: this tier's text, if it has a cause.
     mutating func update(
-        _ goal: Goal, _ roster: Roster, startTime: Duration, isRaised: Bool,
+        _ goal: Goal, _ roster: Roster, startTime: Duration, alarm: String?,
         _ context: ScalerContext
     ) -> String? {
         let ready = goal.count(roster).serving
@@ -36,12 +37,14 @@ struct Shortage: Sendable {
         let backoff = roster.backoff
         let hasFailed =
             (backoff.failures > 0 || backoff.isCrashLoop) && backoff.failedAt ?? now >= start
+        let heading = goal.policy.tier == .server ? "Servers:" : "Balancers:"
+        let isRaised = alarm?.contains(heading) ?? false
         // Starts vary, and one in twenty is slower than `startTime`.
         guard isRaised || hasFailed || now - start > startTime * 1.5 + .seconds(5) else {
             return nil
         }
         let others = goal.external.count
-        return "Servers: \(ready + others) ready, \(wanted + others) wanted. "
+        return "\(heading) \(ready + others) ready, \(wanted + others) wanted. "
             + Self.diagnosis(goal, roster, context)
     }
 
@@ -64,17 +67,17 @@ struct Shortage: Sendable {
         }
         if backoff.failures > 0, let reason = backoff.reason {
             return "A launch failed: \(reason.prefix(errorLengthMax)).\(next) "
-                + "Check the provisioner, its quota, and the server's log."
+                + "Check the provisioner, its quota, and the node's log."
         }
         if backoff.isCrashLoop, wait > 0 || starting != nil {
             return
-                "Servers have ended soon after their start \(backoff.earlyEnds) times in a row.\(next) "
+                "They have ended soon after their start \(backoff.earlyEnds) times in a row.\(next) "
                 + "Look for the reason in their logs."
         }
         guard let starting else {
             return goal.space(in: roster) > 0
                 ? "The scaler is about to launch."
-                : "Servers that the scaler has drained or ended still exist, and it launches no further ones. "
+                : "Nodes that the scaler has drained or ended still exist, and it launches no further ones. "
                     + "End them by hand."
         }
         guard roster.isLaunchDone(starting.id) else {

@@ -82,7 +82,7 @@ struct PoliciesAnswer {
         engine.reload(choice)
         let outcome = engine.decide(metrics: last.metrics, at: snapshot.now).outcome
         let external = last.metrics.external
-        let range = policy.limits.launched(beside: external.withinLimits)
+        let range = policy.limits.launched(beside: external)
         return min(max(outcome.wanted, outcome.urgent, range.lowerBound), range.upperBound)
             + external.count
     }

@@ -25,6 +25,7 @@ extension ClusterState {
         if let view, let store = view.store {
             fences = FenceRequest(view: view.number, servers: store.fenced)
         }
+        let shares = MachineShares(members) { latestLoad($0)?.capacity }
         for member in members where !isOfOtherCluster(member) {
             let id = member.id
             let metadata = member.metadata
@@ -37,16 +38,37 @@ extension ClusterState {
             if isPresent, metadata.modes.contains(.scaler), metadata.state != .draining {
                 scalers.append(Scaler(id: id, name: member.name))
             }
+            if metadata.modes.contains(.scaler), member.status != .left {
+                scalerAddresses.insert(member.address, at: id == own.id ? 0 : scalerAddresses.count)
+            }
+            if metadata.modes.contains(.balancer) { balancers.append(Server(balancer: member)) }
             guard metadata.modes.contains(.server) else { continue }
-            servers.append(
-                Server(
-                    member, inView: view?.server(id), rooms: recentLoad(id, Self.loadAgeMax)?.rooms,
-                    load: latestLoad(id)))
+            var server = Server(
+                member, inView: view?.server(id), rooms: recentLoad(id, Self.loadAgeMax)?.rooms,
+                load: latestLoad(id))
+            server.machineShare = shares[id]
+            servers.append(server)
         }
     }
 }
 
 extension ClusterState.Server {
+    fileprivate init(balancer member: some MemberRecord) {
+        let metadata = member.metadata
+        let isOpen = metadata.state != .joining && metadata.playerPort != 0
+        let state: State =
+            switch member.status {
+            case .left: .left
+            case .failed: .failed
+            case .alive, .suspect:
+                metadata.state == .draining ? .draining : isOpen ? .ready : .joining
+            }
+        self.init(
+            name: member.name, version: metadata.version, state: state, isInView: state == .ready)
+        machine = metadata.machine
+        address = member.address
+    }
+
     fileprivate init(
         _ member: some MemberRecord, inView: View.Server?, rooms: Int?, load: NodeReport.Load?
     ) {
@@ -78,6 +100,7 @@ extension ClusterState.Server {
             name: member.name, version: member.metadata.version, state: state,
             isInView: inView != nil && !isEmptied, rooms: rooms,
             isCombined: member.metadata.modes != .server)
+        machine = metadata.machine
         share = load.map { Double($0.capacity) * Double($0.weight) }
         capacity = load.map { Double($0.capacity) }
         isViewAtOdds =

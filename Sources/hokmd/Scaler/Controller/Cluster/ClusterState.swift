@@ -35,6 +35,11 @@ package struct ClusterState: Equatable, Sendable {
         package var isRoleInEffect = true
         /// Whether the view lists it as warming or draining, although it announces that it is ready.
         var isViewAtOdds = false
+        package var machine = ""
+        /// See `MachineShares`.
+        var machineShare = 1.0
+        /// The gossip address of a balancer.
+        package var address: Address?
 
         package init(
             name: String, version: String, state: State, isInView: Bool, rooms: Int? = nil,
@@ -79,10 +84,14 @@ package struct ClusterState: Equatable, Sendable {
     /// All members with the mode `server`, including failed ones and those that left, until gossip
     /// forgets them.
     package var servers: [Server]
+    /// The same for the mode `balancer`. A balancer's `isInView` means that it takes players.
+    package var balancers: [Server] = []
     /// Nodes that are not present, although the view contains them or stored rooms wait for them.
     package var missing: Set<NodeID>
     /// Addresses for a new server to join: this node, and two others in case it is gone.
     var joinAddresses: [Address] = []
+    /// The addresses of all scalers that have not left.
+    var scalerAddresses: [Address] = []
     /// The ranks that scalers have announced, also those that have failed.
     package var ranks: [NodeID: ScalerRank] = [:]
     /// The view's number and its fenced servers; nil if it has the format of release 0.3.0.

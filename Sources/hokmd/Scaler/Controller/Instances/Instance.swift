@@ -45,6 +45,10 @@ package struct Instance: Equatable, Sendable {
     /// Whether a rollout has removed its version, or the engine is emptying its machine. It is
     /// drained as soon as enough others serve.
     var isRetired = false
+    /// The number of its `LaunchTicket`; nil unless its machine may still fetch the cluster's key.
+    var ticketNumber: UInt64?
+
+    var ticket: LaunchTicket? { ticketNumber.map { LaunchTicket(instance: id, number: $0) } }
 
     /// Whether it may have been given rooms. Any member may: a scaler does not see every view.
     var mayHaveServed: Bool { hasJoined || wasInView }
@@ -73,6 +77,7 @@ package struct Instance: Equatable, Sendable {
     mutating func enter(_ phase: Phase, at now: Moment, _ reason: String) {
         self.phase = phase
         since = now
+        ticketNumber = nil
         self.reason = Self.bounded(reason)
         if phase == .launching || phase == .ready { leavesByItself = false }
     }
@@ -84,6 +89,7 @@ package struct Instance: Equatable, Sendable {
     mutating func copyState(of member: ClusterState.Server) -> Bool {
         let before = self
         hasJoined = true
+        ticketNumber = nil
         if member.isInView { wasInView = true }
         if !member.version.isEmpty { version = member.version }
         return self != before

@@ -167,6 +167,13 @@ struct Roster: Sendable {
         context.effects.append(.weigh(node: id.name, weight: weight))
     }
 
+    /// Uses a ticket up, and returns whether it was valid.
+    mutating func redeem(_ ticket: LaunchTicket) -> Bool {
+        guard let index = instances.firstIndex(where: { $0.ticket == ticket }) else { return false }
+        instances[index].ticketNumber = nil
+        return true
+    }
+
     /// Sets for each instance the rollout whose new version it runs.
     mutating func assignRollouts(_ rollout: (Instance) -> Int?) {
         for (index, instance) in instances.enumerated() {
@@ -341,8 +348,12 @@ struct Roster: Sendable {
 
     /// Requests the action that each instance's phase needs.
     ///
-    /// - Parameter surplus: so many launches without an outcome are not repeated.
-    mutating func advanceActions(surplus: Int, _ context: inout ScalerContext) {
+    /// - Parameters:
+    ///   - surplus: so many launches without an outcome are not repeated.
+    ///   - mayDrain: whether the node of this name may get its order now.
+    mutating func advanceActions(
+        surplus: Int, mayDrain: (String) -> Bool = { _ in true }, _ context: inout ScalerContext
+    ) {
         let unwanted = unconfirmed.suffix(max(surplus, 0))
         actions.countRunningCalls()
         fences.update(for: instances, &context)
@@ -355,7 +366,7 @@ struct Roster: Sendable {
             case .draining:
                 // A node that already drains needs no second order. One that does not has not
                 // received the first.
-                if member?.state == .draining { continue }
+                if member?.state == .draining || !mayDrain(name) { continue }
                 actions.advance(
                     ScalerAction.ID(.drain, name), reason: instance.reason,
                     repeats: ScalerLimits.drainOrderTimeMax, evidence, &context)

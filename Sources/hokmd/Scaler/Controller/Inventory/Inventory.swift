@@ -1,4 +1,5 @@
 internal import Core
+internal import Gossip
 internal import Provisioners
 
 /// Tracks which instances exist at the provisioner: requests its list regularly, and counts how
@@ -64,13 +65,21 @@ struct Inventory: Sendable {
         guard let requestedAt = close(request, &context) else { return false }
         unansweredSince = nil
         failure = nil
-        let own = instances.filter { $0.id.serial(prefix: context.settings.namePrefix) != nil }
-        foreignCount = instances.count - own.count
+        let prefix = context.settings.namePrefix
+        foreignCount = instances.count {
+            $0.id.serial(prefix: prefix) == nil && !LaunchedNode.isName($0.id.name)
+        }
+        take(instances, named: prefix, requestedAt: requestedAt)
+        return true
+    }
+
+    /// Stores those instances of a list whose names have this prefix.
+    mutating func take(_ instances: [ListedInstance], named prefix: String, requestedAt: Moment) {
+        let own = instances.filter { $0.id.serial(prefix: prefix) != nil }
         listing = Listing(
             requestedAt: requestedAt,
             instances: Dictionary(own.map { ($0.id, $0) }, uniquingKeysWith: { one, _ in one }))
         isListingNew = true
-        return true
     }
 
     mutating func fail(_ request: UInt64, reason: String, _ context: inout ScalerContext) {

@@ -11,13 +11,17 @@ extension ScalerState {
     /// - Parameter events: recent events for the timelines of other scalers. They travel with the
     ///   state, which is the only message between scalers.
     package func encode(events: [TimelineEvent] = []) -> [UInt8] {
+        json.adding(extras + (events.isEmpty ? [] : [("events", .array(events.map(\.json)))])).bytes
+    }
+
+    /// The members that are left out while they are empty.
+    private var extras: [(String, JSONValue)] {
         var extras = override.map { [("override", $0.json)] } ?? []
         if rollouts != RolloutRecord() { extras.append(("rollouts", rollouts.json)) }
         if !capacity.isEmpty { extras.append(("capacity", .array(capacity.map(\.json)))) }
         if let json = backoff.json { extras.append(("backoff", json)) }
         if let shortSince { extras.append(("shortSince", shortSince.json)) }
-        if !events.isEmpty { extras.append(("events", .array(events.map(\.json)))) }
-        return json.adding(extras).bytes
+        return extras + balancers.map { ("balancers", $0.json.adding($0.extras)) }
     }
 
     /// The events that were encoded with a state.
@@ -69,6 +73,7 @@ extension ScalerState {
         override = json["override"].flatMap(PolicyOverride.init(json:))
         if let record = json["rollouts"] { rollouts = RolloutRecord(json: record) }
         capacity = json["capacity"]?.array?.compactMap(CapacityMeasurement.init(json:)) ?? []
+        balancers = json["balancers"].flatMap(ScalerState.init(json:)).map { [$0] } ?? []
         var names: Set<InstanceID> = []
         for value in instances {
             guard let instance = Instance(json: value), names.insert(instance.id).inserted else {
@@ -114,6 +119,7 @@ extension Instance {
         let optional: [(String, JSONValue)] = [
             ("release", .text(release)), ("rollout", .count(rollout)),
             ("isRetired", isRetired ? true : .null),
+            ("ticket", .text(ticketNumber.map { "\($0)" })),
         ]
         let json: JSONValue = [
             "id": .string(id.name), "phase": .string(phase.rawValue),
@@ -151,6 +157,7 @@ extension Instance {
         release = json["release"]?.string
         rollout = json["rollout"]?.int
         isRetired = json["isRetired"]?.bool ?? false
+        ticketNumber = json["ticket"]?.string.flatMap { UInt64($0) }
     }
 }
 

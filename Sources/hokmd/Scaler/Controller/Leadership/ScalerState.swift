@@ -22,6 +22,25 @@ package struct ScalerState: Equatable, Sendable {
     var versions = VersionHistory()
     var override: PolicyOverride?
     var rollouts = RolloutRecord()
+    /// The state of the `BalancerFleet`, if it has one. It is an array because a struct can't contain itself.
+    var balancers: [ScalerState] = []
+
+    mutating func store(_ roster: Roster, _ planner: Planner, _ shortage: Shortage) {
+        instances = roster.instances
+        serial = roster.serial
+        backoff = roster.backoff
+        versions = roster.versions
+        starts = planner.starts
+        capacity = planner.sizer.learner.measurements
+        shortSince = shortage.since
+    }
+
+    /// Launches fail while a machine shuts down, and operators restart after a repair. So no launch from before a
+    /// restart delays the next one.
+    mutating func dropBackoff() {
+        backoff = LaunchBackoff(failedAt: at)
+        for index in balancers.indices { balancers[index].dropBackoff() }
+    }
 
     /// Converts the times of instances, versions and failed launches.
     mutating func mapTimes(_ map: (Moment) -> Moment) {
@@ -30,6 +49,7 @@ package struct ScalerState: Equatable, Sendable {
         if let since = rollouts.latest?.since { rollouts.latest?.since = map(since) }
         backoff.failedAt = backoff.failedAt.map(map)
         shortSince = shortSince.map(map)
+        for index in balancers.indices { balancers[index].mapTimes(map) }
     }
 
     /// Converts another scaler's state to this scaler's clock. The other clock may be wrong, and this
@@ -40,6 +60,7 @@ package struct ScalerState: Equatable, Sendable {
         state.instances.sort { $0.id < $1.id }
         state.mapTimes { $0 + offset }
         state.engine.mapTimes { $0 + offset }
+        state.balancers = balancers.map { $0.shifted(to: now) }
         state.at = now
         return state
     }

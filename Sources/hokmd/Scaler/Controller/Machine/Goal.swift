@@ -27,12 +27,11 @@ struct Goal {
         target = engine.state.target
         versions = roster.versions
         self.isRollingOut = isRollingOut
-        external = Self.external(
-            beside: roster, usualShare: ServerSizer.launchedShare(beside: roster, context))
+        external = Self.external(beside: roster, policy, context)
     }
 
     /// How many servers the scaler may run besides the external ones.
-    var range: ClosedRange<Int> { policy.limits.launched(beside: external.withinLimits) }
+    var range: ClosedRange<Int> { policy.limits.launched(beside: external) }
 
     /// The policy's target within its limits; nil before the first decision.
     var desired: Int? { target.map { min(max($0, range.lowerBound), range.upperBound) } }
@@ -70,17 +69,33 @@ struct Goal {
     /// A node that is also a balancer or a scaler carries players like any other server. `min` and
     /// `max` do not include it: with `--mode all` and `min: 2`, two servers remain when that node
     /// fails.
-    private static func external(beside roster: Roster, usualShare: Double) -> ExternalServers {
+    private static func external(
+        beside roster: Roster, _ policy: ScalingPolicy, _ context: ScalerContext
+    ) -> ExternalServers {
         let servers = roster.unmanaged.filter { $0.state == .ready && $0.role != .standby }
-        guard !servers.isEmpty else { return .none }
+        let local = context.settings.machine
+        guard !servers.isEmpty || local != nil else { return .none }
         // The unit is the median share of the launched servers whose role does not change it.
         let shares = roster.instances.compactMap { roster.members[$0.id.name] }
             .filter { $0.role == nil || $0.role == .active }.compactMap(\.share).filter { $0 > 0 }
-        let usual = shares.isEmpty ? usualShare : shares.sorted()[shares.count / 2]
+        let usual =
+            shares.isEmpty
+            ? ServerSizer.launchedShare(beside: roster, context) : shares.sorted()[shares.count / 2]
+        // On the scaler's machine, `room` keeps the servers from counting its seats twice.
+        let sizes = servers.map {
+            ($0.share ?? usual) / usual * ($0.machine == local?.name ? 1 : $0.machineShare)
+        }
         // Sorted, since the rounding of a floating-point sum depends on the order.
-        let sizes = servers.map { ($0.share ?? usual) / usual }.sorted()
-        return ExternalServers(
+        var external = ExternalServers(
             count: servers.count, withinLimits: servers.count { !$0.isCombined },
-            capacity: sizes.reduce(0, +))
+            capacity: sizes.sorted().reduce(0, +))
+        if let local {
+            let capacity = usual / Double(NodeReport.Load.usualWeight)
+            let size = max(min(capacity, policy.capacity.playersPerInstance ?? capacity), 1)
+            // A second server holds the copies of the rooms, and takes over after a crash.
+            let usable = max(Int((Double(local.seats) / size).rounded(.up)), 2)
+            external.room = max(usable - servers.count { $0.machine == local.name }, 0)
+        }
+        return external
     }
 }

@@ -43,26 +43,31 @@ struct Planner: Sendable {
     // MARK: Decisions
 
     /// Returns the load for the decision that is due, and adds it to the means of its minute.
+    ///
+    /// - Parameter alsoPaid: the launched nodes that cost money without being in the roster.
     mutating func measure(
-        _ cluster: ClusterState, _ goal: Goal, _ roster: Roster, _ context: inout ScalerContext
+        _ nodes: [ClusterState.Server], _ goal: Goal, _ roster: Roster, alsoPaid: Int = 0,
+        _ context: inout ScalerContext
     ) -> ClusterMetrics {
         let now = context.now
         let staleAfter = goal.policy.guards.missing.staleAfter
         nextDecisionAt = now + context.settings.decideEvery
         let servers = goal.count(roster)
-        let serving = cluster.servers.filter { $0.state == .ready }.map(\.name)
+        let serving = nodes.filter { $0.state == .ready }.map(\.name)
         collector.updateServing(serving, at: now)
         var metrics = collector.metrics(
             serving: serving, starting: servers.starting, startTime: startTime, at: now,
             staleAfter: staleAfter)
         collector.settle(&metrics, serving: serving, at: now)
-        metrics.paid = roster.instances.count(where: \.isRequested)
+        metrics.paid = roster.instances.count(where: \.isRequested) + alsoPaid
         // A scaler that may not act has launched no server. It reports what it would do if the
         // present servers were its own.
         let acts = goal.policy.mode == .act
         if acts {
             metrics.ready = servers.ready
             metrics.external = goal.external
+        } else {
+            metrics.external.room = goal.external.room.map { $0 + goal.external.count }
         }
         filter.smooth(&metrics, isRollingOut: goal.isRollingOut)
         if let minute = means.observe(metrics, at: now) { context.effects.append(.keep(minute)) }

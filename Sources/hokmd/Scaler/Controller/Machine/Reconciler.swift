@@ -1,3 +1,4 @@
+internal import Core
 internal import Policy
 
 /// Adds launches to the roster and drains servers, until as many run as the goal asks for.
@@ -98,6 +99,11 @@ struct Reconciler {
                 reason: text)
             if instance.version == nil { instance.release = rollout?.version ?? release }
             instance.rollout = rollout?.id
+            // With the time in it, the number differs even if a scaler has lost its state and uses a name again.
+            if context.settings.invites {
+                instance.ticketNumber = ShortHash.number(
+                    of: Array("\(instance.id) \(context.now.milliseconds)".utf8))
+            }
             roster.insert(instance, &context)
         }
     }

@@ -37,6 +37,10 @@ package enum ScalerEffect: Equatable, Sendable {
     case ended(Set<NodeID>)
     /// Goes to the voters. It is repeated until a view has these fences.
     case fence(FenceRequest)
+    /// Calls the operator's command with the balancers' addresses. The caller MUST answer with `handlePublication`.
+    case publish([String], DNSPlan, isNews: Bool)
+    /// Has a balancer ask so many of its players to move.
+    case movePlayers(Int, from: String, after: Duration)
 }
 
 /// A task of a rollout, besides launches and drains.

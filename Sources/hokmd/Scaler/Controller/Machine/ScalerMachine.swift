@@ -1,11 +1,12 @@
 internal import Calls
 package import Core
+internal import Gossip
 internal import JSON
 internal import Link
 package import Policy
 package import Provisioners
 
-/// Decides which servers to launch and which to end, so that as many run as the scaling policy asks
+/// Decides which servers and balancers to launch and which to end, so that as many run as the scaling policy asks
 /// for.
 ///
 /// Its parts make the decisions, and `advance` calls them in their order. It does no I/O.
@@ -21,6 +22,7 @@ package struct ScalerMachine: Sendable {
     private(set) var selection: PolicySelection
     var planner: Planner
     var roster: Roster
+    var balancers: BalancerFleet
     private(set) var rollouts = RolloutDriver()
     var orders = RolloutOrders()
     var alarms = ScalerAlarmWatch()
@@ -38,6 +40,7 @@ package struct ScalerMachine: Sendable {
         selection = PolicySelection(file: policy)
         planner = Planner(policy, context)
         roster = Roster(at: now)
+        balancers = BalancerFleet(policy, context)
         shared = ScalerState(at: now, engine: planner.engine.state)
     }
 
@@ -46,6 +49,8 @@ package struct ScalerMachine: Sendable {
     var engine: PolicyEngine { planner.engine }
     var means: MinuteMeans { planner.means }
     var goal: Goal { Goal(engine, roster, isRollingOut: rollouts.active != nil, context) }
+    /// The launched nodes of both tiers.
+    var instances: [Instance] { roster.instances + balancers.roster.instances }
     var servers: Goal.Count { goal.count(roster) }
 
     /// The players that the policy plans for each ready server.
@@ -62,7 +67,9 @@ package struct ScalerMachine: Sendable {
     package var report: ScalerReport {
         ScalerReport(
             isActing: isActing, acting: leadership.activeName(in: cluster), mode: policy.mode,
-            target: planner.target, instances: roster.lines, decisions: planner.decisions.recorded,
+            target: planner.target, instances: roster.lines,
+            invited: isActing ? instances.compactMap(\.ticket) : [],
+            decisions: planner.decisions.recorded,
             raisedAlarms: alarms.raised, counters: context.counters,
             rollout: rollouts.status(goal, roster, context))
     }
@@ -74,6 +81,7 @@ package struct ScalerMachine: Sendable {
     package mutating func learn(_ minutes: [MinuteRecord]) {
         for minute in minutes where minute.moment <= now {
             planner.engine.learn(metrics: minute.metrics, at: minute.moment)
+            balancers.learn(minute)
         }
     }
 
@@ -104,6 +112,7 @@ package struct ScalerMachine: Sendable {
         // Never shorter than before: calls of the former policy may still be running.
         context.settings.outcomeWithin = max(context.settings.outcomeWithin, answersWithin)
         planner.use(selection.reload(policy, &context), context)
+        balancers.use(policy, context)
     }
 
     mutating func setDryRun(_ isDryRun: Bool) {
@@ -112,18 +121,40 @@ package struct ScalerMachine: Sendable {
     }
 
     package mutating func handleAuditResult(_ action: ScalerAction.ID, _ isWritten: Bool) {
-        roster.actions.handleAuditResult(action, isWritten, &context)
+        withActions(of: action) { $0.handleAuditResult(action, isWritten, &$1) }
     }
 
     package mutating func handleAnswer(to action: ScalerAction.ID, _ answer: ScalerAction.Answer) {
-        roster.actions.handleAnswer(to: action, answer, &context)
+        withActions(of: action) { $0.handleAnswer(to: action, answer, &$1) }
+    }
+
+    private mutating func withActions(
+        of action: ScalerAction.ID, _ body: (inout ActionTracker, inout ScalerContext) -> Void
+    ) {
+        if balancers.roster.actions[action] != nil {
+            body(&balancers.roster.actions, &context)
+        } else {
+            body(&roster.actions, &context)
+        }
+    }
+
+    /// Uses the invitation of a launch up, and returns whether it was valid.
+    mutating func redeem(_ ticket: LaunchTicket) -> Bool {
+        guard isActing, roster.redeem(ticket) || balancers.roster.redeem(ticket) else {
+            return false
+        }
+        context.mustShare = true
+        return true
     }
 
     /// Handles the answer to `.list`: all instances that the provisioner has, including those that
     /// no scaler launched.
     package mutating func handleList(_ instances: [ListedInstance], request: UInt64) {
-        guard roster.inventory.store(instances, request: request, &context), let cluster
+        guard roster.inventory.store(instances, request: request, &context), let cluster,
+            let requestedAt = roster.inventory.listing?.requestedAt
         else { return }
+        balancers.roster.inventory.take(
+            instances, named: LaunchedNode.balancerPrefix, requestedAt: requestedAt)
         roster.inventory.reportEnded(among: cluster.missing, serial: roster.serial, &context)
     }
 
@@ -176,8 +207,11 @@ package struct ScalerMachine: Sendable {
             if roster.inventory.isFresh(context) { reconcile() }
             failedServers.forgetDue(roster, &context)
         }
+        if let cluster {
+            balancers.advance(in: cluster, leadership, release: rollouts.record.version, &context)
+        }
         alarms.update(
-            leadership, planner, rollouts.record.latest, goal, roster,
+            leadership, planner, rollouts.record.latest, goal, roster, &balancers,
             isFirst: cluster.map { $0.firstScaler == $0.own } ?? false, &context)
         share()
         defer { context.effects.removeAll() }
@@ -221,9 +255,12 @@ package struct ScalerMachine: Sendable {
     private mutating func decide(in cluster: ClusterState) {
         let goal = goal
         let servers = servers
-        let metrics = planner.measure(cluster, goal, roster, &context)
+        let metrics = planner.measure(
+            cluster.servers, goal, roster,
+            alsoPaid: balancers.roster.instances.count(where: \.isRequested), &context)
         rollouts.measure(planner.collector, goal, roster, context)
-        if isActing {
+        // With `min: 0`, a server is launched only if there is none. The cluster's own ones may be starting.
+        if isActing, policy.limits.min > 0 || !leadership.mayLackMembers(context) {
             planner.decide(metrics, present: servers.planned, &context)
         } else {
             planner.engine.learn(metrics: metrics, at: now)
@@ -252,14 +289,9 @@ package struct ScalerMachine: Sendable {
     var state: ScalerState {
         get {
             var state = shared
-            state.instances = roster.instances
-            state.serial = roster.serial
-            state.starts = planner.starts
-            state.backoff = roster.backoff
-            state.shortSince = alarms.shortage.since
-            state.versions = roster.versions
+            state.store(roster, planner, alarms.shortage)
+            state.balancers = balancers.state(at: shared.at).map { [$0] } ?? []
             state.rollouts = rollouts.record
-            state.capacity = planner.sizer.learner.measurements
             state.override = selection.override
             return state
         }
@@ -268,6 +300,7 @@ package struct ScalerMachine: Sendable {
             roster.restore(newValue)
             planner.restore(newValue)
             rollouts.restore(newValue)
+            for state in newValue.balancers { balancers.restore(state) }
             selection.override = newValue.override
             alarms.shortage = Shortage(since: newValue.shortSince)
         }
@@ -276,10 +309,8 @@ package struct ScalerMachine: Sendable {
     /// Continues from the last shared state, read from the state directory. Must be called before
     /// anything else.
     package mutating func restore(_ state: ScalerState) {
-        // Launches fail while a machine shuts down, and operators restart after a repair. So no
-        // launch from before the restart delays the next one.
         var state = state
-        state.backoff = LaunchBackoff(failedAt: state.at)
+        state.dropBackoff()
         adopt(state)
         roster.assumeLaunchedHaveServed()
     }
@@ -320,11 +351,13 @@ package struct ScalerMachine: Sendable {
         case .watching: stopActing()
         case .preparing:
             roster.inventory.listing = nil
+            balancers.roster.inventory.listing = nil
             roster.inventory.request(&context)
         case .acting:
             planner.startActing(at: now)
             rollouts.startActing()
             roster.startActing(at: now)
+            balancers.startActing(at: now)
             context.counters[.takeOvers] += 1
             context.mustShare = true
         }
@@ -334,6 +367,7 @@ package struct ScalerMachine: Sendable {
         leadership.role = .watching
         roster.stopActing(&context)
         planner.stopActing()
+        balancers.stopActing(&context)
     }
 
     // MARK: The clock
@@ -369,5 +403,6 @@ package struct ScalerMachine: Sendable {
         planner.mapTimes(map, context)
         alarms.mapTimes(map)
         failedServers.mapTimes(map)
+        balancers.mapTimes(map, context)
     }
 }

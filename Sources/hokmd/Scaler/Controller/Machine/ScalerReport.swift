@@ -22,6 +22,8 @@ package struct ScalerReport: Equatable, Sendable {
     /// The wanted number of servers; nil before the first decision.
     package var target: Int?
     package var instances: [InstanceLine]
+    /// The launches whose machines may fetch the cluster's key from this scaler.
+    package var invited: [LaunchTicket] = []
     /// The newest last.
     package var decisions: [Decision]
     package var raisedAlarms: [RaisedAlarm]

@@ -30,6 +30,7 @@ extension ScalerNode {
         case forget(NodeID)
         /// Plays a synthetic match on a server. The shell answers with `Event.checked`.
         case check(InstanceID)
+        case movePlayers(Int, from: String, after: Duration)
 
         // The provisioner.
         /// The shell answers with `Event.answered`.
@@ -39,6 +40,8 @@ extension ScalerNode {
         /// The shell answers with `Event.listed` or `Event.listFailed`.
         case list(request: UInt64)
         case replaceProvisioner(ProvisionerPlan)
+        /// The shell answers with `Event.published`.
+        case publish([String], DNSPlan, isNews: Bool)
 
         // The disk.
         /// Writes an action to the audit log. The shell answers with `Event.audited`.
@@ -76,6 +79,7 @@ extension ScalerNode {
         case listed([ListedInstance], request: UInt64, defaultVersion: String? = nil)
         case listFailed(String, request: UInt64)
         case checked(InstanceID, failure: String?)
+        case published(failure: String?)
 
         /// Decodes a frame from a server; nil for a type that scalers ignore.
         package init?(_ type: FrameType, _ payload: RawSpan, from server: NodeID) throws(WireError)

@@ -109,6 +109,10 @@ package struct ScalerNode {
             advance(to: now, in: cluster()) { $0.handleAnswer(to: action, answer) }
         case .checked(let server, let failure):
             advance(to: now, in: cluster()) { $0.handleCheck(of: server, failure: failure) }
+        case .published(let failure):
+            advance(to: now, in: cluster()) {
+                $0.balancers.handlePublication(failure: failure, at: now)
+            }
         case .listed(let instances, let request, let defaultVersion):
             machine.orders.defaultVersion = defaultVersion
             advance(to: now, in: cluster()) { $0.handleList(instances, request: request) }
@@ -138,6 +142,8 @@ package struct ScalerNode {
     mutating func changeRollout(_ order: ChangeRollout) throws(AdminRefusal) -> ActionReport {
         try machine.changeRollout(order, refusal: plan.refusal(ofVersion:))
     }
+
+    mutating func redeem(_ ticket: LaunchTicket) -> Bool { machine.redeem(ticket) }
 
     /// Keeps the remaining time of the policy's waits when the clock has jumped back. The machine
     /// does that itself for a jump ahead.
@@ -173,6 +179,7 @@ package struct ScalerNode {
         }
         machine.receive(values, from: report.node, instance: report.instance, at: now)
         machine.alarms.receive(report, at: now)
+        machine.balancers.receive(report, at: now)
     }
 
     private mutating func apply(_ change: PolicyChange, now: Moment, in cluster: ClusterState) {
@@ -241,6 +248,10 @@ package struct ScalerNode {
         case .keep(let minute): effects.append(.storeMinute(minute))
         case .ended(let servers): effects.append(.confirmEnded(servers))
         case .fence(let request): effects.append(.fence(request))
+        case .publish(let hosts, let plan, let isNews):
+            effects.append(.publish(hosts, plan, isNews: isNews))
+        case .movePlayers(let count, let node, let delay):
+            effects.append(.movePlayers(count, from: node, after: delay))
         case .alarm(let alarm, let isRaised):
             let text = machine.alarms.raised.first { $0.alarm == alarm }?.text
             effects.append(.log(.alarm(alarm, isRaised: isRaised, text: text)))
@@ -257,7 +268,7 @@ package struct ScalerNode {
             var request = LaunchRequest(
                 instance, version: action.version, labels: ["cluster": configuration.cluster],
                 join: cluster().joinAddresses.map(\.description))
-            if let entry = machine.roster[instance.name] {
+            if let entry = machine.instances.first(where: { $0.id == instance }) {
                 request.isVersionRequired = entry.release != nil
                 if machine.rollouts.startsOnStandby(entry) { request.options["standby"] = "true" }
             }
@@ -317,7 +328,9 @@ struct StateSaver {
     mutating func begin(_ state: ScalerState, at now: Moment) -> Bool {
         if let last, last.state.instances == state.instances, last.state.serial == state.serial,
             last.state.versions == state.versions, last.state.override == state.override,
-            last.state.rollouts == state.rollouts, last.at <= now, now - last.at < Self.interval
+            last.state.rollouts == state.rollouts,
+            last.state.balancers.map(\.instances) == state.balancers.map(\.instances),
+            last.at <= now, now - last.at < Self.interval
         {
             return false
         }

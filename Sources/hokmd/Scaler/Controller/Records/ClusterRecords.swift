@@ -150,16 +150,19 @@ struct ClusterRecords: Sendable {
         var today = history.days.steps[now.day] ?? PeriodFigures()
         if let open, Moment(minute: open.minute).day == now.day { today.fold(open.figures) }
         var figures = ClusterFigures(seatsPerServer: Int(machine.seatsPerServer))
-        let range = policy.limits.launched(beside: metrics.external.withinLimits)
+        let range = policy.limits.launched(beside: metrics.external)
         let others = metrics.external.count
         figures.wanted = (machine.planner.decisions.latest?.target ?? metrics.ready) + others
         figures.min = range.lowerBound + others
         figures.max = range.upperBound + others
         figures.starting = machine.servers.starting
-        figures.booting = machine.roster.instances.filter { $0.phase == .launching }.map {
+        figures.booting = machine.instances.filter { $0.phase == .launching }.map {
             .init(name: $0.id.name, seconds: Int((now - $0.launchedAt).inSeconds))
         }
-        figures.lastError = machine.roster.inventory.failure ?? machine.roster.backoff.reason
+        figures.lastError =
+            machine.roster.inventory.failure ?? machine.roster.backoff.reason
+            ?? machine.balancers.roster.backoff.reason
+        figures.balancersWanted = machine.balancers.wanted ?? 0
         figures.shortSeconds = Int(meter.shortSeconds)
         figures.today = today.counts
         figures.override = machine.selection.override.map {

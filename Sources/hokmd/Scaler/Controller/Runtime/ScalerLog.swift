@@ -34,8 +34,7 @@ struct ScalerLog {
             log.notice("failed server forgotten", metadata: ["node": "\(node)"])
         case .alarm(let alarm, let isRaised, let text): write(alarm, isRaised: isRaised, text: text)
         case .policyLoaded(let file, let name):
-            log.notice("policy loaded", metadata: ["file": "\(file)", "policy": "\(name)"])
-            ports.auditEvent("policy loaded", [("file", file), ("policy", name)])
+            note("policy loaded", [("file", file), ("policy", name)])
         case .policyRefused(let file, let reason):
             log.error("policy refused", metadata: ["reason": "\(reason)"])
             ports.auditEvent("policy refused", [("file", file), ("reason", reason)])
@@ -48,6 +47,12 @@ struct ScalerLog {
         case .stateTooLarge(let bytes):
             log.error("scaler's state is too large for a link", metadata: ["bytes": "\(bytes)"])
         }
+    }
+
+    /// Writes an event to the log and to the audit log.
+    func note(_ event: String, _ fields: ScalerPorts.Fields) {
+        log.notice("\(event)", metadata: Self.metadata(fields))
+        ports.auditEvent(event, fields)
     }
 
     private func write(_ alarm: AlarmKind, isRaised: Bool, text: String?) {

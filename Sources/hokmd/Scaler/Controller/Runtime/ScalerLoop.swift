@@ -118,8 +118,7 @@ final class ScalerLoop {
 
     func setDryRun(_ isDryRun: Bool) {
         guard isDryRun != node.machine.context.settings.isDryRun else { return }
-        log.notice("dry-run changed", metadata: ["dry-run": "\(isDryRun)"])
-        options.ports.auditEvent("dry-run changed", [("dry-run", "\(isDryRun)")])
+        note("dry-run changed", [("dry-run", "\(isDryRun)")])
         node.setDryRun(isDryRun)
         handle(.tick)
     }
@@ -132,8 +131,8 @@ final class ScalerLoop {
             comparisons: recorder.comparisons, machine: node.machine)
     }
 
-    /// Carries out an operator's command.
-    func order(_ body: (inout ScalerNode) throws -> ActionReport) throws -> ActionReport {
+    /// Carries out a command from outside of the scaler.
+    func order<Value>(_ body: (inout ScalerNode) throws -> Value) throws -> Value {
         guard !isStopped else { throw ScalerService.notRunning }
         defer { handle(.tick) }
         return try body(&node)
@@ -162,7 +161,7 @@ final class ScalerLoop {
         let isLaunching = launchedAt.map { .now - $0 < settings.outcomeWithin } ?? false
         hasLocalServers =
             provisioner.launchesOnThisMachine
-            && (isLaunching || listed.contains { $0.id.serial(prefix: settings.namePrefix) != nil })
+            && (isLaunching || listed.contains { LaunchedNode.isName($0.id.name) })
     }
 
     /// Keeps the policy current, and tells the other scalers how well this one is suited to act.
@@ -285,8 +284,10 @@ final class ScalerLoop {
             noteServers([])
             let near = options.inheritedOnThisMachine
             let far = options.inherited
+            let invitation = invitation(for: request.instance)
             callProvisioner(for: action) { provisioner in
                 var request = request
+                request.invitation = invitation
                 let inherited = provisioner.launchesOnThisMachine ? near : far
                 if !inherited.isEmpty { request.options[LaunchRequest.inheritedOption] = inherited }
                 return .accepted(place: try await provisioner.launch(request))
@@ -297,6 +298,10 @@ final class ScalerLoop {
                 return .accepted()
             }
         case .list(let request): list(request)
+        case .publish(let hosts, let plan, let isNews): updateDNS(hosts, by: plan, isNews: isNews)
+        case .movePlayers(let count, let balancer, let delay):
+            note("relieving balancer", [("balancer", balancer), ("players", "\(count)")])
+            Task { [move = options.ports.movePlayers] in await move(count, balancer, delay) }
         case .replaceProvisioner(let plan): provisioner = options.ports.provisioner(plan)
         case .audit(let action): audit(action)
         case .save(let state): save(state)
@@ -347,6 +352,30 @@ final class ScalerLoop {
                 post(.answered(action.id, .refused("\(error)")))
             }
         }
+    }
+
+    private func invitation(for instance: InstanceID) -> LaunchRequest.Invitation? {
+        let ticket = node.machine.instances.first { $0.id == instance }?.ticket
+        guard options.hasKeyFile, let secret = ticket?.secret(under: keyring ?? options.keyring)
+        else { return nil }
+        let scalers = node.machine.cluster?.scalerAddresses ?? []
+        return .init(
+            secret: secret.base64, scalers: scalers.map(\.description),
+            version: gossip.snapshot.own.version)
+    }
+
+    private func updateDNS(_ hosts: [String], by plan: DNSPlan, isNews: Bool) {
+        if isNews { note("publishing balancers", [("addresses", hosts.joined(separator: ","))]) }
+        Task { [post] in
+            do throws(ProvisionerError) {
+                try await plan.publish(hosts)
+                post(.published(failure: nil))
+            } catch { post(.published(failure: "\(error)")) }
+        }
+    }
+
+    private func note(_ event: String, _ fields: ScalerPorts.Fields) {
+        ScalerLog(log: log, ports: options.ports).note(event, fields)
     }
 
     private func list(_ request: UInt64) {

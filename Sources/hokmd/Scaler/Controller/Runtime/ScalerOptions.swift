@@ -22,6 +22,8 @@ package struct ScalerOptions: Sendable {
     package var inherited = ""
     /// The same for servers that run on the scaler's machine.
     package var inheritedOnThisMachine = ""
+    /// Whether other machines can join the cluster.
+    package var hasKeyFile = false
 
     package init(
         policy: ScalingPolicy, policyFile: String?, policySignature: FileStamp?,

@@ -22,6 +22,8 @@ package struct ScalerPorts: Sendable {
     /// Plays a synthetic match on the named server, within a time limit of its own. Returns why it
     /// failed, or nil.
     package var checkServer: @Sendable (String) async -> String?
+    /// Has the named balancer ask so many players to move, after a delay.
+    package var movePlayers: @Sendable (Int, String, Duration) async -> Void
 
     package init(
         auditAction: @escaping @Sendable (String, Fields) async throws -> Void,
@@ -30,8 +32,10 @@ package struct ScalerPorts: Sendable {
         provisioner: @escaping @Sendable (ProvisionerPlan) -> any Provisioner,
         read: @escaping @Sendable (String) -> PolicyChange,
         parse: @escaping @Sendable ([UInt8], ScalingPolicy) -> PolicyChange,
-        checkServer: @escaping @Sendable (String) async -> String?
+        checkServer: @escaping @Sendable (String) async -> String?,
+        movePlayers: @escaping @Sendable (Int, String, Duration) async -> Void
     ) {
+        self.movePlayers = movePlayers
         self.auditAction = auditAction
         self.auditEvent = auditEvent
         self.count = count

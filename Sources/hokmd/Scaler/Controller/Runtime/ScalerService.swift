@@ -113,6 +113,11 @@ package final class ScalerService: Sendable {
         try await onLoop { try $0.order { try $0.changeRollout(order) } }
     }
 
+    /// Uses the invitation of a launch up, and returns whether it was valid.
+    package func redeem(_ ticket: LaunchTicket) async -> Bool {
+        (try? await onLoop { try $0.order { $0.redeem(ticket) } }) ?? false
+    }
+
     package func rollout() async throws -> RolloutReport {
         try await onLoop { $0.snapshot?.machine.rolloutReport }
     }

@@ -189,8 +189,8 @@ import Testing
     /// packaging/helm/files/start-server gives such names.
     @Test func `a self-named server votes like a launched one, but is not the scaler's`() {
         let name = "auto-10000000000000000000"
-        #expect(LaunchedServer.isName(name))
-        #expect(InstanceID(name).serial(prefix: LaunchedServer.namePrefix) == nil)
+        #expect(LaunchedNode.isName(name))
+        #expect(InstanceID(name).serial(prefix: LaunchedNode.serverPrefix) == nil)
     }
 
     /// Without a change of the image, the container that waits for the annotation would never restart.

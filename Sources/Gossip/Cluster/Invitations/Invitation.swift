@@ -24,91 +24,47 @@ package enum InvitationAnswer: Equatable, Sendable {
     case refused(String)
 }
 
-/// The new node's side of one request and its answer on the gossip port
-/// (docs/decisions/trust.md#invitations).
-///
-/// Both packets are sealed with the invitation's secret. The answer is also encrypted to a key pair
-/// that exists for this exchange only, so a secret from a shell's history opens no recording.
-package final class InvitationExchange {
-    private let secret: Key
-    private var publicKey = [UInt8](repeating: 0, count: crypto_box_publickeybytes())
-    private var privateKey = [UInt8](repeating: 0, count: crypto_box_secretkeybytes())
-
-    package init(secret: Key) {
-        self.secret = secret
-        crypto_box_keypair(&publicKey, &privateKey)
-    }
-
-    deinit { sodium_memzero(&privateKey, privateKey.count) }
-
-    package func request(as name: String) -> [UInt8] {
+extension GuestExchange {
+    package func request(as name: String, mode: String) -> [UInt8] {
         var writer = WireWriter()
-        writer.raw(publicKey)
         writer.text(name)
-        return Direction.request.seal(writer.bytes, with: secret)
+        writer.text(mode)
+        return request(writer.bytes)
     }
 
     /// Returns nil unless the packet is the inviting node's answer to this request.
     package func answer(in packet: [UInt8]) -> InvitationAnswer? {
-        guard let box = Direction.answer.open(packet, with: secret),
-            box.count > crypto_box_sealbytes()
-        else { return nil }
-        var plain = [UInt8](repeating: 0, count: box.count - crypto_box_sealbytes())
+        guard var plain = body(of: packet) else { return nil }
         defer { sodium_memzero(&plain, plain.count) }
-        guard crypto_box_seal_open(&plain, box, UInt64(box.count), publicKey, privateKey) == 0
-        else { return nil }
         return try? InvitationAnswer(decoding: plain.span.bytes)
     }
 }
 
 /// An authentic request of a new node, at the inviting node.
 package struct InvitationRequest: Sendable {
-    /// The name under which the node will join.
+    /// The name and the mode with which the node will join. The mode is nil if the request has none.
     package let name: String
-    package let secret: Key
-    private let publicKey: [UInt8]
+    package let mode: String?
+    private let guest: GuestRequest
 
-    private static let nameBytesMax = 63
+    private static let textBytesMax = 63
 
-    init?(_ packet: [UInt8], secret: Key) {
-        guard let plain = Direction.request.open(packet, with: secret) else { return nil }
-        var reader = WireReader(plain.span.bytes)
-        do throws(WireError) {
-            publicKey = try reader.take(crypto_box_publickeybytes())
-            name = try reader.text(maxBytes: Self.nameBytesMax)
-        } catch { return nil }
-        self.secret = secret
+    package init?(_ packet: [UInt8], secret: Key) {
+        guard let guest = GuestRequest(packet, secret: secret) else { return nil }
+        let body = guest.body
+        var reader = WireReader(body.span.bytes)
+        guard let name = try? reader.text(maxBytes: Self.textBytesMax) else { return nil }
+        self.name = name
+        mode = try? reader.text(maxBytes: Self.textBytesMax)
+        self.guest = guest
     }
 
-    /// Returns nil if the request's public key is unusable.
+    package var secret: Key { guest.secret }
+
     package func packet(with answer: InvitationAnswer) -> [UInt8]? {
         var plain = answer.encode()
         defer { sodium_memzero(&plain, plain.count) }
-        var box = [UInt8](repeating: 0, count: plain.count + crypto_box_sealbytes())
-        guard crypto_box_seal(&box, plain, UInt64(plain.count), publicKey) == 0 else { return nil }
-        return Direction.answer.seal(box, with: secret)
-    }
-}
-
-/// Takes the place of the cluster's name in the seal. No cluster's name has a space.
-private enum Direction: String {
-    case request = "invitation request 1"
-    case answer = "invitation answer 1"
-
-    func seal(_ plain: [UInt8], with key: Key) -> [UInt8] {
-        var seal = Seal(cluster: rawValue)
-        var generator = Randomness.system()
-        var packet = [UInt8]()
-        let header = PacketHeader(
-            keyID: key.id, sender: NodeID(rawValue: 0), instance: 0, sequence: 0)
-        seal.seal(plain, header: header, key: key, using: &generator, into: &packet)
-        return packet
-    }
-
-    func open(_ packet: [UInt8], with key: Key) -> [UInt8]? {
-        var seal = Seal(cluster: rawValue)
-        var plain = [UInt8]()
-        return seal.open(packet.span.bytes, key: key, into: &plain) ? plain : nil
+        return guest.packet(with: plain)
     }
 }
 

@@ -1,10 +1,8 @@
 import Core
-import Dispatch
 import Glibc
 import Gossip
 import Monitoring
 import Platform
-import Synchronization
 import Text
 
 /// The options that must agree in a cluster. An invitation brings them, and the nodes compare them.
@@ -32,19 +30,18 @@ struct SharedSettings: Sendable {
         (row(\.site.storeURLFile), .disks),
     ]
 
-    /// What an invitation brings. Nodes may differ in the first three.
-    static let brought =
-        [row(\.cluster), row(\.dryRun), row(\.adminTokenFile)] + compared.map(\.setting)
+    /// What an invitation of this release brings. Nodes may differ in the first three. The balancers' options
+    /// come as `ClusterOptions`.
+    static let sent =
+        [row(\.cluster), row(\.dryRun), row(\.adminTokenFile)]
+        + compared.filter { $0.users != .balancers }.map(\.setting)
+    /// What a new node accepts from an invitation.
+    static let brought = sent + compared.filter { $0.users == .balancers }.map(\.setting)
 
     /// With their encoding, the files fit into one frame of gossip.
     private static let filesBytesMax = GossipLimits.frameBytesMax * 2 / 3
 
-    private static func row(_ path: PartialKeyPath<Settings>) -> Setting {
-        guard let row = Settings.table.first(where: { $0.sets(path) }) else {
-            preconditionFailure("every shared property has a row")
-        }
-        return row
-    }
+    private static func row(_ path: PartialKeyPath<Settings>) -> Setting { Settings.row(path) }
 
     /// The options and files of an `InvitationGrant`. An option whose files are unreadable or too large is
     /// left out. This blocks.
@@ -52,12 +49,12 @@ struct SharedSettings: Sendable {
         var options = [String: String]()
         var encoded = [String: String]()
         var space = Self.filesBytesMax
-        for setting in Self.brought {
+        for setting in Self.sent {
             let text = settings.text(of: setting)
             // The new node's own tokens must not be taken away.
             if text.isEmpty, setting.sets(\.adminTokenFile) { continue }
-            if !text.isEmpty, setting.isFile || setting.isFolder {
-                guard let files = files(of: setting),
+            if !text.isEmpty, setting.isPath {
+                guard let files = settings.files(of: setting),
                     case let size = files.reduce(0, { $0 + $1.bytes.count }), size <= space
                 else { continue }
                 space -= size
@@ -68,9 +65,6 @@ struct SharedSettings: Sendable {
         return (options, encoded)
     }
 
-    /// Whether a compared option names a file, whose content may change.
-    var hasComparedFiles: Bool { Self.compared.contains { hasFiles($0.setting) } }
-
     /// See `NodeFigures.settings`. Files count by their content, without white space. This blocks.
     var digests: [UInt32] {
         var digests = Self.compared.map { setting, users -> UInt32 in
@@ -79,8 +73,8 @@ struct SharedSettings: Sendable {
             if setting.sets(\.site.storeURLFile) {
                 // Nodes may reach one database by different URLs, and no digest of a password may leave them.
                 bytes = [settings.hasDefault(setting) ? 0 : 1]
-            } else if hasFiles(setting) {
-                guard let files = files(of: setting) else { return 0 }
+            } else if setting.isPath, !settings.hasDefault(setting) {
+                guard let files = settings.files(of: setting) else { return 0 }
                 bytes = files.flatMap { Array($0.name.utf8) + $0.bytes.filter { $0 > 0x20 } }
             }
             return UInt32(truncatingIfNeeded: ShortHash.number(of: bytes)) | 1
@@ -113,53 +107,37 @@ struct SharedSettings: Sendable {
 
     /// Launched servers and the further ones of a machine have a player port and a disk only for themselves.
     private func isAmong(_ users: Users) -> Bool {
-        let isFurther = settings.isLaunched || MainNode.isBeside
-        return switch users {
+        switch users {
         case .servers: settings.mode.hasRooms
-        case .balancers: settings.playersAddress != nil && !isFurther
-        case .disks: settings.stateDirectory != nil && !isFurther
+        case .balancers: settings.playersAddress != nil && !settings.isFurther
+        case .disks: settings.stateDirectory != nil && !settings.isFurther
         }
     }
 
-    private func hasFiles(_ setting: Setting) -> Bool {
-        (setting.isFile || setting.isFolder) && !settings.hasDefault(setting)
+}
+
+extension Settings {
+    static func row(_ path: PartialKeyPath<Settings>) -> Setting {
+        guard let row = table.first(where: { $0.sets(path) }) else {
+            preconditionFailure("every shared property has a row")
+        }
+        return row
     }
 
-    /// The names are the keys of `InvitationGrant.files`. A pipe is not read, since that would empty it.
-    private func files(of setting: Setting) -> [(name: String, bytes: [UInt8])]? {
-        let path = settings.text(of: setting)
+    /// Whether the node is launched, or a further server of its machine.
+    var isFurther: Bool { isLaunched || MainNode.isBeside }
+
+    /// The files that an option names. Each has the option's name, and in a folder also a slash and its own name.
+    /// A pipe is not read, since that would empty it.
+    func files(of setting: Setting) -> [(name: String, bytes: [UInt8])]? {
+        let path = text(of: setting)
         func read(_ path: String) -> [UInt8]? {
-            Settings.isReadableFile(path) ? try? File.read(path, bytesMax: 1 << 20) : nil
+            Self.isReadableFile(path) ? try? File.read(path, bytesMax: 1 << 20) : nil
         }
         guard setting.isFolder else { return read(path).map { [(setting.name, $0)] } }
         return (try? Folder.names(in: path))?.filter { !$0.hasPrefix(".") }.sorted().compactMap {
             name in
             read("\(path)/\(name)").map { ("\(setting.name)/\(name)", $0) }
-        }
-    }
-}
-
-/// Keeps the digests of a node's shared settings current, in the background.
-final class SettingDigests: Sendable {
-    private let shared: SharedSettings
-    private let latest = Mutex<[UInt32]>([])
-
-    /// Nodes apply an edit of such a file within about this time.
-    private static let rereadInterval = DispatchTimeInterval.seconds(3)
-
-    init(_ settings: Settings) {
-        shared = SharedSettings(settings: settings)
-        read(at: .now())
-    }
-
-    /// See `NodeFigures.settings`. They are empty until the files have been read.
-    var current: [UInt32] { latest.withLock { $0 } }
-
-    private func read(at time: DispatchTime) {
-        DispatchQueue.global().asyncAfter(deadline: time) { [self] in
-            let digests = shared.digests
-            latest.withLock { $0 = digests }
-            if shared.hasComparedFiles { read(at: .now() + Self.rereadInterval) }
         }
     }
 }

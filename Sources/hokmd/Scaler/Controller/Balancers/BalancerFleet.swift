@@ -1,0 +1,244 @@
+internal import Core
+internal import Gossip
+internal import Link
+internal import Policy
+internal import Provisioners
+
+/// Scales the balancers, with the planner, the roster and the reconciler of the servers.
+///
+/// These take a balancer for a server, and its connections for that server's players and rooms. `ScalerMachine`
+/// decides which scaler acts, and requests the provisioner's list for both tiers.
+struct BalancerFleet: Sendable {
+    private(set) var planner: Planner
+    var roster: Roster
+    private(set) var entry = PlayerEntry()
+    private var relief = BalancerRelief()
+    private var shortage = Shortage()
+    private var failed = FailedServers()
+    /// The latest report of each balancer.
+    private var loads: [String: (connections: Int, limit: Int, at: Moment)] = [:]
+    /// The connections that the policy plans for one balancer.
+    private var connectionsPlanned: Double?
+
+    init(_ policy: ScalingPolicy, _ context: ScalerContext) {
+        planner = Planner(policy.forBalancers, context)
+        roster = Roster(at: context.now)
+        entry.use(policy)
+    }
+
+    private var policy: ScalingPolicy { planner.engine.policy }
+
+    /// Without the section `balancers`, the fleet only removes the balancers that were launched before.
+    private var isInUse: Bool {
+        policy.balancers != nil || !roster.instances.isEmpty
+            || roster.inventory.listing?.ids.isEmpty == false
+    }
+
+    /// Counts all balancers; nil unless the scaler adds and removes them.
+    var wanted: Int? {
+        guard isInUse, policy.mode == .act else { return nil }
+        return planner.decisions.latest.map { $0.target + $0.others }
+    }
+
+    /// The text of the alarm `scaler_at_maximum`, if it has a cause.
+    var excess: String? {
+        guard policy.balancers != nil, let decision = planner.decisions.latest,
+            decision.outcome.alerts.contains(.atMaximum), policy.mode != .off
+        else { return nil }
+        return decision.text(of: .atMaximum)
+    }
+
+    // MARK: Inputs
+
+    mutating func use(_ file: ScalingPolicy, _ context: ScalerContext) {
+        planner.use(file.forBalancers, context)
+        entry.use(file)
+    }
+
+    /// The connections of the past are not stored, but follow the players.
+    mutating func learn(_ minute: MinuteRecord) {
+        if isInUse { planner.engine.learn(metrics: minute.metrics, at: minute.moment) }
+    }
+
+    mutating func receive(_ report: NodeReport, at now: Moment) {
+        guard isInUse, let limit = report.status.figures?.connectionsMax, limit > 0 else { return }
+        let connections = report.status.connections
+        loads[report.node] = (connections, limit, now)
+        var values = [Metric.players: Double(connections)]
+        // On a node of mode `all`, rooms and bots use the CPU and the memory too.
+        if report.values[Metric.rooms.rawValue] == nil {
+            for metric in CapacityLearner.resources {
+                values[metric] = report.values[metric.rawValue]
+            }
+        }
+        planner.collector.receive(values, from: report.node, instance: report.instance, at: now)
+    }
+
+    mutating func handlePublication(failure: String?, at now: Moment) {
+        entry.finish(failure: failure, at: now)
+    }
+
+    // MARK: Steps
+
+    /// - Parameter release: the version that launches request.
+    mutating func advance(
+        in cluster: ClusterState, _ leadership: Leadership, release: String?,
+        _ outer: inout ScalerContext
+    ) {
+        guard isInUse || entry.plan != nil else { return }
+        var context = Self.context(outer)
+        let nodes = withLoads(cluster.balancers, at: context.now)
+        let mayLackMembers = leadership.mayLackMembers(context)
+        // While the cluster starts, its own balancers would seem to be missing.
+        let decides = !mayLackMembers
+        let acts = decides && policy.mode == .act
+        roster.setMembers(nodes)
+        if isInUse {
+            if leadership.isActing { updateRoster(mayLackMembers: mayLackMembers, &context) }
+            if context.now >= planner.nextDecisionAt {
+                decide(nodes, isActing: decides, &context)
+            }
+            if acts { reconcile(release: release, &context) }
+        }
+        let staying = nodes.filter { $0.state == .ready && roster[$0.name]?.isPlanned != false }
+        let limit = acts && policy.balancers != nil ? connectionsPlanned : nil
+        relief.update(staying, limit: limit ?? .infinity, entry, &context)
+        if !mayLackMembers {
+            let leaving = roster.instances.filter { !$0.isPlanned }.map(\.id.name)
+            entry.update(
+                nodes, withheld: relief.nodes.union(leaving), roster.inventory.listing, &context)
+        }
+        outer.mustShare = outer.mustShare || context.mustShare
+        outer.effects += context.effects.filter { !$0.isRecord }
+    }
+
+    /// The text of the alarm `scaler_launches_fail`, if it has a cause.
+    mutating func updateShortage(alarm: String?, _ outer: ScalerContext) -> String? {
+        guard isInUse else { return nil }
+        let context = Self.context(outer)
+        return shortage.update(
+            goal(context), roster, startTime: policy.capacity.startTime(learned: planner.startTime),
+            alarm: alarm, context)
+    }
+
+    private static func context(_ outer: ScalerContext) -> ScalerContext {
+        var settings = outer.settings
+        settings.namePrefix = LaunchedNode.balancerPrefix
+        settings.isLaunchedShareGuessed = true
+        settings.choosesVersion = false
+        settings.machine = nil
+        // An unreachable balancer has no rooms to wait for, but may be rebooting.
+        settings.lostFor = min(settings.lostFor, .seconds(120))
+        return ScalerContext(settings: settings, now: outer.now)
+    }
+
+    private func goal(_ context: ScalerContext) -> Goal {
+        Goal(planner.engine, roster, isRollingOut: false, context)
+    }
+
+    /// DNS gives each balancer the same share of the players, so the smallest one limits all of them.
+    private mutating func withLoads(_ balancers: [ClusterState.Server], at now: Moment)
+        -> [ClusterState.Server]
+    {
+        let present = Set(balancers.filter(\.state.isPresent).map(\.name))
+        loads = loads.filter { present.contains($0.key) }
+        planner.collector.keep(present)
+        let capacity = loads.values.map { Double($0.limit) * CapacityLearner.usageMax }.min()
+        return balancers.map { balancer in
+            var node = balancer
+            node.capacity = capacity
+            node.share = capacity.map { $0 * Double(NodeReport.Load.usualWeight) }
+            if let load = loads[node.name], now - load.at <= policy.guards.missing.staleAfter {
+                node.rooms = load.connections
+            }
+            return node
+        }
+    }
+
+    private mutating func updateRoster(mayLackMembers: Bool, _ context: inout ScalerContext) {
+        planner.engine.adjustTarget(
+            roster.compareWithProvisioner(policy, RolloutRecord(), &context))
+        for index in roster.instances.indices.reversed() {
+            switch roster.update(at: index, mayLackMembers: mayLackMembers, policy, nil, &context) {
+            case nil, .crashed: break
+            case .becameReady(let instance):
+                roster.backoff.countSuccess()
+                planner.countStart(of: instance, at: context.now)
+            case .launchFailed(let instance, _): roster.countFailure(of: instance, policy, &context)
+            case .released: planner.engine.adjustTarget(-1)
+            }
+        }
+    }
+
+    private mutating func decide(
+        _ nodes: [ClusterState.Server], isActing: Bool, _ context: inout ScalerContext
+    ) {
+        let goal = goal(context)
+        var metrics = planner.measure(nodes, goal, roster, &context)
+        metrics.serverLimit? *=
+            (policy.balancers?.target ?? CapacityLearner.usageMax) / CapacityLearner.usageMax
+        connectionsPlanned = metrics.serverLimit
+        if isActing {
+            planner.decide(metrics, present: goal.count(roster).planned, &context)
+        } else {
+            planner.engine.learn(metrics: metrics, at: context.now)
+        }
+    }
+
+    private mutating func reconcile(release: String?, _ context: inout ScalerContext) {
+        let goal = goal(context)
+        failed.forgetDue(roster, &context)
+        guard roster.inventory.isFresh(context) else { return }
+        Reconciler(goal: goal, release: release, reason: planner.decisions.reason).scale(
+            &roster, &context)
+        let surplus = goal.count(roster).planned - (goal.desired ?? 0)
+        roster.advanceActions(
+            surplus: surplus,
+            mayDrain: { [entry, now = context.now] in entry.isUnused($0, at: now) }, &context)
+    }
+
+    // MARK: Takeover and the clock
+
+    /// Nil while there is nothing to continue from.
+    func state(at time: Moment) -> ScalerState? {
+        guard isInUse || roster.serial > 0 else { return nil }
+        var state = ScalerState(at: time, engine: planner.engine.state)
+        state.store(roster, planner, shortage)
+        return state
+    }
+
+    mutating func restore(_ state: ScalerState) {
+        roster.restore(state)
+        planner.restore(state)
+        planner.engine.resume(state.engine)
+        shortage = Shortage(since: state.shortSince)
+    }
+
+    mutating func startActing(at now: Moment) {
+        planner.startActing(at: now)
+        roster.startActing(at: now)
+    }
+
+    mutating func stopActing(_ context: inout ScalerContext) {
+        roster.stopActing(&context)
+        planner.stopActing()
+        entry.forget()
+        relief = BalancerRelief()
+    }
+
+    mutating func mapTimes(_ map: (Moment) -> Moment, _ context: ScalerContext) {
+        roster.inventory.mapTimes(map, context)
+        roster.actions.mapTimes(map)
+        planner.mapTimes(map, context)
+        failed.mapTimes(map)
+    }
+}
+
+extension ScalerEffect {
+    /// Whether it adds to the scaler's history, which is that of the servers.
+    fileprivate var isRecord: Bool {
+        if case .record = self { return true }
+        if case .keep = self { return true }
+        return false
+    }
+}

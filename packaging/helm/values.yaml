@@ -110,8 +110,8 @@ server:
   tolerations: []
 balancer:
   replicas: 2
-  # If not 0, an HPA keeps between `replicas` and this many balancers, each at `cpuPercent` of its CPU
-  # request. It needs the metrics server.
+  # If it is above `replicas`, an HPA adds balancers without disks: at least one, and up to this many in all.
+  # It keeps each at `cpuPercent` of its CPU request, and needs the metrics server.
   maxReplicas: 0
   cpuPercent: 75
   storage: 2Gi

@@ -34,20 +34,21 @@ securityContext:
   capabilities: {drop: [ALL]}
 {{- end }}
 
-{{/* The pod template of a node. Takes a list of the context and the mode. */}}
+{{/* The pod template of a node. Takes a list of the context, "diskless" for such a balancer, and the mode. */}}
 {{- define "hokmd.pod" -}}
 {{- $ := first . -}}
 {{- $mode := last . -}}
+{{- $isDiskless := eq (index . 1) "diskless" -}}
 {{- $name := include "hokmd.name" $ -}}
 {{- $acts := eq $.Values.scaledBy "hokmd" -}}
 {{- $siteSecret := and (ne $mode "server") $.Values.site.secret -}}
-{{- $database := and (ne $mode "server") $.Values.database.secret -}}
+{{- $database := and (ne $mode "server") (not $isDiskless) $.Values.database.secret -}}
 {{- $brand := and (eq $mode "balancer") $.Values.site.brand -}}
 metadata:
   labels:
     {{- include "hokmd.selector" . | nindent 4 }}
     {{- if ne $mode "server" }}
-    hokmd/voter: "true"
+    hokmd/voter: {{ not $isDiskless | quote }}
     {{- end }}
   {{- $checksum := cat (include "hokmd.config" $) ($.Files.Get "files/start-server") | sha256sum | quote }}
   {{- if eq $mode "server" }}
@@ -101,10 +102,12 @@ spec:
     {{- else }}
     args:
     - --mode={{ $mode }}
+    {{- if not $isDiskless }}
     - --state-dir=/var/lib/hokmd
     - --audit-log=/var/lib/hokmd/audit.log
     # More than half of the balancers and scalers, so that they can't found two clusters.
     - --bootstrap-expect={{ div (add $.Values.balancer.replicas $.Values.scaler.replicas) 2 | add1 | max 3 }}
+    {{- end }}
     {{- range $option, $value := include "hokmd.withOff" ($.Values.site.config | default dict) | fromYaml }}
     {{- /* Helm would print 1000000 as 1e+06. */}}
     {{- if kindIs "float64" $value }}{{ $value = toJson $value }}{{ end }}
@@ -129,6 +132,10 @@ spec:
     - {name: HOKMD_MACHINE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
     {{- if and (eq $mode "balancer") (not $.Values.config.players) }}
     - {name: HOKMD_PLAYERS, value: "[::]:8080"}
+    {{- end }}
+    {{- if $isDiskless }}
+    # Sends the entries of its audit log to the scaler's.
+    - {name: HOKMD_INSTANCE_INHERITED, value: audit-log=scaler}
     {{- end }}
     {{- if eq $mode "server" }}
     - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
@@ -169,7 +176,9 @@ spec:
     volumeMounts:
     - {name: config, mountPath: /etc/hokmd/config, readOnly: true}
     - {name: secret, mountPath: /etc/hokmd/secret, readOnly: true}
+    {{- if not $isDiskless }}
     - {name: state, mountPath: /var/lib/hokmd}
+    {{- end }}
     {{- if $database }}
     - {name: database, mountPath: /etc/hokmd/database, readOnly: true}
     {{- end }}

@@ -10,14 +10,7 @@ kind: StatefulSet
     checkov.io/skip4: CKV_K8S_38=The scaler needs its token to scale the servers
     {{- end }}
 spec:
-  {{- if $own.maxReplicas }}
-  {{- /* An upgrade keeps the HPA's number. If it dropped the field, Kubernetes would go down to one pod. */}}
-  {{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace (print (include "hokmd.name" $) "-" $mode) }}
-  replicas: {{ .spec.replicas }}
-  {{- end }}
-  {{- else }}
   replicas: {{ $own.replicas }}
-  {{- end }}
   serviceName: {{ include "hokmd.name" $ }}-voters
   # No node is ready before a majority runs.
   podManagementPolicy: Parallel

@@ -72,16 +72,16 @@ def serving_metrics(site: Installation) -> Iterator[None]:
 
 def scale_balancers(site: Installation) -> None:
     def balancers() -> Any:
-        return site.get("statefulset/hokmd-balancer")
+        return site.get("deployment/hokmd-edge")
 
     with playing(site.address()):
-        site.helm("balancer.maxReplicas=3")
-        wait("the HPA adds a balancer", lambda: balancers()["status"]["readyReplicas"] == 3)
+        site.helm("balancer.maxReplicas=4")
+        wait("the HPA adds a balancer", lambda: balancers()["status"].get("readyReplicas") == 2)
         site.helm("balancer.cpuPercent=70")
-        assert balancers()["spec"]["replicas"] == 3, "an upgrade must keep the HPA's number"
+        assert balancers()["spec"]["replicas"] == 2, "an upgrade must keep the HPA's number"
     with playing(site.address(), "--max-closed", "1000"):
-        site.helm("balancer.maxReplicas=2")
-        wait("the HPA removes a balancer", lambda: balancers()["status"]["replicas"] == 2)
+        site.helm("balancer.maxReplicas=3")
+        wait("the HPA removes a balancer", lambda: balancers()["status"]["replicas"] == 1)
 
 
 def add_twelfth_server(site: Installation) -> None:

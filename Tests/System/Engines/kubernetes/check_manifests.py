@@ -31,9 +31,10 @@ def helm(release: str, *flags: str) -> Objects:
 
 
 def pods(objects: Objects) -> Objects:
-    """The pod templates by their component."""
+    """The pod templates by their component, without that of the balancers without disks."""
     templates = [item["spec"]["template"] for item in objects.values() if "template" in item.get("spec", {})]
-    return {pod["metadata"]["labels"]["app.kubernetes.io/component"]: pod for pod in templates}
+    return {pod["metadata"]["labels"]["app.kubernetes.io/component"]: pod for pod in templates
+            if pod["metadata"]["labels"].get("hokmd/voter") != "false"}
 
 
 def without_hashes(objects: Objects) -> Objects:

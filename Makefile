@@ -40,7 +40,7 @@ export SEED ?= 1
 	lint check-api format clean dependencies package-dependencies check-dependencies image-dependencies \
 	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability bench-tokens bench-site budgets \
 	site-dependencies model-dependencies webkit-dependencies firefox-dependencies release-dependencies \
-	check-model check-year
+	check-model check-year check-cloud
 
 define HELP
 Play
@@ -256,7 +256,11 @@ check-package: package-dependencies deb
 	packaging/check-reproducible --packing $(PROGRAM)
 	SUITES='$(SUITES)' packaging/check-package artifacts
 
-# The same on Debian 12, with the long form of a cluster's first year.
+# The scripts for clouds and for the DNS, and a cluster that rents machines from a mock.
+check-cloud: package-dependencies deb
+	Tests/System/Cloud/run $(ARTIFACT).deb
+
+# `check-package` on Debian 12, with the long form of a cluster's first year.
 check-year: package-dependencies released-packages deb
 	EARLIER=$$(tail -n 1 .build/released/list) Tests/System/Package/installation bookworm $(ARTIFACT).deb
 

@@ -52,7 +52,7 @@ check-release: release-dependencies
 endif
 
 RELEASE_PARTS := check-package check-optimised budgets simulate check-model check-rounds check-fuzzers \
-	browser-tests webkit-tests firefox-tests check-year check-regions check-engines check-workflow
+	browser-tests webkit-tests firefox-tests check-year check-cloud check-regions check-engines check-workflow
 
 # `swift build --build-tests` would also build the tools that no test of the tier uses.
 build-tests: dependencies
@@ -108,7 +108,7 @@ browser/basics: FORCE
 
 BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines store returns lasting advice users \
 	backups backup_files joins figures pools stakes erasing addresses names proxies access money copies mistakes limits \
-	cuts quorum founders)
+	cuts quorum founders balancers)
 bad-days/%: FORCE
 	$(STEP) --own-network Tests/System/BadDays/run $*
 

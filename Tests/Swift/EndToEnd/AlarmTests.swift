@@ -100,7 +100,9 @@ extension EndToEnd {
                 #expect(
                     text.hasPrefix("n0: ") && text.contains("4 servers are needed"),
                     "\(text)")
-                #expect(alarm["node"] == "n0" && alarm["todo"] == "Raise limits.max in the policy.")
+                #expect(
+                    alarm["node"] == "n0"
+                        && alarm["todo"] == "Raise the maximum in the policy, or add machines.")
                 #expect(alarm["age_seconds"]?.int != nil && alarm["since"]?.string != nil)
                 #expect(try await isActive("scaler_at_maximum", server, "critical"))
                 #expect(try await alarms(server)["no_scaler"] == nil)

@@ -115,7 +115,7 @@ extension EndToEnd {
                 let node = try await ClusterNode.start(
                     "r1", mode: "all", environment: ["XDG_RUNTIME_DIR=", "HOKMD_DRY_RUN=false"],
                     through: asFirstProcess + ["/bin/sh", "-c", script, "-"],
-                    ["--players", "127.0.0.1:0", "--cluster", "read-only"])
+                    ["--players", "127.0.0.1:0", "--cluster", "read-only", "--capacity", "100"])
                 add(node)
                 try await node.wait("view installed", "serving=3")
             }

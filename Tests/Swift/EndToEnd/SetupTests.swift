@@ -40,7 +40,7 @@ extension EndToEnd {
 
                 let config = "\(path)/second/hokmd.yaml"
                 #expect(lines(of: config).contains("replicas: 3"))
-                #expect(lines(of: config).contains("base-path: /hokm"))
+                #expect(!lines(of: config).contains("base-path: /hokm"), "balancers follow it")
                 add(try await ClusterNode.start("second", ["--config", config]))
                 try await first.wait("member", "node=second", "status=alive")
                 let audit = lines(of: "\(path)/audit").joined()

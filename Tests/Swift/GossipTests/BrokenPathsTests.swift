@@ -127,7 +127,7 @@ import Testing
         var metadata = Metadata(capacity: .max, zone: text, version: text)
         let links = (1...20).map { BrokenLink(to: NodeID(rawValue: $0), .stalled) }
         metadata.brokenLinks = BrokenLink.merged([links, links]) { $0.rawValue <= 8 }
-        #expect(metadata.brokenLinks == Array(links.suffix(12)))
+        #expect(metadata.brokenLinks == Array(links.dropFirst(8).prefix(BrokenLink.announcedMax)))
         var writer = WireWriter()
         metadata.encode(into: &writer)
         let bytes = writer.bytes

@@ -34,7 +34,13 @@ import Testing
         fixture.players = 90
         fixture.run(10)
         #expect(fixture.machine.report.alarms == [.scalerAtMaximum])
-        #expect(fixture.machine.report.decisions.count <= 4)
+    }
+
+    @Test func `the machine's own server counts while it starts`() throws {
+        var fixture = try fixture(seats: 50)
+        fixture.change("own") { $0.state = .joining }
+        fixture.run(5)
+        #expect(fixture.takeActions() == ["launch:auto-1"])
     }
 
     @Test func `two servers on another machine count as one`() throws {

@@ -86,7 +86,11 @@ final class OptionFollower: Service {
                     copy.update(in: snapshot, keyring: keyring)
                 }
                 publish(copy, keyring: keyring)
-                if isStart, settings.isLaunched, !copy.isComplete(in: snapshot) { return nil }
+                if isStart, settings.isLaunched, settings.mode.hasBalancer,
+                    !copy.isComplete(in: snapshot)
+                {
+                    return nil
+                }
                 announceChange(to: copy.inForce, isStart: isStart)
                 return copy.inForce
             }

@@ -21,10 +21,8 @@ struct DecisionLog: Sendable {
         if decision.target != decision.current || present == decision.current || hasNewMode {
             reason = decision.line
         }
-        // A dry run repeats the same change every second, since it is never carried out.
-        let isChange = decision.outcome.acts && decision.target != decision.current
         if let last = recorded.last, let recordedAt, decision.time - recordedAt < interval,
-            !isChange, decision.target == last.target,
+            decision.target == decision.current, decision.target == last.target,
             decision.outcome.acts == last.outcome.acts,
             decision.outcome.alerts == last.outcome.alerts,
             decision.outcome.limits.map(\.step) == last.outcome.limits.map(\.step)

@@ -94,7 +94,10 @@ struct Goal {
             let size = max(min(capacity, policy.capacity.playersPerInstance ?? capacity), 1)
             // A second server holds the copies of the rooms, and takes over after a crash.
             let usable = max(Int((Double(local.seats) / size).rounded(.up)), 2)
-            external.room = max(usable - servers.count { $0.machine == local.name }, 0)
+            let others = roster.unmanaged.count {
+                $0.machine == local.name && $0.state.isPresent && $0.state != .draining
+            }
+            external.room = max(usable - others, 0)
         }
         return external
     }

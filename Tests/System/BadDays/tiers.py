@@ -161,7 +161,7 @@ def test_a_launched_balancer_has_the_certificate_and_leaves_without_a_lost_conne
 def test_an_overloaded_balancer_moves_players_and_is_not_ready_meanwhile(world):
     dns = "dns: {command: 'true', ttl: 1s, addresses: {a1: 203.0.113.1, a2: 203.0.113.2}}"
     policy = write_policy(world.folder / "policy.yaml", f"balancers: {{min: 1, max: 2}}\n{dns}")
-    first = ConfiguredNode(world, policy=policy, dry_run="false", connections_max=20).run()
+    first = ConfiguredNode(world, policy=policy, dry_run="false", connections_max=20, loops=1).run()
     second = join(world, first, "balancer")
 
     async def play():

@@ -32,7 +32,6 @@ from support.player import connect_to_package
 WATCHDOG_SECONDS = 5
 root, package, following = sys.argv[1:4]
 wait = functools.partial(waiting.wait, pause=0.1)
-CAP_NET_BIND_SERVICE = 1 << 10
 
 
 def say(text):
@@ -56,7 +55,7 @@ def installed(machine):
     status = machine.run("cat", f"/proc/{shown['MainPID']}/status")
     facts = dict(re.findall(r"(?m)^(\w+):\s+(.*)$", status))
     assert facts["Uid"].split()[0] == machine.run("id", "-u", "hokmd").strip() != "0", facts["Uid"]
-    assert int(facts["CapBnd"], 16) == int(facts["CapEff"], 16) == CAP_NET_BIND_SERVICE, facts
+    assert int(facts["CapBnd"], 16) == int(facts["CapEff"], 16) == 0, facts
     assert facts["NoNewPrivs"] == "1" and facts["Seccomp"] == "2", facts
     limits = machine.run("cat", f"/proc/{shown['MainPID']}/limits")
     assert re.search(r"(?m)^Max core file size +0 +0 ", limits), limits

@@ -193,7 +193,7 @@ export const en = {
   "hint.second": "Your partner plays last, so save your strong cards.", "hint.ruff.partner": "Your partner’s card may be beaten, so trump it.",
   "hint.lead.trump": "Lead a trump to draw out the opponents’ trumps.", "hint.lead.short": "Use up a short suit, so you can trump it later.",
   "hint.call": "Strong cards without a trump: try {suit}.",
-  "hint.discard": "Discard your weakest cards, one by one.", "hint.keep": "This is a strong card. Keep it.",
+  "hint.discard": "Begin with your weakest.", "hint.keep": "This is a strong card. Keep it.",
   "hint.pass": "This card is weak. The next may be better.", "hint.stock": "Take turns drawing until you both have 13 cards.",
   "hint.hakem": "The hakem chooses the trump, which beats all other suits.",
   "hint.goal": "The first side with seven tricks wins the hand.", "hint.goal.three": "Take more tricks than each of the others.",

@@ -52,8 +52,10 @@ export class Recorder {
     const state = /** @type {State} */ (this.#app.model.state);
     if (!state.table) return;
     const present = state.seats.flatMap((player, seat) => (player && isOtherPerson(state, seat) ? [player.name] : []));
+    // The seats change a moment before the page learns its new one, and the player is then listed as another person.
+    const isOther = (/** @type {string} */ name) => name !== state.seats[state.seat ?? -1]?.name;
     changeTable(state.table, ({ people }) =>
-      ({ people: [...new Set([...present, ...people])].slice(0, PEOPLE_MOST), options: optionsOf(state), at: Date.now() }));
+      ({ people: [...new Set([...present, ...people])].filter(isOther).slice(0, PEOPLE_MOST), options: optionsOf(state), at: Date.now() }));
     // The page may be rendering, so the model changes afterwards.
     queueMicrotask(() => this.reload());
   }

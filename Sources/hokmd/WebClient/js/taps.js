@@ -3,6 +3,7 @@
 // A tap chooses only if the table has been steady for a moment before the finger came down. Whatever may put
 // another choice under a finger starts that moment anew, and so does every tap that has not just marked a card.
 // So a tap that closes, wakes or skips something chooses nothing, and neither do the taps that follow it closely.
+// Such a series ends by itself, since a player who keeps tapping a card wants to play it.
 
 import { hasStandIn, isMyTurn } from "./state.js";
 
@@ -11,9 +12,12 @@ const MOVES = ".held, .center button, [data-action=claim]";
 const MARKED = ".held.raised, .held[aria-pressed]";
 // In milliseconds: the time to notice a change, and the longest gap within a double tap or a series of taps.
 const AFTER_CHANGE = 400, AFTER_TAP = 600;
+// In milliseconds: how long ignored taps may prolong a wait. That is five hasty taps.
+const SERIES_MOST = 2200;
 
 export class Taps {
   #steadyAt = 0;
+  #seriesEndsAt = 0;
   /** @type {?number} */
   #downAt = null;
   #layout = "";
@@ -50,7 +54,7 @@ export class Taps {
     this.#downAt = null;
     if (this.isSteady(began) || !this.#isIn(event.target, MOVES)) return;
     event.stopPropagation();
-    this.#wait(AFTER_TAP);
+    this.#steadyAt = Math.max(this.#steadyAt, Math.min(performance.now() + AFTER_TAP, this.#seriesEndsAt));
   }
 
   /**
@@ -60,5 +64,8 @@ export class Taps {
   #isIn(target, selector) { return target instanceof Element && target.closest(selector) !== null; }
 
   /** @param {number} milliseconds */
-  #wait(milliseconds) { this.#steadyAt = Math.max(this.#steadyAt, performance.now() + milliseconds); }
+  #wait(milliseconds) {
+    this.#steadyAt = Math.max(this.#steadyAt, performance.now() + milliseconds);
+    this.#seriesEndsAt = performance.now() + SERIES_MOST;
+  }
 }

@@ -9,7 +9,8 @@ from readable import expect_readable
 from selenium.webdriver import Chrome
 from selenium.webdriver.common.keys import Keys
 from server import Server
-from staged import CARDS, StagedPage
+from situations import situations
+from staged import CARDS, PLAYS, StagedPage, turn
 
 # Passes each record through the function `forge` before the page reads it.
 FORGER = """const { onmessage } = wire;
@@ -210,4 +211,22 @@ def guided_by_keys(server: Server, driver: Chrome, draw: Random) -> None:
     page.close()
 
 
-SCENARIOS = [replayed, hinted, star, guided, guided_by_keys]
+def hint_on_a_phone(server: Server, driver: Chrome, draw: Random) -> None:
+    """A hint hides neither the last trick nor the number of cards to discard."""
+    for language in "en", "fa":
+        page = StagedPage(server, driver, (360, 640, True), language, settings={"hints": True})
+        page.stage()
+        page.events(*PLAYS, {"type": "played", "seat": 0, "card": "KD"},
+                    {"type": "trick", "winner": 2, "tricks": [3, 1]}, {"type": "played", "seat": 2, "card": "2H"},
+                    {"type": "played", "seat": 3, "card": "QH"}, turn(0, 18))
+        page.until("['.hint', '.last-tool'].every((css) => document.querySelector(css).checkVisibility())")
+        page.settle()
+        page.shot(f"hint-phone-{language}")
+        page.show(situations(["Mina", "Sara", "Omid", "Kian"])["discard"])
+        page.until("document.querySelector('.hint p').innerText.includes(hokm.t('discard', { n: 2 }))")
+        page.settle()
+        page.shot(f"hint-discard-{language}")
+        page.close()
+
+
+SCENARIOS = [hint_on_a_phone, replayed, hinted, star, guided, guided_by_keys]

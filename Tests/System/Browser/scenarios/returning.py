@@ -13,7 +13,7 @@ from friend import Friend, finish_match
 from page import BLANK, HERE, PHONE, Page, expect
 from play import open_table
 from relay import Relay, relay_to
-from selenium.webdriver import Chrome
+from selenium.webdriver import Chrome, Keys
 from server import Server
 from support.keys import make_cluster_key
 from support.paths import ROOT
@@ -304,5 +304,20 @@ def nameless_practice(server: Server, driver: Chrome, draw: Random) -> None:
         page.close()
 
 
-SCENARIOS = [next_evening, during_failover, taken_code, no_promise, moved_tables, lasting_mute, waiting_for_people,
-             nameless_practice]
+def changed_seats(server: Server, driver: Chrome, draw: Random) -> None:
+    """Enter in the name's field accepts an invitation. After a change of seats, a table lists only the others."""
+    host = Friend(server, driver, draw, "Mina")
+    guest = Friend(server, driver, draw, "Sara", room=open_table(host))
+    guest.press("#name")
+    guest.keys(Keys.ENTER)
+    guest.until("s.seat !== null && m.screen === 'table'")
+    seat = guest.see("s.seat")
+    guest.run("wire.send(JSON.stringify({ type: 'sit', id: 9000, seat: hokm.model.state.seats.indexOf(null) }))")
+    guest.until(f"s.seat !== {seat} && s.seats[s.seat]?.name === 'Sara'")
+    guest.until("m.tables[0]?.people.join() === 'Mina'")
+    guest.close()
+    host.to_front().close()
+
+
+SCENARIOS = [changed_seats, next_evening, during_failover, taken_code, no_promise, moved_tables, lasting_mute,
+             waiting_for_people, nameless_practice]

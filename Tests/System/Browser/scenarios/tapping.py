@@ -175,4 +175,20 @@ def stray_keys(server: Server, driver: Chrome, draw: Random) -> None:
     page.close()
 
 
-SCENARIOS = [random_taps, stray_keys]
+def insistent_taps(server: Server, driver: Chrome, draw: Random) -> None:
+    """A player who keeps tapping a legal card plays it, although the first tap came too early."""
+    page = StagedPage(server, driver)
+    page.stage()
+    page.events(*PLAYS, turn(0))
+    page.steady()
+    page.run("""const tap = () => moves.length === 0 && document.querySelector("[data-card='4D']").click();
+        document.querySelector(".cloth").click();
+        tap();
+        setInterval(tap, 100);
+        globalThis.movesAtFirst = moves.length""")
+    page.until("moves.join() === '4D'")
+    expect(page.see("movesAtFirst") == 0, "the first tap was not ignored")
+    page.close()
+
+
+SCENARIOS = [random_taps, stray_keys, insistent_taps]

@@ -98,7 +98,7 @@ struct MachineCheck {
                 return CheckFinding(
                     subject, .error,
                     "\(address): \(PortOwner.taken(address)); choose another with --\(port.name)")
-            case .notPermitted where settings.config?.text == PackageService.configuration:
+            case .notPermitted where serviceMayOpenLowPorts:
                 return CheckFinding(subject, .ok, "\(address): only the service may open it")
             case let refusal?: return CheckFinding(subject, .error, refusal.description)
             }
@@ -157,6 +157,11 @@ struct MachineCheck {
         return [
             CheckFinding(subject, .warning, isName ? "\(fault), so it ignores the name" : fault)
         ]
+    }
+
+    private var serviceMayOpenLowPorts: Bool {
+        settings.config?.text == PackageService.configuration
+            && access(PackageService.lowPortsFile, F_OK) == 0
     }
 
     // MARK: Limits

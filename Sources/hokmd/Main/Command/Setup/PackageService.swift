@@ -8,6 +8,8 @@ enum PackageService {
     static let stateFolder = "/var/lib/hokmd"
     static let user = "hokmd"
     static let unit = "hokmd.service"
+    /// The drop-in that lets the service open ports below 1024.
+    static let lowPortsFile = "/etc/systemd/system/hokmd.service.d/low-ports.conf"
 
     /// A node with open ports is ready within two seconds.
     private static let readyTimeMax = Duration.seconds(20)
@@ -59,7 +61,7 @@ enum PackageService {
     /// - Returns: the units of the running servers that the scaler did not launch.
     @discardableResult
     static func stop() throws(Failure) -> [String] {
-        let servers = serverNames.filter { !LaunchedNode.isName($0) }.map(unit(ofServer:))
+        let servers = serverNames.filter { !LaunchedServer.isName($0) }.map(unit(ofServer:))
             .filter { (try? Program.run(["systemctl", "--quiet", "is-active", $0])) != nil }
         // The second call stops the replacements that the scaler launched during the first.
         for _ in 1...2 { try Program.run(["systemctl", "stop", unit, "hokmd-server@*.service"]) }

@@ -3,8 +3,8 @@
 import { h, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { hintFor } from "../hints.js";
-import { cardName, t } from "../i18n.js";
-import { isMyTurn } from "../state.js";
+import { cardName, counted, t } from "../i18n.js";
+import { discardsLeft, isMyTurn } from "../state.js";
 import { button } from "./controls.js";
 
 export class HintView {
@@ -23,7 +23,9 @@ export class HintView {
     const hint = hintFor(model);
     this.element.toggleAttribute("hidden", !hint);
     if (!hint) return;
-    const text = t(`hint.${hint.reason}`, { suit: t(`suit.${hint.suit}`) });
+    // On a low screen, the hint takes the place of the prompt, which has that number.
+    const count = hint.reason === "discard" ? `${counted("discard", discardsLeft(model.state))}. ` : "";
+    const text = count + t(`hint.${hint.reason}`, { suit: t(`suit.${hint.suit}`) });
     setText(this.text, text);
     if (!isMyTurn(model.state) || model.state.turn === this.turn) return;
     this.turn = model.state.turn;

@@ -35,7 +35,10 @@ export class Lobby {
   constructor(app) {
     this.app = app;
     this.mode = "ways";
-    this.name = nameField({ value: app.model.name, oninput: () => this.#showPortrait() });
+    this.name = nameField({
+      value: app.model.name, oninput: () => this.#showPortrait(),
+      onkeydown: ({ key, isComposing }) => key === "Enter" && !isComposing && app.model.invitation && this.#sit(app.model.invitation),
+    });
     this.portrait = h("button", {
       class: "own-picture", type: "button", "aria-label": t("picture"), title: t("picture"), data: { tool: "picture" },
       onclick: () => app.open("picture", this.#picture()),

@@ -69,7 +69,7 @@ import Testing
             flags: ["--mode", "balancer", "--name", name], variable: { _ in nil }, read: { _ in [] }
         )
         let content = ClusterOptions.Content(options: offered)
-        let ports = try #require(SharedGroup.all.first)
+        let ports = SharedGroup.ports
         if ports.follows(content, in: settings) {
             try ports.apply(content, to: &settings, folder: "/nonexistent")
         }

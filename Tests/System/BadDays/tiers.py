@@ -115,6 +115,20 @@ def test_options_outlive_their_owner_and_a_new_machine_of_its_name(world):
     assert new.admission() == second.admission() == "auth_required"
 
 
+def test_a_balancer_that_cannot_open_the_ports_of_its_cluster_keeps_its_own(world):
+    first = ConfiguredNode(world, auth="required", redirect=f"127.0.0.1:{free_port()}")
+    first.ports["players"] = free_port()
+    first.run()
+    second = ConfiguredNode(world)
+    del second.ports["players"]
+    _, _, _, address, secret, *_ = first.command("invite").split()
+    second.command("join", address, secret, "--mode", "all", "--config", "a2/hokmd.yaml")
+    second.run()
+    first.wait_for_alarm("a2: It can't use the cluster's options: cannot listen on ")
+    second.ports["players"] = int(second.get("/v1/status")["addresses"]["players"].rpartition(":")[2])
+    assert second.admission() == "auth_required"
+
+
 def test_a_launched_balancer_has_the_certificate_and_leaves_without_a_lost_connection(world):
     entries = world.folder / "entries"
     publish = write_script(world.folder / "publish", f'#!/bin/sh\necho "$HOKMD_TTL $*" >>{entries}\n')

@@ -82,7 +82,7 @@ struct GameService: Service {
                 else { return await stop(nil, rooms, store, isOrderly: true) }
                 needs.settings = inForce
             }
-            players = try await PlayersRuntime.start(needs)
+            players = try await startPlayers(needs)
             var parts = RunningGame.Parts(
                 rooms: rooms?.service, players: players, store: store, importer: importer)
             game.phase = .running(parts)
@@ -164,6 +164,30 @@ struct GameService: Service {
             log: log)
     }
 
+    /// A balancer of the operator that can't open the cluster's ports keeps its own. It still follows the other
+    /// options, and the cluster keeps its vote.
+    private func startPlayers(_ needs: PlayersRuntime.Needs) async throws -> PlayersRuntime? {
+        do {
+            let players = try await PlayersRuntime.start(needs)
+            instruments.alarms.post(.settingsDiffer, nil)
+            return players
+        } catch {
+            guard !settings.isLaunched,
+                let own = SharedGroup.ports.unfollowed(in: needs.settings, own: settings)
+            else { throw error }
+            refuseOptions(because: error)
+            var needs = needs
+            needs.settings = own
+            return try await PlayersRuntime.start(needs)
+        }
+    }
+
+    private func refuseOptions(because error: any Error) {
+        let reason = Failure.reason(of: error)
+        log.error("cluster's options refused", metadata: ["reason": "\(reason)"])
+        instruments.alarms.post(.settingsDiffer, "It can't use the cluster's options: \(reason).")
+    }
+
     /// Replaces the gateway whenever the cluster's options change, until the task is cancelled. The new gateway
     /// opens beside the old one, whose players then move as in a handover.
     private func followOptions(_ first: PlayersRuntime.Needs) async {
@@ -173,20 +197,14 @@ struct GameService: Service {
                 gossip.snapshot.own.state != .draining, !succession.isReplaced
             else { continue }
             needs.settings = settings
-            // Players know the port that the kernel chose for the first gateway.
-            if settings.players?.port == 0 { needs.settings.players = old.address }
-            needs.replaces = old.generation
+            needs.replaces = (old.generation, old.address)
             do {
                 needs.keyring = try await gossip.keyring()
-                parts.players = try await PlayersRuntime.start(needs)
+                parts.players = try await startPlayers(needs)
             } catch {
-                let reason = Failure.reason(of: error)
-                log.error("cluster's options refused", metadata: ["reason": "\(reason)"])
-                instruments.alarms.post(
-                    .settingsDiffer, "\(queries.name) can't use the cluster's options: \(reason).")
+                refuseOptions(because: error)
                 continue
             }
-            instruments.alarms.post(.settingsDiffer, nil)
             game.phase = .running(parts)
             Task { await old.giveWay() }
         }

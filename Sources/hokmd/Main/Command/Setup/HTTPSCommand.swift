@@ -76,6 +76,7 @@ struct HTTPSCommand: ParsableCommand {
             "tls-key": Self.certificate,
         ])
 
+        try PackageService.allowLowPorts()
         try Program.run(["install", "-d", "-m", "755", folder])
         if answering.text != old.text || PortOwner(of: plain) == nil {
             try PackageService.restart(with: answering, or: old)

@@ -44,6 +44,7 @@ struct InviteCommand: ParsableCommand {
             }?.keys ?? []
         var keyring = Keyring(primary: try KeyFile.newKey(), accepted: kept)
         try old.store(keyring)
+        if old.settings.mode.hasBalancer { try PackageService.allowLowPorts() }
         Failure.printError("the service restarts with a key, \(old.keyPath)")
         try PackageService.whileStopped { () throws(Failure) in
             try PackageService.restart(with: new, or: old)

@@ -95,6 +95,8 @@ struct JoinCommand: ParsableCommand {
         }
         try PackageService.whileStopped { () throws(Failure) in
             try install(servers: PackageService.serverNames)
+            // The cluster may give a balancer those ports at any time.
+            if new.settings.mode.hasBalancer { try PackageService.allowLowPorts() }
         }
         try Program.run(["systemctl", "--quiet", "enable", PackageService.unit])
         try PackageService.waitUntilReady(

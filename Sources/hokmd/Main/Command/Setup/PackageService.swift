@@ -39,6 +39,14 @@ enum PackageService {
         return try ConfigurationFile(configuration)
     }
 
+    /// Lets the service open the ports 80 and 443 from its next start on.
+    static func allowLowPorts() throws(Failure) {
+        try Program.run([
+            "install", "-D", "-m", "644", "/usr/share/hokmd/low-ports.conf", lowPortsFile,
+        ])
+        try Program.run(["systemctl", "daemon-reload"])
+    }
+
     /// Restarts the service with the new file, or with the old one if it does not start.
     static func restart(with new: ConfigurationFile, or old: ConfigurationFile) throws(Failure) {
         do throws(Failure) {
@@ -61,7 +69,7 @@ enum PackageService {
     /// - Returns: the units of the running servers that the scaler did not launch.
     @discardableResult
     static func stop() throws(Failure) -> [String] {
-        let servers = serverNames.filter { !LaunchedServer.isName($0) }.map(unit(ofServer:))
+        let servers = serverNames.filter { !LaunchedNode.isName($0) }.map(unit(ofServer:))
             .filter { (try? Program.run(["systemctl", "--quiet", "is-active", $0])) != nil }
         // The second call stops the replacements that the scaler launched during the first.
         for _ in 1...2 { try Program.run(["systemctl", "stop", unit, "hokmd-server@*.service"]) }

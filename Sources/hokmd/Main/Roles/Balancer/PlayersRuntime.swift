@@ -57,8 +57,8 @@ struct PlayersRuntime {
         let rooms: RoomsService?
         let inheritance: NodeInheritance.Players?
         let log: Logger
-        /// The `generation` of the gateway of this process that the new one replaces; nil for its first one.
-        var replaces: UInt8?
+        /// The gateway of this process that the new one replaces; nil for its first one.
+        var replaces: (generation: UInt8, address: HostPort)?
 
         /// Only the first gateway of a process gets the sockets of a handover.
         var listeners: [CInt]? { replaces == nil ? inheritance?.listeners : nil }
@@ -74,7 +74,9 @@ struct PlayersRuntime {
 
     /// Returns nil if the node has no player port.
     static func start(_ needs: Needs) async throws -> PlayersRuntime? {
-        guard let players = needs.settings.playersAddress else { return nil }
+        guard var players = needs.settings.playersAddress else { return nil }
+        // Players know the port that the kernel chose for the first gateway.
+        if players.port == 0, let former = needs.replaces { players = former.address }
         let loops = needs.settings.loops == 0 ? Machine().threads : needs.settings.loops
         let group = SocketLoopGroup(count: needs.listeners?.count ?? loops)
         var runtime: PlayersRuntime?
@@ -111,7 +113,7 @@ struct PlayersRuntime {
             settings, alarms: needs.instruments.alarms, revocations: needs.revocations,
             log: needs.log)
         keys = files.keys
-        generation = needs.replaces.map { $0 &+ 1 } ?? needs.inheritance?.generation ?? 0
+        generation = needs.replaces.map { $0.generation &+ 1 } ?? needs.inheritance?.generation ?? 0
         numbers = GatewayNumbers(generation: generation)
         var limits = settings.gatewayLimits
         limits.connectionsMax = DescriptorLimit.raise(forConnections: limits.connectionsMax)

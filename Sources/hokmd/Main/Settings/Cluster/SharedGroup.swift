@@ -13,11 +13,13 @@ struct SharedGroup: Sendable {
     private let rows: [Setting]
     private let followers: Followers
 
+    static let ports = SharedGroup(
+        .withHTTPS, \.players, \.redirect, \.tlsCertificate, \.tlsKey, \.playersTLS,
+        \.gatewayLimits.proxies, \.gatewayLimits.proxyProtocol)
+
     static let all: [SharedGroup] =
         [
-            SharedGroup(
-                .withHTTPS, \.players, \.redirect, \.tlsCertificate, \.tlsKey, \.playersTLS,
-                \.gatewayLimits.proxies, \.gatewayLimits.proxyProtocol),
+            ports,
             SharedGroup(
                 .all, \.site.auth, \.site.authKeysFile, \.site.authKeysURL, \.site.authUserClaim,
                 \.site.authNameClaim, \.site.authIssuer, \.site.authAudience),
@@ -59,6 +61,15 @@ struct SharedGroup: Sendable {
             let signs = [\Settings.redirect, \.tlsCertificate].map(Settings.row)
             return settings.isLaunched || signs.contains { content.options[$0.name] != nil }
         }
+    }
+
+    /// The settings in force with the node's own options of this group; nil if they have these already.
+    func unfollowed(in inForce: Settings, own: Settings) -> Settings? {
+        guard rows.contains(where: { $0.texts(inForce) != $0.texts(own) }) else { return nil }
+        var settings = inForce
+        // Each row accepts the texts that it has made.
+        for row in rows { try? row.apply(&settings, row.texts(own)) }
+        return settings
     }
 
     /// Sets the group's options, and writes their files into `folder`. This blocks.

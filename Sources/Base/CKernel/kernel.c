@@ -15,6 +15,11 @@
 #include <sys/timex.h>
 #include <unistd.h>
 
+void hokmd_set_heap_threshold(int bytes) {
+    mallopt(M_MMAP_THRESHOLD, bytes);
+    mallopt(M_TRIM_THRESHOLD, 2 * bytes);
+}
+
 void hokmd_trim_heap(void) { malloc_trim(0); }
 
 int hokmd_forbid_dumps(void) {

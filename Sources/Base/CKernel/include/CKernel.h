@@ -11,6 +11,9 @@ int hokmd_forbid_dumps(void);
    the kernel agrees. */
 int hokmd_hide_memory(void);
 
+/* Larger blocks are mapped by themselves, and a thread's heap keeps at most twice as many free bytes at its end. */
+void hokmd_set_heap_threshold(int bytes);
+
 /* Returns the free pages of the heap to the kernel. */
 void hokmd_trim_heap(void);
 

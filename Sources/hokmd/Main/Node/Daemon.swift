@@ -42,6 +42,7 @@ struct Daemon: Sendable {
     /// Runs the node, and returns when it has stopped as requested.
     func run() async throws {
         Signals.prepare()
+        StartupPages.prepare()
         ProcessName.set("hokmd")
         let manager = ServiceManager.fromEnvironment()
         _ = MachineMetrics.ownIO

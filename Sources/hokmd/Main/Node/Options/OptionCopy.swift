@@ -11,6 +11,8 @@ struct OptionCopy {
     private(set) var inForce: Settings
     /// The encoded copy; empty until this node has a view, and has added its own options.
     private(set) var bytes: [UInt8] = []
+    /// Whether the latest update has left work for the next one.
+    private(set) var hasFailed = false
     private let settings: Settings
     private let log: Logger
     private var options = ClusterOptions()
@@ -50,6 +52,7 @@ struct OptionCopy {
 
     mutating func update(in snapshot: ClusterSnapshot, keyring: Keyring) {
         let before = options
+        hasFailed = false
         fetch(in: snapshot, keyring: keyring)
         if snapshot.view != nil {
             if settings.mode.hasBalancer, !settings.isLaunched { offer(in: snapshot) }
@@ -66,6 +69,7 @@ struct OptionCopy {
             }
             latestFailure = nil
         } catch {
+            hasFailed = true
             let reason = Failure.reason(of: error)
             guard exchange(&latestFailure, with: reason) != reason else { return }
             log.error("cluster's options not written", metadata: ["reason": "\(reason)"])
@@ -84,7 +88,10 @@ struct OptionCopy {
         for (digest, members) in holders where digest != 0 && !merged.contains(digest) {
             guard let member = members.randomElement(),
                 let other = OptionTransfer.fetch(from: member, keyring: keyring)
-            else { continue }
+            else {
+                hasFailed = true
+                continue
+            }
             options.merge(other)
             merged.insert(digest)
         }

@@ -1,8 +1,8 @@
+import Dispatch
 import Gossip
 import Keys
 import Logging
 import NIOCore
-import NIOPosix
 import ServiceLifecycle
 import Synchronization
 
@@ -13,11 +13,13 @@ final class OptionFollower: Service {
         var keyring: Keyring?
         var bytes: [UInt8] = []
         var digests: [UInt32] = []
+        /// Whether only a change in the cluster can change the copy or the digests.
+        var isAtRest = false
     }
 
     private let settings: Settings
     private let gossip: GossipService
-    /// Locked on a thread of the pool only, since its methods block.
+    /// Locked on a thread of Dispatch only, since its methods block.
     private let copy: Mutex<OptionCopy>
     private let latest = Mutex(Latest())
     private let stream = AsyncStream<Settings>.makeStream(bufferingPolicy: .bufferingNewest(1))
@@ -44,8 +46,8 @@ final class OptionFollower: Service {
     func run() async {
         let wakes = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         let timer = gossip.eventLoop.scheduleRepeatedTask(initialDelay: .zero, delay: Self.interval)
-        {
-            _ in wakes.continuation.yield()
+        { [self] _ in
+            Task { if await needsUpdate() { wakes.continuation.yield() } }
         }
         let subscription = gossip.subscribe { _ in wakes.continuation.yield() }
         await cancelWhenGracefulShutdown { [self] in
@@ -75,32 +77,45 @@ final class OptionFollower: Service {
         .map { answer in Task { answer } }
     }
 
+    /// An idle node without files does no work, and so keeps fewer pages in memory.
+    private func needsUpdate() async -> Bool {
+        let keyring = try? await gossip.keyring()
+        return latest.withLock {
+            $0.keyring = keyring
+            return !$0.isAtRest
+        }
+    }
+
     /// - Returns: the settings in force, if a gateway may start with them.
     private func update(isStart: Bool = false) async -> Settings? {
         guard let keyring = try? await gossip.keyring() else { return nil }
-        return try? await NIOThreadPool.singleton.runIfActive { [self] in
-            copy.withLock { copy in
-                let snapshot = gossip.snapshot
-                // Launched servers are many, and have no player port.
-                if settings.mode != .server || !settings.isFurther {
-                    copy.update(in: snapshot, keyring: keyring)
-                }
-                publish(copy, keyring: keyring)
-                if isStart, settings.isLaunched, settings.mode.hasBalancer,
-                    !copy.isComplete(in: snapshot)
-                {
-                    return nil
-                }
-                announceChange(to: copy.inForce, isStart: isStart)
-                return copy.inForce
+        return await withCheckedContinuation { done in
+            DispatchQueue.global().async { [self] in
+                done.resume(
+                    returning: copy.withLock { update(&$0, keyring: keyring, isStart: isStart) })
             }
         }
     }
 
+    private func update(_ copy: inout OptionCopy, keyring: Keyring, isStart: Bool) -> Settings? {
+        let snapshot = gossip.snapshot
+        // Launched servers are many, and have no player port.
+        if settings.mode != .server || !settings.isFurther {
+            copy.update(in: snapshot, keyring: keyring)
+        }
+        publish(copy, keyring: keyring)
+        if isStart, settings.isLaunched, settings.mode.hasBalancer, !copy.isComplete(in: snapshot) {
+            return nil
+        }
+        announceChange(to: copy.inForce, isStart: isStart)
+        return copy.inForce
+    }
+
     private func publish(_ copy: OptionCopy, keyring: Keyring) {
+        let shared = SharedSettings(settings: copy.inForce)
         let new = Latest(
-            keyring: keyring, bytes: copy.bytes,
-            digests: SharedSettings(settings: copy.inForce).digests)
+            keyring: keyring, bytes: copy.bytes, digests: shared.digests,
+            isAtRest: !copy.hasFailed && !shared.hasFiles)
         guard latest.withLock({ exchange(&$0, with: new) }).bytes != new.bytes else { return }
         let digest = ClusterOptions.digest(of: new.bytes)
         gossip.update { $0.optionsDigest = digest }

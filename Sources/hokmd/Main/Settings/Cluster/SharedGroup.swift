@@ -10,7 +10,7 @@ struct SharedGroup: Sendable {
         case withHTTPS
     }
 
-    private let rows: [Setting]
+    let rows: [Setting]
     private let followers: Followers
 
     static let ports = SharedGroup(

@@ -65,6 +65,13 @@ struct SharedSettings: Sendable {
         return (options, encoded)
     }
 
+    /// Whether an option that nodes compare or follow names a file, whose content may change.
+    var hasFiles: Bool {
+        (Self.compared.map(\.setting) + SharedGroup.all.flatMap(\.rows)).contains {
+            $0.isPath && !settings.hasDefault($0)
+        }
+    }
+
     /// See `NodeFigures.settings`. Files count by their content, without white space. This blocks.
     var digests: [UInt32] {
         var digests = Self.compared.map { setting, users -> UInt32 in

@@ -204,6 +204,18 @@ import Testing
         #expect(second.machine.report.instances.map(\.state) == [.ready, .ready, .ready, .ready])
     }
 
+    @Test func `a restart ends the wait of a crash loop, but not its count`() throws {
+        var first = ScalerFixture(try testPolicy())
+        first.run(5)
+        var state = try shared(&first)
+        state.backoff = LaunchBackoff(earlyEnds: 5, failedAt: state.at, wait: .seconds(40))
+        var second = ScalerFixture(try testPolicy())
+        second.now = first.now
+        second.machine.restore(state)
+        #expect(second.machine.roster.backoff.wait == .zero)
+        #expect(second.machine.roster.backoff.earlyEnds == 5)
+    }
+
     @Test func `a starting server that ended with the scaler is no failed launch`() throws {
         var first = ScalerFixture(try testPolicy())
         first.run(5)

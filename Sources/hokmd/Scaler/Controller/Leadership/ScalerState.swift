@@ -36,9 +36,10 @@ package struct ScalerState: Equatable, Sendable {
     }
 
     /// Launches fail while a machine shuts down, and operators restart after a repair. So no launch from before a
-    /// restart delays the next one.
+    /// restart delays the next one. The counts stay, so a crash loop that goes on is slowed again at once.
     mutating func dropBackoff() {
-        backoff = LaunchBackoff(failedAt: at)
+        backoff.wait = .zero
+        backoff.failedAt = at
         for index in balancers.indices { balancers[index].dropBackoff() }
     }
 

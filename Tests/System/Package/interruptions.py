@@ -78,6 +78,8 @@ def check(machine: Any, root: str, say: Callable[[str], None]) -> None:
         wait_for_players(machine, has_copies=False)
         survive("a removal and an installation", remove_and_install, has_copies=False)
         survive("a reboot", machine.reboot, has_copies=False)
+        # A machine gets several servers only if each has a part of its seats.
+        machine.run("sed", "-i", "s/playersPerInstance: auto/playersPerInstance: 1000/", "/etc/hokmd/policy.yaml")
         machine.configure(dry_run="false")
         survive("systemctl restart", restart)
         survive("systemctl restart with launched servers", restart)

@@ -139,7 +139,9 @@ class Year:
         """An edit must not undo that of another machine, so it begins with the cluster's policy."""
         if (host.root / "var/lib/hokmd/cluster-policy.yaml").exists():
             host.follow("scaling.md", "copy")
-        host.run("sed", "-i", "-E", f"s/\\b(min|max): [0-9]+/\\1: {servers}/g", "/etc/hokmd/policy.yaml")
+        # A machine gets several servers only if each has a part of its seats.
+        host.run("sed", "-i", "-E", "-e", f"s/\\b(min|max): [0-9]+/\\1: {servers}/g",
+                 "-e", "s/playersPerInstance: auto/playersPerInstance: 1000/", "/etc/hokmd/policy.yaml")
         for each in self.hosts:
             until(f"the file of {host.name} decides", each.machine, lambda each=each: (
                 f"policy   /etc/hokmd/policy.yaml of {host.name} decides" in each.run("hokmd", "status", "--verbose")))

@@ -163,7 +163,7 @@ def main():
         say(summary(report))
 
         second.configure(mode="balancer")
-        second.run("systemctl", "restart", "hokmd")
+        follow(second, "networks.md", "low-ports")
         authority = stack.enter_context(Authority(BRIDGE))
         trust = authority.trust()
         secure(first, second, authority)

@@ -164,7 +164,8 @@ def holder(machine, room):
 
 def scaled(machine):
     """Checks that the scaler controls servers through systemd, as in docs/provisioners.md."""
-    for name in "s1", "s2":
+    # Both may be voters. The one that is stopped already goes first, or the quorum would end.
+    for name in sorted(("s1", "s2"), key=lambda name: is_active(machine, f"hokmd-server@{name}")):
         machine.run("systemctl", "stop", f"hokmd-server@{name}")
         machine.run("hokmd", "forget", name)
     machine.configure(mode="all", dry_run="false")

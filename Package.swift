@@ -98,7 +98,7 @@ let sources: [Target] = [
     .module("Text", "Sources/Base/Text"),
     .module("URLs", "Sources/Base/URLs", ["CCurl"]),
     .module("JSON", "Sources/Base/JSON", ["Text"]),
-    .module("YAML", "Sources/Base/YAML", ["CYAML", "Text"]),
+    .module("YAML", "Sources/Base/YAML", ["CYAML", "Core", "Text"]),
     .module(
         "Platform", "Sources/Base/Platform", ["CKernel", "Core", "Text", "SystemPackage"] + io),
 

@@ -88,6 +88,31 @@ paths:
                   oneOf: [{$ref: "#/components/schemas/RecordHeader"}, {$ref: "#/components/schemas/RecordedHand"}]
         "409": {$ref: "#/components/responses/Refusal", description: The match has not ended.}
         default: {$ref: "#/components/responses/Refusal"}
+  /v1/entries/{id}:
+    delete:
+      operationId: withdrawEntry
+      tags: [matches]
+      summary: Makes an entry of a pool unusable, unless a match has used it. The answer holds for 30 days.
+      parameters:
+        - name: id
+          in: path
+          required: true
+          description: The claim `hokm.entry`.
+          schema: {type: string, pattern: "^[A-Za-z0-9_.:-]{1,64}$", not: {pattern: "^\\.+$"}}
+          example: entry-7
+      responses:
+        "200":
+          description: Refund the entry if it is not `used`. Otherwise the result of `match` repeats it.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [id, used, match]
+                properties:
+                  id: {type: string}
+                  used: {type: boolean}
+                  match: {type: [string, "null"]}
+        default: {$ref: "#/components/responses/Refusal"}
   /v1/matches:
     get:
       operationId: listMatches
@@ -970,6 +995,15 @@ components:
           pattern: "^([0-9]{1,9}(\\.[0-9]{1,9})?(us|ms|s|m|h|d))+$|^[0-9]{1,9}(\\.[0-9]{1,9})?$"
           default: 60s
         on_absence: {enum: [bot, forfeit, null], default: bot}
+        time_bank:
+          description: How long the match waits for each user who may forfeit, from 5s to 30m. By default it is `join_within`, up to 2m.
+          type: [string, number, "null"]
+          minimum: 5
+          maximum: 1800
+          pattern: "^([0-9]{1,9}(\\.[0-9]{1,9})?(us|ms|s|m|h|d))+$|^[0-9]{1,9}(\\.[0-9]{1,9})?$"
+        stake: {type: [string, integer, "null"], minLength: 1, maxLength: 24, description: What the page shows as the stake.}
+        hints: {type: [boolean, "null"], default: true}
+        chat: {type: [boolean, "null"], default: true, description: "Without it, players have only the ready-made reactions."}
         watchers: {type: [boolean, "null"], default: false}
         ref: {$ref: "#/components/schemas/Ref"}
     UserSeat:
@@ -1034,6 +1068,19 @@ components:
               at: {type: [string, "null"], format: date-time}
               hand: {type: integer, description: 0 before the first.}
               moves: {type: integer, description: The moves of that hand so far.}
+        clocks:
+          description: Each start and stop of a user's clock. It is missing if none has run.
+          type: array
+          items:
+            type: object
+            required: [seat, running, at, left_ms, hand, moves]
+            properties:
+              seat: {type: integer}
+              running: {type: boolean}
+              at: {type: string, format: date-time}
+              left_ms: {type: integer, description: What was left of the time bank. A pause of hokmd does not lower it.}
+              hand: {type: integer}
+              moves: {type: integer, description: The moves of that hand so far.}
         unfinished:
           description: The hands that were dealt anew after a restart, and the one in which the match ended early.
           type: array
@@ -1057,6 +1104,7 @@ components:
             properties:
               type: {type: string}
               by: {enum: [player, timeout, bot, claim], description: Who chose the move.}
+              at: {type: string, format: date-time, description: When the move was made. Moves on release 0.5.0 have no time.}
     Pool:
       description: The pool, perhaps empty, if `quick` formed the match from signed users. Null for a rematch too.
       type: [string, "null"]
@@ -1068,6 +1116,7 @@ components:
         team: {type: integer}
         user: {type: [string, "null"], description: "Null for a guest, a bot or an erased user."}
         name: {type: [string, "null"]}
+        entry: {type: [string, "null"], description: The entry with which the user has paid for a pool's match.}
         bot: {type: boolean}
         bot_moves: {type: integer}
         absent: {type: boolean}

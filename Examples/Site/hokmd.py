@@ -24,11 +24,11 @@ class Hokmd:
     signing_key: bytes
     webhook_secret: str
 
-    def token(self, user: str, name: str) -> str:
+    def token(self, user: str, name: str, hokm: object = None) -> str:
         """Signs who a player is. hokmd has the same key in its `auth-keys-file`."""
         now = int(time.time())
         # By `iat`, hokmd tells the tokens before a ban from those after it.
-        claims = {"sub": user, "name": name, "aud": AUDIENCE, "iat": now, "exp": now + TOKEN_SECONDS}
+        claims = {"sub": user, "name": name, "aud": AUDIENCE, "iat": now, "exp": now + TOKEN_SECONDS, "hokm": hokm}
         return jwt.encode(claims, self.signing_key, algorithm="HS256", headers={"kid": KEY_ID})
 
     def order(self, match: str, users: list[str], target: int, stake: int) -> str:
@@ -39,9 +39,20 @@ class Hokmd:
             "join_within": "2m",
             # With a stake, a player who leaves must lose.
             "on_absence": "forfeit",
+            "stake": f"{stake} coins",
             "ref": {"stake": stake},
         }
         return str(self._call("PUT", f"/v1/matches/{match}", order)["room"])
+
+    @staticmethod
+    def duel(entry: str, target: int, stake: int) -> object:
+        """The claim `hokm` for one match against a stranger. hokmd lets the entry pay for only one."""
+        return {"pool": "duel", "entry": entry, "options": {"players": 2, "target": target}, "bots": False,
+                "on_absence": "forfeit", "stake": f"{stake} coins", "hints": False}
+
+    def withdraw(self, entry: str) -> bool:
+        """Returns whether the entry is unused, which it then stays. A used one comes back in a result."""
+        return not self._call("DELETE", f"/v1/entries/{entry}")["used"]
 
     def remove(self, user: str) -> None:
         """Takes a user from all tables, and has the user's present tokens refused."""

@@ -3,7 +3,7 @@
 import contextlib
 import sqlite3
 import uuid
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +17,8 @@ CREATE TABLE IF NOT EXISTS users (
 -- A match is `open` while it takes players, `closed` once its seats are fixed, and `ended` with its result.
 CREATE TABLE IF NOT EXISTS matches (id TEXT PRIMARY KEY, state TEXT DEFAULT 'open', target INTEGER, room TEXT);
 CREATE TABLE IF NOT EXISTS seats (user TEXT, match TEXT, reason TEXT, gain INTEGER, PRIMARY KEY (user, match));
+-- An entry is `open` from its payment, `used` while its match runs, and `closed` with its result or its refund.
+CREATE TABLE IF NOT EXISTS entries (id TEXT PRIMARY KEY, user TEXT, state TEXT DEFAULT 'open');
 CREATE TABLE IF NOT EXISTS webhooks (id TEXT PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS disputes (match TEXT PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS bans (user TEXT PRIMARY KEY);
@@ -86,6 +88,28 @@ class League:
     def set_room(self, match: str, room: str) -> None:
         self.rows("UPDATE matches SET room = ? WHERE id = ?", room, match)
 
+    def entry(self, user: str) -> str | None:
+        """Returns the user's open entry, or sells one. None if the user can't pay."""
+        with self.transaction() as db:
+            if found := db.execute("SELECT id FROM entries WHERE user = ? AND state = 'open'", [user]).fetchone():
+                return str(found["id"])
+            # A seat at the league's table is paid after its match, so its stake must remain.
+            [seats] = db.execute("SELECT count(*) FROM seats WHERE user = ? AND reason IS NULL", [user]).fetchone()
+            if not db.execute("UPDATE users SET coins = coins - ? WHERE id = ? AND coins >= ?",
+                              [STAKE, user, STAKE * (1 + seats)]).rowcount:
+                return None
+            db.execute("INSERT INTO entries (id, user) VALUES (?, ?)", [entry := uuid.uuid4().hex, user])
+            return entry
+
+    def return_entries(self, user: str, withdraw: Callable[[str], bool]) -> None:
+        """Refunds the user's open entries that no match has used."""
+        for entry in self.rows("SELECT id FROM entries WHERE user = ? AND state = 'open'", user):
+            is_unused = withdraw(entry["id"])
+            with self.transaction() as db:
+                if db.execute("UPDATE entries SET state = ? WHERE id = ? AND state = 'open'",
+                              ["closed" if is_unused else "used", entry["id"]]).rowcount and is_unused:
+                    db.execute("UPDATE users SET coins = coins + ? WHERE id = ?", [STAKE, user])
+
     def dispute(self, user: str, match: str) -> None:
         self.rows("INSERT OR IGNORE INTO disputes SELECT match FROM seats "
                   "WHERE user = ? AND match = ? AND reason IS NOT NULL", user, match)
@@ -105,16 +129,19 @@ class League:
         with self.transaction() as db:
             if not db.execute("INSERT OR IGNORE INTO webhooks VALUES (?)", [webhook_id]).rowcount:
                 return
-            # Friendly matches have results too, but the league did not order them.
-            if not db.execute("UPDATE matches SET state = 'ended' WHERE id = ?", [result["id"]]).rowcount:
-                return
+            # Friendly matches have results too, but no order and no entries.
+            is_ordered = db.execute("UPDATE matches SET state = 'ended' WHERE id = ?", [result["id"]]).rowcount
             for seat in result["seats"]:
+                has_paid = db.execute("UPDATE entries SET state = 'closed' WHERE id = ? AND state != 'closed'",
+                                      [seat.get("entry")]).rowcount
+                if not (is_ordered or has_paid):
+                    continue
                 # Without a winner the match is void, except for the players who walked away from it.
                 counts = result["winner"] is not None or result["reason"] == "abandoned" or seat.get("forfeited", False)
-                stake = result["ref"]["stake"] if counts else 0
+                stake = (result["ref"]["stake"] if is_ordered else STAKE) if counts else 0
                 won = seat["team"] == result["winner"]
                 gain = stake if won else -stake
                 db.execute("UPDATE users SET coins = coins + ?, played = played + ?, won = won + ? WHERE id = ?",
-                           [gain, counts, won, seat["user"]])
+                           [gain + STAKE * has_paid, counts, won, seat["user"]])
                 db.execute("UPDATE seats SET reason = ?, gain = ? WHERE user = ? AND match = ?",
                            [result["reason"], gain, seat["user"], result["id"]])

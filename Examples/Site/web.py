@@ -43,8 +43,15 @@ def create_site(league: League, hokmd: Hokmd, cookie_key: str, referee_password:
         response.headers["Cache-Control"] = "no-store"
         return response
 
+    def return_entries(user: str) -> None:
+        try:
+            league.return_entries(user, hokmd.withdraw)
+        except OSError as error:
+            site.logger.warning("an entry stays open until the next visit: %s", error)
+
     @site.get("/")
     def home() -> Answer:
+        return_entries(session.get("user", ""))
         match = league.last_match(session.get("user", ""))
         return render_template("home.html", stake=STAKE, leaderboard=league.leaderboard(), match=match,
                                players=league.players(match["id"]) if match else [],
@@ -99,8 +106,21 @@ def create_site(league: League, hokmd: Hokmd, cookie_key: str, referee_password:
         league.dispute(user(), match_id)
         return redirect("/", 303)
 
-    def signed(user: str, name: str) -> str:
-        return abort(403) if league.is_banned(user) else hokmd.token(user, name)
+    def signed(user: str, name: str, hokm: object = None) -> str:
+        return abort(403) if league.is_banned(user) else hokmd.token(user, name, hokm)
+
+    @site.get("/duel")
+    def duel() -> Answer:
+        user()
+        return render_template("game.html", page_url=hokmd.page_url, token_url="/duel/token")
+
+    @site.post("/duel/token")
+    def duel_token() -> Answer:
+        """The user pays here, before any match. The frame asks for a new entry when hokmd has refused the last."""
+        if request.form.get("needs_entry"):
+            return_entries(user())
+        entry = league.entry(user()) or abort(402)
+        return {"token": signed(user(), session["name"], hokmd.duel(entry, league.target, STAKE))}
 
     @site.post("/token")
     def token() -> Answer:

@@ -3,6 +3,7 @@
 const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("game"));
 const { src = "", room, tokenUrl = "", csrf = "" } = frame.dataset;
 const gameOrigin = new URL(src).origin;
+const isLeague = !tokenUrl.startsWith("/telegram");
 
 /** @param {string} id */
 function show(id) {
@@ -21,11 +22,14 @@ function keptTicket(ticket) {
   }
 }
 
-/** @param {boolean} isFirst whether the frame has just loaded */
-async function sendToken(isFirst) {
+/**
+ * @param {boolean} isFirst whether the frame has just loaded
+ * @param {boolean} needsEntry whether the former token's entry can pay for no match
+ */
+async function sendToken(isFirst, needsEntry) {
   // Telegram passes `initData` to a mini app in the fragment.
   const initData = new URLSearchParams(location.hash.slice(1)).get("tgWebAppData") ?? "";
-  const body = new URLSearchParams({ csrf, init_data: initData, ticket: keptTicket() });
+  const body = new URLSearchParams({ csrf, init_data: initData, ticket: keptTicket(), needs_entry: needsEntry ? "1" : "" });
   const { token, ticket, room: invited } = await (await fetch(tokenUrl, { method: "POST", body })).json();
   keptTicket(ticket);
   // With "*" as the origin, any page that the frame has moved on to would get the token.
@@ -34,9 +38,9 @@ async function sendToken(isFirst) {
 
 addEventListener("message", ({ source, origin, data }) => {
   if (source !== frame.contentWindow || origin !== gameOrigin) return;
-  if (data.type === "ready" || data.type === "expired") sendToken(data.type === "ready").catch(() => show("failed"));
-  if (data.type === "ended" && room) show("ended");
-  if (data.type === "leave" && room) location.assign("/");
+  if (data.type === "ready" || data.type === "expired") sendToken(data.type === "ready", data.entry).catch(() => show("failed"));
+  if (data.type === "ended" && isLeague) show("ended");
+  if (data.type === "leave" && isLeague) location.assign("/");
 });
 
 // The frame loads only now, so that its `ready` can't come before the listener.

@@ -1,3 +1,5 @@
+internal import Core
+
 extension YAMLNode {
     /// Whether the value is empty, `~` or `null`.
     package var isNull: Bool {

@@ -40,10 +40,10 @@ public enum EventFrame {
 extension JSONWriter {
     /// - Parameters:
     ///   - owner: in a replay, the seat to which the event was private.
-    ///   - maker: in a match's record, who chose the move.
+    ///   - step: in a match's record, the move that begins with this event.
     mutating func event(
         _ event: Event, _ running: RunningTurn?, startsIn: Milliseconds? = nil, owner: Seat? = nil,
-        maker: MatchJournal.Maker? = nil
+        step: RecordedStep? = nil
     ) {
         beginObject()
         switch event {
@@ -101,10 +101,8 @@ extension JSONWriter {
         case .company(let event): members(of: event, running, startsIn: startsIn)
         }
         if let owner { seat("seat", owner) }
-        if let maker {
-            key("by")
-            string(maker.rawValue)
-        }
+        if let maker = step?.maker { member("by", encoding: maker.rawValue) }
+        if let time = step?.time { member("at", encoding: time) }
         endObject()
     }
 

@@ -21,6 +21,7 @@ public struct JoinedMessage {
     /// The ID of the match, if a site ordered it.
     public var ordered: String?
     package var link: TableLink?
+    package var terms: TableTerms?
 
     public init(
         re: Int64?, room: RoomCode, seat: Seat?, token: String?, version: UInt64,
@@ -56,6 +57,7 @@ public struct JoinedMessage {
             writer.key("ordered")
             writer.string(ordered)
         }
+        if let terms { writer.member("terms", encoding: terms) }
         if let link {
             writer.key("table")
             writer.string(link.description)

@@ -11,7 +11,7 @@ enum ClientMessageKind: String, CaseIterable {
     case noTrump = "no_trump"
     case redeal, discard, draw
     case sit, arrange, remove, options, start, again, back, replay, report, admit
-    case concede, claim, strength
+    case concede, claim, strength, share
     case drawPartners = "draw_partners"
 
     /// Whether the message carries a `ClientProfile`.
@@ -20,7 +20,7 @@ enum ClientMessageKind: String, CaseIterable {
         case .create, .join, .quick, .resume, .watch: true
         case .play, .ping, .trump, .bots, .say, .emote, .leave, .visit, .noTrump, .redeal, .discard,
             .draw, .sit, .arrange, .remove, .options, .start, .again, .back, .replay, .report,
-            .admit, .concede, .claim, .strength, .drawPartners:
+            .admit, .concede, .claim, .strength, .share, .drawPartners:
             false
         }
     }
@@ -79,7 +79,7 @@ struct MessageFields {
             if scanner.key(is: "card") { card = try scanner.string() }
             if scanner.key(is: "keep") { keep = try scanner.bool() }
             try readMark(&scanner)
-        case .say:
+        case .say, .share:
             if scanner.key(is: "text") { text = try scanner.string() }
         case .emote:
             if scanner.key(is: "emote") { text = try scanner.string() }
@@ -179,6 +179,7 @@ struct MessageFields {
         case .concede: table(.concede(agrees ?? true))
         case .claim: table(.claim)
         case .strength: table(.strength(try strength()))
+        case .share: table(.share(try shared()))
         case .drawPartners: table(.drawPartners)
         }
     }
@@ -273,6 +274,14 @@ struct MessageFields {
             throw .wrong("text", "must have 1 to 200 characters and no control characters")
         }
         return checked
+    }
+
+    private func shared() throws(ClientMessageError) -> String {
+        let text = try required(text, "text")
+        guard text.utf8.count <= RoomRequest.sharedBytesMax else {
+            throw .wrong("text", "may have at most \(RoomRequest.sharedBytesMax) bytes")
+        }
+        return text
     }
 
     private func emote() throws(ClientMessageError) -> String {

@@ -28,10 +28,14 @@ public enum RoomRequest: Equatable, Sendable {
     case reportSpectator(ticket: Int)
     /// - Parameter number: that of the frames `people` and `spectators`.
     case reportPerson(number: UInt64)
+    /// A text for the other players' clients at a friends' table.
+    case share(String)
     /// From a gateway of a later release. The room refuses it, and the link stays up.
     case unknown(tag: UInt8, fields: [UInt8])
 
     public static let ticketRange = 0...(1 << 30) - 1
+    /// The longest text of a `share`. No client's message is longer.
+    package static let sharedBytesMax = 4_096
 }
 
 // Between nodes a request is its tag, the length of its fields, and the fields.
@@ -40,6 +44,7 @@ extension RoomRequest {
     enum Tag: UInt8 {
         case sit, arrange, remove, options, start, again, back, replay, report, silent
         case admit, concede, claim, drawPartners, strength, reportSpectator, heard, reportPerson
+        case share
 
         /// The oldest requests are sent without their length.
         var hasLength: Bool { rawValue > Self.silent.rawValue }
@@ -75,6 +80,7 @@ extension RoomRequest {
         case .strength(let strength): write(.strength) { $0.text(strength.rawValue) }
         case .reportSpectator(let ticket): write(.reportSpectator) { $0.count(ticket) }
         case .reportPerson(let number): write(.reportPerson) { $0.varint(number) }
+        case .share(let text): write(.share) { $0.text(text) }
         case .unknown(let tag, let fields):
             writer.byte(tag)
             writer.bytes(fields)
@@ -126,6 +132,7 @@ extension RoomRequest {
         case .reportSpectator:
             return .reportSpectator(ticket: try reader.count(max: ticketRange.upperBound))
         case .reportPerson: return .reportPerson(number: try reader.varint())
+        case .share: return .share(try reader.text(maxBytes: sharedBytesMax))
         }
     }
 }

@@ -1,7 +1,7 @@
 package import Game
 internal import JSON
 
-// The server's messages that follow from conceding, claiming and drawing partners.
+// The server's messages that follow from conceding, claiming, sharing and drawing partners.
 extension ServerMessage {
     /// - Parameter tally: one entry for each seat; `nil` without a player.
     package static func table(
@@ -59,6 +59,10 @@ extension ServerMessage {
             writer.seat("seat", seat)
             writer.cards("cards", cards)
         }
+    }
+
+    package static func shared(_ text: String) -> [UInt8] {
+        message("shared", re: nil) { $0.member("text", encoding: text) }
     }
 
     package static func partners(draw: [PlayedCard]) -> [UInt8] {

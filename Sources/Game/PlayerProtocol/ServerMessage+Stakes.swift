@@ -1,29 +1,117 @@
 package import Game
 internal import JSON
 
+/// The field `terms` of `joined`, at a table that a site or its matchmaker has arranged.
+package struct TableTerms: Encodable {
+    /// The ID of the match's result; nil for a rematch, which has no stake.
+    package var match: String?
+    package var pool: String?
+    package var stake: String?
+    package var onAbsence = "bot"
+    package var timeBankMs: Int64?
+    /// Whether bots take the seats of users who do not come.
+    package var bots = true
+    package let hints: Bool
+    package let chat: Bool
+
+    package init(_ terms: SiteTerms) {
+        hints = terms.allowsHints
+        chat = terms.allowsChat
+    }
+}
+
+/// A user who has forfeited, as the table is told.
+package struct Forfeiter: Equatable, Encodable {
+    /// The order of the cases is part of the room's record.
+    package enum Cause: String, CaseIterable, Encodable {
+        case left, time
+        case noShow = "no_show"
+    }
+
+    private let seat: Int
+    private let name: String?
+    private let cause: Cause
+
+    /// - Parameter name: nil if the user never came, or was erased.
+    package init(_ seat: Seat, name: String?, cause: Cause) {
+        self.seat = seat.index
+        self.name = name
+        self.cause = cause
+    }
+}
+
+/// What players are told of a match's result.
+package struct ShownResult: Encodable {
+    private let match: String
+    private let winner: Int?
+    private let score: [Int]
+    private let forfeits: [Forfeiter]
+    /// False if two other players play on.
+    private let final: Bool
+    /// The seat that the receiver has had, if the receiver has none now.
+    package var seat: Int?
+
+    package init(match: String, winner: Team?, score: [Int], forfeits: [Forfeiter], isFinal: Bool) {
+        self.match = match
+        self.winner = winner?.index
+        self.score = score
+        self.forfeits = forfeits
+        final = isFinal
+    }
+}
+
+/// The deal or a move in a match's record.
+package struct RecordedStep {
+    package let events: [Event]
+    /// Nil for the deal.
+    package let maker: MatchJournal.Maker?
+    /// In the form of RFC 3339; nil if the record has no time for it.
+    package var time: String?
+
+    package init(_ events: [Event], by maker: MatchJournal.Maker?) {
+        self.events = events
+        self.maker = maker
+    }
+}
+
 // The messages about a match with a stake.
 extension ServerMessage {
-    /// - Parameter clocks: the seats that will forfeit unless their players return, with the time left.
-    package static func forfeit(_ clocks: [(seat: Seat, left: Milliseconds)]) -> [UInt8] {
+    /// - Parameter banks: for each seat, the time that is left, and whether it is running down.
+    package static func forfeit(
+        banks: [(left: Milliseconds, isRunning: Bool)], forfeits: [Forfeiter]
+    ) -> [UInt8] {
         message("forfeit", re: nil) { writer in
             writer.key("seats")
             writer.beginArray()
-            for (seat, left) in clocks {
+            for (seat, bank) in zip(Seat.all, banks) where bank.isRunning {
                 writer.beginObject()
                 writer.seat("seat", seat)
-                writer.number("in_ms", Int(max(0, left)))
+                writer.number("in_ms", Int(bank.left))
                 writer.endObject()
             }
             writer.endArray()
+            writer.member("banks_ms", encoding: banks.map(\.left))
+            writer.member("forfeits", encoding: forfeits)
         }
     }
 
-    /// One hand of a match's record, as a `replay` in which the event of each move names its maker.
+    /// The `notice` that ends a match for its receiver.
+    package static func ending(_ reason: String, text: String, _ result: ShownResult?) -> [UInt8] {
+        message("notice", re: nil) { writer in
+            writer.member("code", encoding: reason)
+            writer.member("text", encoding: text)
+            if let result { writer.member("result", encoding: result) }
+        }
+    }
+
+    package static var badEntry: [UInt8] { notice(ErrorCode.badEntry.text, code: "bad_entry") }
+
+    /// One hand of a match's record, as a `replay` in which the event of each move names its maker and its time.
     ///
     /// - Parameter names: for each seat; nil for a bot.
     package static func replay(
         room: RoomCode, hand: Int, options: TableOptions, names: [String?],
-        steps: [(events: [Event], maker: MatchJournal.Maker?)]
+        steps: [RecordedStep]
     ) -> [UInt8] {
         message("replay", re: nil) { writer in
             writer.key("room")
@@ -42,11 +130,11 @@ extension ServerMessage {
             writer.endArray()
             writer.key("events")
             writer.beginArray()
-            for (events, maker) in steps {
-                for (index, event) in events.enumerated() {
+            for step in steps {
+                for (index, event) in step.events.enumerated() {
                     writer.event(
                         event, nil, owner: Seat.all.first(where: event.isPrivate),
-                        maker: index == 0 ? maker : nil)
+                        step: index == 0 ? step : nil)
                 }
             }
             writer.endArray()

@@ -63,11 +63,14 @@ public enum ServerMessage {
         }
     }
 
-    /// The time until bots take the free seats; `nil` if they no longer will.
-    package static func countdown(botsIn time: Int64?) -> [UInt8] {
-        message("countdown", re: nil) { writer in
-            writer.key("bots_ms")
-            if let time { writer.int(max(0, time)) } else { writer.null() }
+    /// The time until the wait for players ends; `nil` if it no longer will.
+    ///
+    /// - Parameter bringsBots: whether bots then take the free seats. Otherwise the match is called off.
+    package static func countdown(_ time: Int64?, bringsBots: Bool) -> [UInt8] {
+        let left = time.map { max(0, $0) }
+        return message("countdown", re: nil) { writer in
+            writer.member("bots_ms", encoding: bringsBots ? left : nil)
+            if !bringsBots { writer.member("join_ms", encoding: left) }
         }
     }
 

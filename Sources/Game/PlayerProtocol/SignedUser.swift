@@ -18,6 +18,7 @@ public struct SignedUser: Hashable, Sendable {
         var issuedAt: UInt64?
         var poolSettings = PoolSettings()
         var avoided: [UInt64] = []
+        var entry: PoolEntry?
     }
 
     private var box: Box?
@@ -35,6 +36,19 @@ public struct SignedUser: Hashable, Sendable {
     package var poolSettings: PoolSettings {
         get { rare.poolSettings }
         set { rare.poolSettings = newValue }
+    }
+
+    package var entry: PoolEntry? {
+        get { rare.entry }
+        set { rare.entry = newValue }
+    }
+
+    /// The user for a server of release 0.5.0, which can't read an entry or terms.
+    package var withoutTerms: SignedUser {
+        var user = self
+        user.entry = nil
+        user.poolSettings.terms = SiteTerms()
+        return user
     }
 
     /// The digests of the users whom `quick` keeps from this user's table. Rooms don't need them, so
@@ -64,18 +78,24 @@ public struct SignedUser: Hashable, Sendable {
     /// Writes the user in the binary form that nodes exchange.
     public func encode(into writer: inout WireWriter) {
         let hasSettings = poolSettings != PoolSettings()
-        writer.flags([pool != nil, party != nil, rating != nil, issuedAt != nil, hasSettings])
+        let hasTerms = poolSettings.terms != SiteTerms()
+        writer.flags([
+            pool != nil, party != nil, rating != nil, issuedAt != nil, hasSettings, hasTerms,
+            entry != nil,
+        ])
         writer.text(id)
         if let pool { writer.text(pool) }
         if let party { writer.text(party) }
         if let rating { writer.fixed(Int64(rating)) }
         if let issuedAt { writer.varint(issuedAt) }
         if hasSettings { poolSettings.encode(into: &writer) }
+        if hasTerms { poolSettings.terms.encode(into: &writer) }
+        entry?.encode(into: &writer)
     }
 
     /// Reads what ``encode(into:)`` wrote.
     public init(from reader: inout WireReader) throws(WireError) {
-        let flags = try reader.flags(count: 5)
+        let flags = try reader.flags(count: 7)
         id = try reader.text(maxBytes: Self.textBytesMax)
         guard !id.isEmpty else { throw .badValue }
         if flags[0] { pool = try reader.text(maxBytes: Self.textBytesMax) }
@@ -83,7 +103,11 @@ public struct SignedUser: Hashable, Sendable {
         if flags[2] { rating = Int(try reader.fixed(Int64.self)) }
         if flags[3] { issuedAt = UInt64(try reader.count(max: .max >> 1)) }
         if flags[4] { poolSettings = try PoolSettings(from: &reader) }
-        guard flags[4] == (poolSettings != PoolSettings()) else { throw .badValue }
+        if flags[5] { poolSettings.terms = try SiteTerms(from: &reader) }
+        if flags[6] { entry = try PoolEntry(from: &reader) }
+        guard flags[4] == (poolSettings != PoolSettings()),
+            flags[5] == (poolSettings.terms != SiteTerms())
+        else { throw .badValue }
     }
 
     package func encodeAvoided(into writer: inout WireWriter) {

@@ -75,7 +75,8 @@ import Testing
                         .status
                     if status != 403 { allowed.append(role) }
                 }
-                let isForSites = path.hasPrefix("/v1/matches") || path.hasPrefix("/v1/users")
+                let isForSites = ["/v1/matches", "/v1/entries", "/v1/users"].contains(
+                    where: path.hasPrefix)
                 let site = isForSites || path == "/v1/webhooks/resend" ? ["site"] : []
                 let isForReaders = !isForSites && path != "/v1/backup" && route.method == .get
                 #expect(allowed == site + (isForReaders ? ["look"] : []) + ["operate"], "\(path)")

@@ -67,7 +67,7 @@ import Testing
         ("Sources/Game/Game/A.swift", "import Glibc"),
         ("Sources/Base/JSON/A.swift", "import Synchronization"),
         ("Sources/Gossip/Cluster/A.swift", "@testable import Game"),
-        ("Sources/Base/YAML/A.swift", "import CSodium"),
+        ("Sources/Base/Text/A.swift", "import CSodium"),
         ("Sources/hokmd/Server/Rooms/A.swift", "import struct Gateway.Session"),
         ("Sources/hokmd/Balancer/Gateway/A.swift", "import Rooms"),
     ])

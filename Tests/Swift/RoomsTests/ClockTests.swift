@@ -15,7 +15,7 @@ import Testing
         stage.forget()
         let seat = try #require(stage.table.turn?.seat)
         let version = stage.table.version
-        stage.wait(14_999 + TurnTimes.lagReserveMax)
+        stage.wait(14_999 + TurnTimes.lagAllowanceMax)
         #expect(stage.table.version == version)
         stage.wait(1)
         let delivered = stage.messages(seat.index)
@@ -23,14 +23,14 @@ import Testing
         #expect(delivered[0].event("played")?["seat"] == .int(Int64(seat.index)))
         #expect(stage.table.position.seats[seat.index]?.isBot == false)
         #expect(stage.manager.players == 4)
-        stage.wait(15_000 + TurnTimes.lagReserveMax)
+        stage.wait(15_000 + TurnTimes.lagAllowanceMax)
         #expect(stage.table.version == version + 2)
     }
 
     @Test func `a trump that is not named in time is named by a bot`() throws {
         let stage = Stage()
         stage.seatFour(options(turnSeconds: 1))
-        stage.wait(1_500)  // With the reserve for lag.
+        stage.wait(1_500)  // With the lag allowance.
         #expect(stage.received(0).last == "6: trump cards turn")
     }
 

@@ -1,6 +1,7 @@
 """A pool forms each table that it may, keeps friends and avoided users apart, and loses its removed users."""
 
 import asyncio
+import json
 import sys
 import time
 from collections.abc import Sequence
@@ -11,6 +12,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "Handover"))
 from balancers import owning_successors, upgrade
 from replicas import add_node, wait_for_replicas, wait_for_three_voters
 from support.player import Player
+from support.waiting import wait
 from users import outcome, player_at, until
 from world import SiteNode, World
 
@@ -136,3 +138,51 @@ def test_users_stay_apart_after_a_handover_of_their_balancer_and_the_loss_of_the
         assert len(set(await rooms(apart))) == len(set(await rooms(newcomers))) == 2
     with owning_successors():
         asyncio.run(play())
+
+
+def test_an_entry_buys_one_match_through_a_failover_and_a_power_cut(world: World) -> None:
+    nodes = [add_node(world) for _ in range(3)]
+    world.run_cluster()
+    wait_for_replicas(nodes)
+    wait_for_three_voters(nodes)
+
+    def withdraw(node: SiteNode, entry: str) -> dict:
+        answer = wait("an answer", lambda: (reply := node.request(f"/v1/entries/{entry}", method="DELETE"))[0] == 200
+                      and reply[1])
+        return json.loads(answer)
+
+    async def is_refused(node: SiteNode, user: str, entry: str, **claims: object) -> bool:
+        player = await player_at(node, close_timeout=0).connect()
+        token = world.signer.token(user, hokm={"pool": "gold", "entry": entry, **PAIRS}, **claims)
+        await player.expect("queued", "quick", auth=token)
+        return (await until(player, "notice"))["code"] == "bad_entry"
+
+    async def play() -> None:
+        players = [await queue(world, nodes[0], user, "gold", entry=f"of-{user}", on_absence="forfeit", **PAIRS)
+                   for user in ("ann", "bob")]
+        joined = await until(players[0], "joined")
+        match = joined["terms"]["match"]
+        while not any(event["type"] == "deal" for event in (await until(players[0], "events"))["events"]):
+            pass
+        owner = next(node for node in nodes if node.name == nodes[0].get(f"/v1/rooms/{joined['room']}")["owner"])
+        owner.kill()
+        left = next(node for node in nodes if node is not owner)
+        assert withdraw(left, "of-ann") == {"id": "of-ann", "used": True, "match": match}
+        assert withdraw(left, "spare") == {"id": "spare", "used": False, "match": None}
+        async with player_at(left) as ann:
+            await ann.expect("joined", "resume", token=players[0].token, version=0)
+            await ann.expect("ok", "leave")
+        world.site.wait_for([match])
+        [(_, body)] = world.site.events[match]
+        assert {seat["entry"] for seat in json.loads(body)["data"]["seats"]} == {"of-ann", "of-bob"}
+
+        for node in nodes:
+            node.kill()
+        world.run_cluster()
+        wait_for_replicas(nodes)
+        assert all(await asyncio.gather(
+            is_refused(nodes[0], "ann", "of-ann"), is_refused(nodes[1], "cy", "of-bob"),
+            is_refused(nodes[2], "di", "spare"), is_refused(nodes[0], "ed", "late", exp=int(time.time()) - 57)))
+        assert not withdraw(nodes[1], "late")["used"]
+        assert [each["id"] for each in nodes[1].get("/v1/matches")["matches"]] == [match]
+    asyncio.run(play())

@@ -111,6 +111,7 @@ async def a_user_who_stalls_and_is_removed(node: SiteNode) -> None:
         expect(node, 200, "POST", "/v1/users/remove", {"user": "idle"})
         await player.until("notice")
     assert expect(node, 200, "GET", "/v1/matches/stalled/record")[0]["result"]["seats"][0]["forfeited"]
+    assert expect(node, 200, "DELETE", "/v1/entries/unused") == {"id": "unused", "used": False, "match": None}
     wrong = [("state=over", "state"), ("user=", "user"), ("state=running&since=2020-01-01T00:00:00Z", "since")]
     for target, field in wrong:
         assert expect(node, 400, "GET", f"/v1/matches?{target}")["reason"].startswith(field)

@@ -37,9 +37,11 @@ enum TokenFuzz {
         let authenticator = Authenticator(mode: .required, keys: keys)
         for (algorithm, count) in [("HS256", 32), ("EdDSA", 64), ("ES256", 64), ("RS256", 256)] {
             let token = "\(header(algorithm)).e30.\(Base64URL.encode(Array(bytes.suffix(count))))"
-            do throws(AuthRefusal) {
+            do throws(RefusedToken) {
                 _ = try authenticator.verify(token, unixSeconds: 0)
-            } catch .signature, .algorithm, .unknownKey { continue } catch {}
+            } catch {
+                if [.signature, .algorithm, .unknownKey].contains(error.cause) { continue }
+            }
             preconditionFailure("a forged signature was accepted")
         }
     }

@@ -44,6 +44,8 @@ package struct MatchJournal: Equatable, Sendable {
     package let options: TableOptions
     /// Seconds since 1970.
     private let start: UInt64
+    /// `encode(into:)` leaves it out, since release 0.5.0 reads that.
+    package var timeline = MatchTimeline()
     private var bytes: [UInt8] = []
     /// The latest maker of each seat, in two bits.
     private var makers: UInt8 = 0
@@ -72,6 +74,7 @@ package struct MatchJournal: Equatable, Sendable {
                 bytes.append(Code.maker + 4 * UInt8(index) + seat.rawValue)
             }
             bytes.append(EntryCode.encode(action, by: seat))
+            timeline.add(.move, time: time)
         case .presence(let isOnline): note(isOnline ? .online : .offline, seat, time: time)
         case .leave: note(.left, seat, time: time)
         case .sit, .change(.seat): note(.joined, seat, time: time)

@@ -14,8 +14,9 @@ public struct Capabilities: OptionSet, Sendable {
     public static let required = Self(rawValue: 0b1111_0000)
     /// As a voter, the node lets the voters change in one step, and never lowers their number by itself.
     public static let fixedVoters = Self(rawValue: 1 << 8)
-    /// As a server, the node gives the place of a spectator or a queued player to the client's new session.
-    public static let moves = Self(rawValue: 1 << 9)
+    /// As a server, the node gives the place of a spectator or a queued player to the client's new session,
+    /// and reads a user's entry and terms.
+    public static let movesAndTerms = Self(rawValue: 1 << 9)
     /// Those of this program.
-    public static let ours: Self = [.required, .fixedVoters, .moves]
+    public static let ours: Self = [.required, .fixedVoters, .movesAndTerms]
 }

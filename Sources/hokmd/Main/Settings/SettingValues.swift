@@ -1,3 +1,4 @@
+import Core
 import Game
 import Gateway
 import Gossip

@@ -51,6 +51,8 @@ public enum StoreReply: Equatable, Sendable {
     case refused
     /// Nothing has changed, because another room has the code.
     case codeTaken
+    /// The room is stored without its order, because these paid entries can't be used any more.
+    case closedEntries([String])
     case room(SavedRoom?)
     case rooms([RoomID], stopped: [ServerInstance])
     case entry(SiteEntry?)

@@ -4,18 +4,19 @@
 import { t } from "./i18n.js";
 import { readPlace, roomInAddress } from "./links.js";
 import { isFramed, site } from "./site.js";
+import { hasStake } from "./stakes.js";
 import { keepToken, savedToken } from "./storage.js";
 
 /** @typedef {{token?: unknown, room?: unknown, language?: unknown, seat?: ?string}} SignIn */
-/** @typedef {{id: string, name: string}} User */
+/** @typedef {{id: string, name: string, pool: ?object}} User `pool` is the claim `hokm`. */
 
 // How long the parent has to replace an expired token, in milliseconds.
 const RENEWAL_WITHIN = 10_000;
 const NAME_MOST = 24;
 
 /**
- * Reads a token without checking it. The page only shows the name and keeps users' seats apart; the
- * server decides whether the token is valid.
+ * Reads a token without checking it. The page only shows the name and the pool's terms, and keeps users'
+ * seats apart; the server decides whether the token is valid.
  * @param {string} token
  * @returns {User}
  */
@@ -26,7 +27,7 @@ function userOf(token) {
     claims = JSON.parse(new TextDecoder().decode(Uint8Array.from(text, (byte) => byte.charCodeAt(0))));
   } catch { /* The server's refusal will explain it. */ }
   const name = typeof claims?.name === "string" ? claims.name.replace(/\p{Cc}/gu, " ").trim() : "";
-  return { id: String(claims?.sub ?? ""), name: [...name].slice(0, NAME_MOST).join("") || t("player") };
+  return { id: String(claims?.sub ?? ""), name: [...name].slice(0, NAME_MOST).join("") || t("player"), pool: claims?.hokm ?? null };
 }
 
 /**
@@ -98,8 +99,9 @@ export class Account {
    * Asks the parent for a new token, unless the expired one was its answer to the same question.
    * @param {() => void} retry
    * @param {() => void} giveUp
+   * @param {{entry?: boolean}} [fields] those of the message
    */
-  renew(retry, giveUp) {
+  renew(retry, giveUp, fields) {
     if (this.#renewal) return;
     const canAsk = isFramed && !this.#isRenewed;
     this.#isRenewed = false;
@@ -109,17 +111,23 @@ export class Account {
       giveUp();
     }, RENEWAL_WITHIN);
     this.#renewal = { retry, timer };
-    this.post("expired");
+    this.post("expired", fields);
   }
 
-  /** @param {{state: import("../sdk/hokm.js").State, status: import("../sdk/hokm.js").Status}} model */
-  update({ state, status }) {
+  /** @param {{screen: string, state: import("../sdk/hokm.js").State, status: import("../sdk/hokm.js").Status}} model */
+  update({ screen, state, status }) {
     if (status.kind === "open") this.#isRenewed = false;
-    const { room, ordered, seat, score, match, matchNumber, ending } = state;
-    const key = `${room} ${matchNumber}`;
-    if (!(ending || (match && state.phase === "over")) || key === this.#ended) return;
+    const { room, ordered, terms, seat, score, match, matchNumber, ending, outcome } = state;
+    const isOver = match && state.phase === "over";
+    const key = `${room} ${matchNumber} ${outcome?.seat}`;
+    // The site must learn that a match with a stake is over, even if the page has missed how.
+    if (!(ending || isOver || (screen === "gone" && hasStake(state))) || key === this.#ended) return;
     this.#ended = key;
-    this.post("ended", { room, match: ordered, reason: ending ?? (state.notes.conceded ? "conceded" : "completed"), seat, winner: match?.winner ?? null, score });
+    this.post("ended", {
+      room, match: outcome?.match ?? terms?.match ?? ordered, seat: match && !ending ? match.seat : seat, score,
+      reason: ending ?? (isOver ? (state.notes.conceded ? "conceded" : "completed") : null),
+      winner: (ending ? outcome?.winner : match?.winner) ?? null,
+    });
   }
 
   /** @param {SignIn} fields */
@@ -138,6 +146,7 @@ export class Account {
     const { user: before, state } = /** @type {{user: ?User, state: {room: ?string, table: ?string}}} */ (app.model);
     const code = readPlace(room);
     const isSame = !isFirst && user?.id === before?.id;
+    if (isSame && user) app.set({ user });
     if (isSame && renewal) {
       this.#isRenewed = true;
       renewal.retry();

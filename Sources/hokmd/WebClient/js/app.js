@@ -14,9 +14,11 @@ import { Pacer } from "./pacer.js";
 import { Recorder } from "./recorder.js";
 import { Refusals } from "./refusals.js";
 import { SeatLink } from "./seatlink.js";
+import { Sharing } from "./sharing.js";
 import { base } from "./site.js";
 import { sound } from "./sound.js";
-import { ENDINGS, canPlay, changesBy, earlyCard, isInMatch, isTurnNear, panelIn, remembered } from "./state.js";
+import { isEnding, mayForfeit } from "./stakes.js";
+import { canPlay, changesBy, earlyCard, isInMatch, isTurnNear, panelIn, remembered } from "./state.js";
 import * as storage from "./storage.js";
 import { ownTables } from "./tablelist.js";
 import { reportVisit } from "./visit.js";
@@ -45,6 +47,7 @@ export class App {
   account = new Account(this);
   seatLink = new SeatLink(this);
   recorder = new Recorder(this);
+  #sharing = new Sharing(this);
 
   constructor({ render, announce, now = Date.now }) {
     this.#render = render;
@@ -216,12 +219,15 @@ export class App {
     const { spectator, phase } = this.model.state;
     const token = this.token;
     const way = this.#way;
+    const forfeits = isInMatch(this.model) && mayForfeit(this.model.state);
     let isGivenUp = spectator || phase === "over";
     if (!spectator && this.model.status.kind === "open") {
       const late = new Promise((done) => setTimeout(done, LEAVE_LASTS));
       const reply = await Promise.race([this.send({ type: "leave" }), late]);
       isGivenUp ||= reply?.type === "ok";
     }
+    // The room tells a user who returns how the match has ended.
+    if (isGivenUp && forfeits && this.#way === way) return this.#connect({ token, first: way.first, isReturning: true });
     if (isGivenUp) storage.forgetSeat(token);
     // The player may have gone to another table in the meantime.
     if (this.#way === way) then();
@@ -280,7 +286,14 @@ export class App {
     const now = this.now();
     if (frame.type === "notice" && frame.code === "room_lost") {
       this.#refusals.showLoss("lost");
-    } else if (frame.type === "notice" && ENDINGS.includes(frame.code)) {
+    } else if (frame.code === "bad_entry") {
+      const refuse = () => this.set({ busy: false, refusal: errorText(frame) });
+      storage.forgetSeat(this.token);
+      this.home();
+      this.account.renew(() => this.quick(this.model.name), refuse, { entry: true });
+    } else if (frame.type === "shared") {
+      this.#sharing.receive(frame.text);
+    } else if (isEnding(frame)) {
       this.#pacer.push(frame, now);
       this.#refusals.showLoss("ended");
       this.#disconnect();
@@ -324,6 +337,7 @@ export class App {
   }
 
   #showFrame(frame, at) {
+    const wasWatching = this.model.state.spectator;
     const state = reduce(this.model.state, frame, at);
     const changes = { state, panel: panelIn(state, this.model) };
     if (frame.type === "joined") {
@@ -341,6 +355,7 @@ export class App {
       this.company.connected(frame.isResume);
       reportVisit((message) => this.send(message));
     }
+    if (frame.type === "joined" || (frame.type === "seat" && wasWatching)) this.#sharing.offer();
     if (frame.type === "queued" && state.room) this.announce(t("line.position", { n: state.queued }));
     if (frame.type === "waiting") this.announce(t("paused"));
     if (frame.type === "running") this.announce(t("running"));

@@ -105,7 +105,7 @@ function explanation(state) {
 
 /// Returns `{ reason, card, suit }` for the page's model, or null. `card` or `suit` is the suggested move.
 export function hintFor({ state, settings, status }) {
-  if (!settings.hints || state.spectator || hasStandIn(state) || status.kind !== "open") return null;
+  if (!settings.hints || state.terms?.hints === false || state.spectator || hasStandIn(state) || status.kind !== "open") return null;
   const { cards, trump, offer } = state;
   const keepFrom = SUITS.includes(trump) ? KEEP_FROM : KEEP_FROM_NO_TRUMP;
   switch (isMyTurn(state) && state.turn.action) {

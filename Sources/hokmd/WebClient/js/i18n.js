@@ -89,7 +89,9 @@ export const has = (key) => key in LANGUAGES[language];
 /// Returns the text for a number of things. The singular has its own key.
 export const counted = (key, n) => t(n === 1 ? `${key}.one` : key, { n });
 
-export function errorText({ code }) {
+export function errorText({ code, message = "" }) {
+  // Only the site's developer can correct a claim, and needs its name.
+  if (code === "auth_claims" && message) return t("error.auth", { code: leftToRight(`${code}: ${message}`) });
   if (has(`error.${code}`)) return t(`error.${code}`);
   return t(String(code).startsWith("auth_") ? "error.auth" : "error.other", { code: isolate(String(code)) });
 }

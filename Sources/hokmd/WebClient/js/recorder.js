@@ -2,8 +2,8 @@
 
 import { errorText } from "./i18n.js";
 import { asInHand } from "./lineup.js";
-import { optionsOf } from "./links.js";
-import { asPlayed, isOtherPerson } from "./state.js";
+import { optionsOf, readOptions } from "./links.js";
+import { asPlayed, isBetweenMatches, isOtherPerson } from "./state.js";
 import { PEOPLE_MOST, changeTable, mergedMatches, ownTables } from "./tablelist.js";
 
 /** @typedef {import("./app.js").App} App */
@@ -37,6 +37,8 @@ export class Recorder {
   #visit = "";
   /** @type {?string} */
   #match = null;
+  /** @type {?object} The latest event `options`. */
+  #choice = null;
 
   /** @param {App} app */
   constructor(app) {
@@ -47,26 +49,35 @@ export class Recorder {
   /** Shows the stored list. */
   reload() { this.#app.set({ tables: ownTables() }); }
 
-  /** Lists the present table. This happens by itself once a friend is there, so a practice match stays out. */
-  listTable() {
+  /**
+   * Lists the present table. This happens by itself once a friend is there, so a practice match stays out.
+   * @param {boolean} [isChosen] whether the room's options count. A friend may have opened it with outdated ones.
+   */
+  listTable(isChosen = false) {
     const state = /** @type {State} */ (this.#app.model.state);
     if (!state.table) return;
     const present = state.seats.flatMap((player, seat) => (player && isOtherPerson(state, seat) ? [player.name] : []));
     // The seats change a moment before the page learns its new one, and the player is then listed as another person.
     const isOther = (/** @type {string} */ name) => name !== state.seats[state.seat ?? -1]?.name;
-    changeTable(state.table, ({ people }) =>
-      ({ people: [...new Set([...present, ...people])].filter(isOther).slice(0, PEOPLE_MOST), options: optionsOf(state), at: Date.now() }));
+    changeTable(state.table, ({ people, options, chosenAt }) => ({
+      people: [...new Set([...present, ...people])].filter(isOther).slice(0, PEOPLE_MOST), at: Date.now(),
+      options: isChosen || !chosenAt ? optionsOf(state) : readOptions({ ...options, bots: state.notes.bots }),
+      chosenAt: isChosen ? Date.now() : chosenAt,
+    }));
     // The page may be rendering, so the model changes afterwards.
     queueMicrotask(() => this.reload());
   }
 
-  /** @param {{screen: string, state: State, status: {kind: string}, tables: import("./tablelist.js").OwnTable[]}} model */
-  update({ screen, state, status, tables }) {
+  /** @param {{screen: string, state: State, status: {kind: string}, tables: import("./tablelist.js").OwnTable[], lastEvent?: {type: string}}} model */
+  update({ screen, state, status, tables, lastEvent }) {
     if (screen !== "table" || !state.table) return;
     const hasFriend = state.seat !== null && state.seats.some((_, seat) => isOtherPerson(state, seat));
     if (!hasFriend && !tables.some(({ link }) => link === state.table)) return;
-    const visit = JSON.stringify([state.table, state.seat, optionsOf(state), state.seats.map((player) => player?.name)]);
-    if (visit !== this.#visit && state.seat !== null) this.listTable();
+    const isPlaying = !isBetweenMatches(state);
+    const isChanged = lastEvent?.type === "options" && lastEvent !== this.#choice;
+    if (isChanged) this.#choice = lastEvent;
+    const visit = JSON.stringify([state.table, state.seat, optionsOf(state), isPlaying, state.seats.map((player) => player?.name)]);
+    if (visit !== this.#visit && state.seat !== null) this.listTable(isPlaying || isChanged);
     this.#visit = visit;
     if (state.phase !== "over" || status.kind !== "open" || !state.commitment || state.commitment === this.#match) return;
     this.#match = state.commitment;

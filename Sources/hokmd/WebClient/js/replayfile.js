@@ -11,7 +11,8 @@ const REPLAY_VERSION = 1;
 const REPLAY_HANDS_MOST = 100, REPLAY_EVENTS_MOST = 500;
 
 /** @typedef {import("./shapes.js").Shape} Shape */
-/** @typedef {{replays: ReturnType<typeof replayOf>[]}} SavedMatch */
+/** @typedef {{at: string, type: string, seat: number, card?: ?string, left_ms?: number}} Moment */
+/** @typedef {{replays: ReturnType<typeof replayOf>[], names?: (?string)[], moments?: Moment[]}} SavedMatch */
 
 /** @param {number} players */
 function recordShape(players) {
@@ -56,7 +57,31 @@ export const replayFileText = (records) =>
  */
 export function readReplayFile([header, ...parts]) {
   if (header.type !== REPLAY_TYPE) return "damaged";
-  return integerShape(1, Infinity)(header.version) > REPLAY_VERSION ? "newer" : readMatch(parts);
+  if (integerShape(1, Infinity)(header.version) > REPLAY_VERSION) return "newer";
+  const match = readMatch(parts);
+  const seats = header.result?.seats;
+  if (match === "damaged" || !seats?.some((/** @type {any} */ one) => one.forfeited)) return match;
+  const names = listShape((one) => optionalShape(textShape)(one.name), 2, 4)(seats);
+  return { replays: match === "empty" ? [] : match.replays, names, moments: momentsOf(header) };
+}
+
+/**
+ * Returns what a site's record has about a forfeit, in the order of time: the moves of the unfinished hand, and when
+ * players were connected and their clocks ran.
+ * @param {any} header
+ * @returns {Moment[]}
+ */
+function momentsOf({ unfinished, presence, clocks = [], result }) {
+  const moves = unfinished.flatMap((/** @type {any} */ { hand, events }) =>
+    events.filter((/** @type {any} */ event) => event.by).map((/** @type {any} */ event, /** @type {number} */ i) =>
+      ({ ...event, type: event.type === "played" ? "played" : "moved", hand, moves: i + 0.5 })));
+  const times = clocks.map((/** @type {any} */ clock) => ({ ...clock, type: clock.running ? "started" : "stopped" }));
+  const shape = objectShape({
+    at: shapeIf((at) => !Number.isNaN(Date.parse(at))), type: textShape, seat: integerShape(0, result.seats.length - 1),
+    card: optionalShape(shapeIf(isCard)), left_ms: optionalShape(integerShape(0, 2 ** 31)),
+  });
+  return [...presence, ...times, ...moves].filter(({ at }) => at)
+    .sort((a, b) => Date.parse(a.at) - Date.parse(b.at) || a.hand - b.hand || a.moves - b.moves).map(shape);
 }
 
 /**

@@ -3,13 +3,11 @@
 // deadlines.
 
 import { handSize, legalCards } from "./rules.js";
+import { ended, isArranged, isEnding } from "./stakes.js";
 
 export const CHAT_KEPT = 100;
 // The server takes reports of as many watchers who have gone.
 const VISITORS_KEPT = 16;
-
-/** The codes of the notices that end an ordered match before its last card. */
-export const ENDINGS = ["forfeit", "no_show", "abandoned", "cancelled"];
 
 const FIRST_PACKET = 5, STOCK = 42;
 
@@ -31,13 +29,15 @@ export const initial = Object.freeze({
   room: null, table: null, seat: null, spectator: false, version: 0, host: null, options: {}, matchNumber: 1,
   phase: null, seats: [null, null, null, null], target: 7, ...newMatch(4),
   chat: [], said: [null, null, null, null], muted: [], paused: null, notice: null, queued: null,
-  latecomers: { waiting: [], seated: [] }, ordered: null, ending: null,
+  latecomers: { waiting: [], seated: [] }, ordered: null, terms: null, ending: null, outcome: null,
   people: [], visitors: [],
-  spectators: { count: 0, named: [], chat: false }, botsAt: null, seatRequest: null, forfeits: [],
+  spectators: { count: 0, named: [], chat: false }, botsAt: null, joinBy: null, seatRequest: null,
+  forfeits: [], banks: [], forfeiters: [],
 });
 
 /** Returns what the page needs if the table is gone: its last score, and the terms for a new one. */
-export const summary = ({ table, phase, seats, score, target, options, ordered }) => ({ table, phase, seats, score, target, options, ordered });
+export const summary = ({ table, phase, seats, score, target, options, ordered, terms }) =>
+  ({ table, phase, seats, score, target, options, ordered, terms });
 
 /// Returns the parts of the state that the server may not send again after a reload.
 export const remembered = ({ hands, chat, lastTrick, seen, hand, matchNumber, began, match, muted, ...rest }) =>
@@ -59,8 +59,11 @@ export function reduce(state, frame, now) {
     }
     case "queued": return { ...state, queued: frame.position };
     case "latecomers": return { ...state, latecomers: { waiting: frame.waiting, seated: frame.seated } };
-    case "countdown": return { ...state, botsAt: clock(frame.bots_ms, now).endsAt };
-    case "forfeit": return { ...state, forfeits: frame.seats.map(({ seat, in_ms }) => ({ seat, at: now + in_ms })) };
+    case "countdown": return { ...state, botsAt: clock(frame.bots_ms, now).endsAt, joinBy: clock(frame.join_ms, now).endsAt };
+    case "forfeit": {
+      const forfeits = frame.seats.map(({ seat, in_ms }) => ({ seat, at: now + in_ms }));
+      return { ...state, forfeits, banks: frame.banks_ms ?? [], forfeiters: frame.forfeits ?? [] };
+    }
     case "people": return { ...state, people: frame.seats };
     case "spectators": {
       const gone = state.visitors.filter(({ person }) => !frame.named.some((one) => one.person === person));
@@ -78,7 +81,7 @@ export function reduce(state, frame, now) {
     case "table": return { ...state, notes: frame };
     case "claimable": return { ...state, claimable: frame };
     case "notice":
-      if (ENDINGS.includes(frame.code)) return { ...state, ending: frame.code, turn: null };
+      if (isEnding(frame)) return ended(state, frame);
       if (frame.code === "dealt_anew") return { ...state, isDealtAnew: true };
       return { ...state, notice: { text: String(frame.text ?? ""), at: now } };
     default: return state;
@@ -98,10 +101,10 @@ function joined(state, frame, now) {
   const seat = frame.seat ?? null;
   const here = {
     room: frame.room, table: frame.table ?? null,
-    seat, spectator: seat === null, queued: null, paused: null, ordered: frame.ordered ?? null,
+    seat, spectator: seat === null, queued: null, paused: null, ordered: frame.ordered ?? null, terms: frame.terms ?? null,
     // A watcher's `sit` is answered on the same connection, whose list stays valid.
     spectators: state.spectator && seat !== null ? state.spectators : initial.spectators,
-    botsAt: null, forfeits: [], seatRequest: seat === null ? state.seatRequest : null,
+    botsAt: null, joinBy: null, forfeits: [], seatRequest: seat === null ? state.seatRequest : null,
   };
   // The seat was resumed without a gap: the missed events follow.
   if (frame.resumed && !frame.state) return { ...state, ...here, turn: continued(state.turn, frame.deadline_ms, now) };
@@ -127,7 +130,10 @@ function joined(state, frame, now) {
     isDealtAnew: known.hand > 0 && known.hand < table.hand && Boolean(table.hands?.every(({ hand }) => hand < known.hand)),
   };
   const match = table.phase === "over" ? known.match ?? resultOf(next, leader(table.score), null) : null;
-  return { ...next, match, turn: turnOf(next, table, now) };
+  // After a concession, the table shows the target as the winner's score.
+  const played = (team) => next.hands.reduce((sum, { winner, points }) => sum + (winner === team ? points : 0), 0);
+  const score = match && table.hands ? table.score.map((_, team) => played(team)) : table.score;
+  return { ...next, match, score, turn: turnOf(next, table, now) };
 }
 
 // A hand that the page has seen also has its commitment and its seed.
@@ -190,7 +196,10 @@ const EVENTS = {
 
   ready: (state, { seats, starts_ms }, now) => ({ ...state, ready: seats, startsAt: clock(starts_ms, now).endsAt }),
 
-  rematch: (state, { match }) => ({ ...state, ...newMatch(state.seats.length), phase: "waiting", matchNumber: match }),
+  rematch: (state, { match }) => ({
+    ...state, ...newMatch(state.seats.length), phase: "waiting", matchNumber: match, forfeits: [], forfeiters: [],
+    terms: state.terms && { ...state.terms, match: null, pool: null, stake: null, on_absence: "bot", time_bank_ms: null, bots: true },
+  }),
 
   paused: (state, { paused, deadline_ms }, now) => ({
     ...state, deserted: paused, turn: state.turn && { ...state.turn, ...clock(deadline_ms, now) },
@@ -205,7 +214,7 @@ const EVENTS = {
   claimed: (state, claimed) => ({ ...state, claimed, turn: null }),
 
   hakem: (state, { seat, draw }, now) => ({
-    ...state, phase: "choosing_hakem", botsAt: null, hakem: seat, trump: null, turn: null,
+    ...state, phase: "choosing_hakem", botsAt: null, joinBy: null, hakem: seat, trump: null, turn: null,
     draw: state.isDrawingPartners ? [] : draw ?? [], isDrawingPartners: false,
     trick: [], cards: [], counts: state.seats.map(() => 0), began: state.hand === 0 ? now : state.began,
   }),
@@ -259,7 +268,8 @@ const EVENTS = {
   }),
 
   match: (state, { winner, score, conceded = false }, now) => ({
-    ...state, phase: "over", score, turn: null, match: resultOf(state, winner, now), notes: { ...state.notes, conceded },
+    ...state, phase: "over", score: conceded ? state.score : score, turn: null, match: resultOf(state, winner, now),
+    notes: { ...state.notes, conceded },
   }),
 
   said: (state, { seat, text }, now) => speak(state, { seat, text: String(text), at: now }),
@@ -315,7 +325,7 @@ export const hasStandIn = (state, seat = state.seat) => Boolean(state.seats[seat
 
 /// Returns the seats that this player or watcher may take now.
 export function openSeats(state) {
-  const maySit = !state.ordered && (isBetweenMatches(state) || (state.spectator && state.options.stand_in));
+  const maySit = !isArranged(state) && (isBetweenMatches(state) || (state.spectator && state.options.stand_in));
   const isOpen = (player) => !player || player.bot || (state.spectator && player.open);
   return maySit ? seatsInOrder(state).filter((seat) => isOpen(state.seats[seat])) : [];
 }

@@ -19,6 +19,7 @@ import { keepReplays, keepTables, savedReplays, savedTables } from "./storage.js
  * @property {?string} name null unless the player has chosen one
  * @property {string[]} people the other players, the latest first
  * @property {import("./links.js").LinkOptions} options
+ * @property {?number} chosenAt when the options were last set, or played with; null if the player has seen neither
  * @property {number} at when the player was there last
  * @property {PastMatch[]} matches the latest first
  */
@@ -31,14 +32,14 @@ export const PEOPLE_MOST = 3;
 // In characters: about 25 matches to 7 points. Safari gives a site 2.5 million.
 const REPLAYS_MOST = 1_000_000;
 
-const timeShape = integerShape(0, 8.64e15);
-const matchShape = objectShape({
+export const timeShape = integerShape(0, 8.64e15);
+export const matchShape = objectShape({
   id: textShape, at: timeShape, winner: integerShape(0, 2), score: listShape(integerShape(0, 99), 2, 3),
   seats: listShape(optionalShape(objectShape({ name: textShape, bot: flagShape })), 2, 4),
 });
 export const tableShape = objectShape({
   link: shapeIf(isTableLink), name: optionalShape(textShape), people: listShape(textShape, 0, PEOPLE_MOST),
-  options: readOptions, at: timeShape, matches: listShape(matchShape, 0, MATCHES_MOST),
+  options: readOptions, chosenAt: optionalShape(timeShape), at: timeShape, matches: listShape(matchShape, 0, MATCHES_MOST),
 });
 // The records are checked when the replay is opened.
 export const replayShape = objectShape({ id: textShape, records: shapeIf(Array.isArray) });
@@ -103,7 +104,7 @@ function store(tables, added = []) {
  */
 export function changeTable(link, change, replays) {
   const tables = ownTables();
-  const table = tables.find((one) => one.link === link) ?? { link, name: null, people: [], options: {}, at: Date.now(), matches: [] };
+  const table = tables.find((one) => one.link === link) ?? { link, name: null, people: [], options: {}, chosenAt: null, at: Date.now(), matches: [] };
   store([{ ...table, ...change(table) }, ...tables.filter((one) => one !== table)], replays);
 }
 

@@ -3,8 +3,23 @@
 export type Suit = "S" | "H" | "D" | "C";
 /** A rank (`23456789TJQKA`) and a suit, as in `"TD"`. */
 export type Card = string;
-/** Why an ordered match ended before its last card. */
-export type Ending = "forfeit" | "no_show" | "abandoned" | "cancelled";
+/** Why a site's match has ended. The last two are only for a user who returns without a seat. */
+export type Ending = "forfeit" | "no_show" | "abandoned" | "cancelled" | "completed" | "conceded";
+/** `name` is null for a user who never came. */
+export interface Forfeiter { seat: number; name: string | null; cause: "left" | "time" | "no_show" }
+/** `final` is false if two other players play on. `seat` is the former seat of a user who has none now. */
+export interface Outcome { match: string; winner: number | null; score: number[]; forfeits: Forfeiter[]; final: boolean; seat: number | null }
+/** The terms of a table that a site or its matchmaker has arranged. A rematch has no `match`, `pool` and `stake`. */
+export interface Terms {
+  match: string | null;
+  pool: string | null;
+  stake: string | null;
+  on_absence: "bot" | "forfeit";
+  time_bank_ms: number | null;
+  bots: boolean;
+  hints: boolean;
+  chat: boolean;
+}
 
 /** A message to the server. The connection adds the `id`. */
 export interface Message { type: string; [field: string]: unknown }
@@ -69,6 +84,7 @@ export interface State {
   readonly table: string | null;
   /** The site's ID of the match, if the site ordered it. */
   readonly ordered: string | null;
+  readonly terms: Terms | null;
   /** The own seat, or null for a watcher. */
   readonly seat: number | null;
   readonly version: number;
@@ -96,8 +112,10 @@ export interface State {
   readonly lastTrick: { winner: number; cards: readonly Played[] } | null;
   readonly commitment: string | null;
   /** The result, in the phase `over`. */
-  readonly match: { winner: number } | null;
+  readonly match: { winner: number; seat: number | null } | null;
   readonly ending: Ending | null;
+  /** The result that came with the `ending`. */
+  readonly outcome: Outcome | null;
   /** The latest `table` message. `tally` is by seat, and `conceding` has the seats that offer to give up. */
   readonly notes: {
     bots: string; tally: readonly ({ won: number; lost: number } | null)[]; conceding: readonly number[]; conceded: boolean;
@@ -110,6 +128,12 @@ export interface State {
   readonly people: readonly (number | null)[];
   /** When bots take the free seats, on the clock of `Date.now()`, or null. */
   readonly botsAt: number | null;
+  /** When a site's match is called off unless all its users are there, on the same clock, or null. */
+  readonly joinBy: number | null;
+  /** By seat, the milliseconds that were left of each time bank when a clock last started or stopped. */
+  readonly banks: readonly number[];
+  /** The users who have forfeited a match that goes on. */
+  readonly forfeiters: readonly Forfeiter[];
   /** The seats that forfeit unless their players return, each with that time on the clock of `Date.now()`. */
   readonly forfeits: readonly { seat: number; at: number }[];
   /** A watcher's line has no seat. */

@@ -123,7 +123,7 @@ export class Client {
     if (frame.type === "joined") this.#resolve(this.state);
     // A bot may have stood in meanwhile, and would keep the seat.
     if (frame.type === "joined" && isReturn) this.#connection.send({ type: "back" });
-    const isRemoved = frame.type === "notice" && (frame.code === "removed" || frame.code === "auth_revoked");
+    const isRemoved = frame.type === "notice" && ["removed", "auth_revoked", "bad_entry"].includes(String(frame.code));
     const isRefused = frame.type === "error" && !isReply && typeof frame.re === "number" && this.status.kind !== "open";
     if (isRefused || isRemoved || this.state.ending) this.#end(String(frame.code), frame.message);
     else if (this.state !== before) this.#onChange?.(this);

@@ -120,6 +120,34 @@ import Testing
         #expect(try user(#"{"sub":"u","exp":2e9,"hokm":{"pool":"","party":""}}"#).party == nil)
     }
 
+    @Test(arguments: [
+        (#"{"on_absense":"forfeit"}"#, "hokm.on_absense is unknown"),
+        (#"{"options":{"targte":3}}"#, "hokm.options.targte is unknown"),
+        (#"{"time_bank":1}"#, "hokm.time_bank must be a time from 5s"),
+        (#"{"entry":"a/b"}"#, "hokm.entry must be 1 to 64 letters"),
+        (#"{"entry":"a"}"#, "hokm.entry needs an exp of less than 7 days"),
+    ])
+    func `a wrong member of hokm is refused by its name`(hokm: String, text: String) {
+        let refusal = #expect(throws: RefusedToken.self) {
+            try user(#"{"sub":"u","exp":2e9,"hokm":\#(hokm)}"#)
+        }
+        #expect(refusal?.message.contains(text) == true)
+    }
+
+    @Test func `an entry and the terms reach a server, unless it is too old for them`() throws {
+        let hokm = #"{"entry":17,"time_bank":"2m","stake":"50 coins","chat":false}"#
+        let user = try user(#"{"sub":"u","exp":\#(TokenFixture.now + 100),"hokm":\#(hokm)}"#)
+        #expect(user.entry == PoolEntry(id: "17", secondsLeft: 160))
+        let terms = user.poolSettings.terms
+        #expect(terms.timeBank == .seconds(120) && terms.stake == "50 coins" && !terms.allowsChat)
+        var writer = WireWriter()
+        user.encode(into: &writer)
+        let bytes = writer.bytes
+        var reader = WireReader(bytes.span.bytes)
+        #expect(try SignedUser(from: &reader) == user)
+        #expect(user.withoutTerms == SignedUser(id: "u", pool: ""))
+    }
+
     @Test func `avoided users are named as in sub`() throws {
         let user = try user(#"{"sub":"u","exp":2e9,"hokm":{"avoid":["a",42]}}"#)
         #expect(user.avoided == ["a", "42"].map(Revocations.digest))

@@ -57,9 +57,9 @@ struct TokenFixture {
 extension Authenticator {
     /// Nil if the token is valid at the fixture's time.
     func refusal(of token: String?) -> AuthRefusal? {
-        do throws(AuthRefusal) {
+        do throws(RefusedToken) {
             _ = try admit(token, unixSeconds: TokenFixture.now)
             return nil
-        } catch { return error }
+        } catch { return error.cause }
     }
 }

@@ -37,7 +37,7 @@ import Testing
 
     @Test func `a missed turn brings a stand-in, and a move ends it`() {
         let stage = match(turnSeconds: 30)
-        stage.wait(30_000 + TurnTimes.lagReserveMax)
+        stage.wait(30_000 + TurnTimes.lagAllowanceMax)
         #expect(stage[0].seats[1]["stand_in"] == true)
         stage.play { stage.room.table.turn?.seat == east }
         stage.playOne()

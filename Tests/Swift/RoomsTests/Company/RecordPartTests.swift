@@ -51,6 +51,7 @@ private enum LaterPart: RecordPart {
         _ = stage.room.state.register(SignedUser(id: "u1"))
         stage.room.state.restoration.informed = 5
         stage.room.state.duty = .save
+        stage.room.state.site?.terms.allowsHints = false
         stage.room.state.openedBy = TableLink("ABC2340123456789AB")
         stage.room.state.timeUsages[Seat.all[1]] = .init(key: 7, lapses: 2, lag: 300)
         for part in later.all where part.tag != Subscribers.tag {

@@ -84,7 +84,7 @@ import Testing
                 stage.table?.position.seats[cheat]?.isBot == false
             { stage.wait(500) }
             waited += stage.now - start
-            try #require(waited <= turnTime + TurnTimes.lagReserveMax + .seconds(60) + 600)
+            try #require(waited <= turnTime + TurnTimes.lagAllowanceMax + .seconds(60) + 600)
         }
         playToEnd()
         let result = try #require(stage.results.first)
@@ -103,7 +103,7 @@ import Testing
             let left = Duration.milliseconds(stage.table?.remaining(at: stage.now.tableTime) ?? 0)
             limits.append((left.wholeMilliseconds + 500) / 1_000)
             if isMissed {
-                stage.wait(left + 1 + (limits.count == 1 ? TurnTimes.lagReserveMax : 0))
+                stage.wait(left + 1 + (limits.count == 1 ? TurnTimes.lagAllowanceMax : 0))
             } else {
                 stage.move()
             }
@@ -141,16 +141,109 @@ import Testing
     @Test func `all players see the countdown, and its end`() throws {
         stage.ask(.order(Self.order(turnSeconds: 0)))
         for player in 0..<4 { stage.signIn(player) }
-        playUntilTurn(of: 0)
+        playUntilTurn(of: 1)
         stage.disconnect(1)
         stage.wait(10_000)
         func latest(_ player: Int) throws -> JSONValue {
             try JSONValue.parse(stage.players[player].latest)
         }
-        #expect(try latest(2) == ["type": "forfeit", "seats": [["seat": 1, "in_ms": 60_000]]])
+        #expect(try latest(2)["seats"] == [["seat": 1, "in_ms": 60_000]])
         #expect(try latest(0) == latest(2))
+        stage.wait(5_000)
         stage.signIn(1)
-        #expect(try latest(2) == ["type": "forfeit", "seats": []])
+        #expect(try latest(2)["seats"] == [])
+        #expect(try (54_000...55_000).contains(latest(2)["banks_ms"]?[1]?.int ?? 0))
+    }
+
+    private func startTwo(waitingFor seat: Int) {
+        stage.ask(.order(Self.order(players: 2)))
+        for player in 0..<2 { stage.signIn(player) }
+        playUntilTurn(of: seat)
+    }
+
+    @Test func `the user who stalls forfeits, and not the one who has lost the network`() {
+        startTwo(waitingFor: 0)
+        stage.disconnect(1)
+        stage.wait(100_000)
+        #expect(stage.forfeiters == [0] && stage.results.first?["winner"] == 1)
+    }
+
+    @Test func `a quitter forfeits although the opponent goes offline just before`() {
+        startTwo(waitingFor: 0)
+        stage.disconnect(0)
+        stage.wait(10_000 + 15_000)
+        stage.disconnect(1)
+        stage.wait(46_000)
+        #expect(stage.forfeiters == [0] && stage.results.first?["winner"] == 1)
+    }
+
+    @Test func `an outage that reaches the users some seconds apart costs no stake`() {
+        startTwo(waitingFor: 0)
+        stage.disconnect(0)
+        stage.wait(8_000)
+        stage.disconnect(1)
+        stage.wait(620_000)
+        #expect(stage.forfeiters == [] && stage.results.first?["reason"] == "abandoned")
+    }
+
+    @Test func `the site sets the time bank, and the record shows how it ran out`() throws {
+        var order = Self.order(players: 2, turnSeconds: 0)
+        order.terms.timeBank = .seconds(5)
+        stage.ask(.order(order))
+        for player in 0..<2 { stage.signIn(player) }
+        stage.move()
+        let late = try #require(stage.table?.turn?.seat.index)
+        stage.wallClock += 30
+        stage.ask(.get)
+        stage.disconnect(late)
+        stage.wait(15_200)
+        let result = try #require(stage.results.first)
+        let file = try #require(try MatchRecord(of: result)).file(result: result.bytes)
+        let header = try #require(try JSONValue.parse(file, depthMax: 32)[0])
+        let times = header["unfinished"]?[0]?["events"]?.array?.compactMap { $0["at"] }
+        #expect(times == ["2023-11-14T22:13:20Z"])
+        let clocks = try #require(header["clocks"]?.array)
+        #expect(clocks.map { [$0["running"], $0["left_ms"]] } == [[true, 5_000], [false, 0]])
+        #expect(clocks.allSatisfy { $0["seat"]?.int == late && $0["moves"] == 1 })
+        #expect(clocks[0]["at"] == "2023-11-14T22:13:50Z")
+    }
+
+    @Test(arguments: [true, false])
+    func `a user who returns after the end is told who has forfeited and why`(leaves: Bool) throws {
+        let (stage, _, _) = DiskStage.cluster()
+        stage.startOrdered(Self.order(turnSeconds: 0))
+        while stage.table?.turn?.seat.index != 1 { stage.move() }
+        stage.disconnect(0)
+        if leaves { stage.input(1, .leave) } else { stage.disconnect(1) }
+        stage.wait(71_000)
+        stage.kill(stage.owner)
+        stage.agree()
+        stage.wait(300_000)
+        for player in 0..<2 {
+            stage.signIn(player)
+            let result = try JSONValue.parse(stage.players[player].latest)["result"]
+            #expect(result?["winner"] == 0 && result?["match"] == "m1")
+            #expect(
+                result?["forfeits"] == [
+                    ["seat": 1, "name": "P1", "cause": leaves ? "left" : "time"]
+                ])
+        }
+        stage.signIn(4)
+        #expect(stage.players[4].refusal == .matchOver)
+        stage.wait(400_000)
+        #expect(stage.room == nil)
+    }
+
+    @Test func `no user's concession decides between another user and a bot`() {
+        var order = Self.order(players: 3)
+        order.seats[2] = .bot(.easy)
+        stage.ask(.order(order))
+        for player in 0..<2 { stage.signIn(player) }
+        stage.input(0, .table(.concede(true)))
+        #expect(stage.table?.position.isRunning == true)
+        stage.input(1, .table(.concede(true)))
+        stage.wait(100)
+        #expect(stage.results.first?["winner"] == 2)
     }
 
     @Test func `a user who leaves forfeits even while an opponent is away`() {
@@ -167,7 +260,9 @@ import Testing
         startThree(target: 2)
         stage.input(2, .leave)
         stage.signIn(2)
-        #expect(stage.players[2].refusal == .matchOver && stage.results.isEmpty)
+        let told = try JSONValue.parse(stage.players[2].latest)["result"]
+        #expect(told?["seat"] == 2 && told?["final"] == false && stage.results.isEmpty)
+        #expect(stage.table?.position.seats[2]?.isBot == true)
         playToEnd()
         let result = try #require(stage.results.first)
         #expect(result["reason"] == "completed" && [0, 1].contains(result["winner"]))
@@ -234,9 +329,10 @@ import Testing
         #expect(stage.table?.position.isRunning == true)
     }
 
-    @Test func `a failover neither refills a reserve nor uses it up`() {
+    @Test func `a failover neither refills a time bank nor uses it up`() {
         let (stage, _, _) = DiskStage.cluster()
         stage.startOrdered(Self.order(turnSeconds: 0))
+        while stage.table?.turn?.seat.index != 1 { stage.move() }
         stage.disconnect(1)
         stage.wait(10_000 + 40_000)
         stage.kill(stage.owner)
@@ -252,6 +348,7 @@ import Testing
     @Test func `a user who returns while the room waits for its successor has lost no time`() {
         let (stage, _, servers) = DiskStage.cluster()
         stage.startOrdered(Self.order(turnSeconds: 0))
+        while stage.table?.turn?.seat.index != 1 { stage.move() }
         stage.disconnect(1)
         stage.wait(10_000)
         let successor = servers.first { $0 !== stage.owner }!
@@ -276,7 +373,7 @@ import Testing
         }
         stage.signIn(1)
         let end = stage.now + .seconds(5 + 3 + 60 + 2)
-        while stage.now < end, stage.players[1].refusal == nil {
+        while stage.now < end, stage.players[1].notices.isEmpty {
             stage.signIn(1)
             writes = 1
             stage.wait(100)
@@ -286,7 +383,7 @@ import Testing
         }
         stage.onRound = { node.isHanging = false }
         stage.wait(100)
-        #expect(stage.players[1].refusal == .matchOver && stage.forfeiters == [1])
+        #expect(stage.players[1].notices.first == "forfeit" && stage.forfeiters == [1])
     }
 
     @Test func `no time runs while the server has lost all its gateways`() {

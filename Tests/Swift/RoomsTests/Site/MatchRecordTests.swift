@@ -56,7 +56,8 @@ import Testing
         }
         let result = try #require(stage.results.first)
         #expect(try MatchRecord(of: result)?.moveCount == moves)
-        #expect((result["record"]?.string?.count ?? .max) < 2_000)
+        // A byte for each move and one for its time, in base64.
+        #expect((result["record"]?.string?.count ?? .max) < 3 * moves + 200)
         #expect(try file().array?.count == 1 + (result["hands"]?.array?.count ?? 0))
     }
 
@@ -64,7 +65,7 @@ import Testing
         stage.startOrdered(.ofFour { $0.options.turnSeconds = 5 })
         let hakem = try #require(stage.table?.turn?.seat.index)
         stage.waitForPages()
-        stage.wait(5_000 + 2_500)  // With the reserve for lag.
+        stage.wait(5_000 + 2_500)  // With the lag allowance.
         stage.waitForPages()
         stage.wait(1_000)
         stage.move()

@@ -130,6 +130,7 @@ import Testing
 
     @Test func `a user who stays away forfeits, and one who returns in time does not`() {
         stage.startOrdered(.ofFour { $0.onAbsence = .forfeit })
+        while stage.table?.turn?.seat.index != 1 { stage.move() }
         stage.disconnect(1)
         stage.wait(60_000)
         stage.signIn(1)

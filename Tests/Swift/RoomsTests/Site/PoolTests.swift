@@ -58,6 +58,21 @@ import Testing
             ])
     }
 
+    @Test func `a pool may allow only the ready-made reactions, also after a failover`() throws {
+        seat { $0.terms.allowsChat = false }
+        stage.kill(stage.nodes[0])
+        stage.restart(stage.nodes[0])
+        stage.resumeAll()
+        for (input, isAllowed) in [
+            (RoomInput.say("I hold the ace"), false), (.emote("ace of spades"), false),
+            (.emote("bravo"), true),
+        ] {
+            let before = stage.table?.version
+            stage.input(0, input)
+            #expect((stage.table?.version != before) == isAllowed)
+        }
+    }
+
     @Test func `a pool's match can be conceded`() {
         seat()
         for player in [1, 3] { stage.input(player, .table(.concede(true))) }

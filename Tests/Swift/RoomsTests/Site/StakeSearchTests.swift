@@ -43,27 +43,34 @@ import Testing
     {
         let guilty = new.guilty
         let forfeited = new.forfeited
+        for seat in new.seats where seat != old.facts.turn {
+            guard old.facts.banks[seat.index] == new.facts.banks[seat.index] else {
+                return "a clock runs only while the match waits for its user"
+            }
+        }
         guard forfeited.allSatisfy(guilty.contains) else { return "a user loses only by own doing" }
-        guard forfeited == guilty else { return "no other user can stop a user's clock" }
+        guard forfeited == guilty else {
+            return "a clock that began in a user's presence stops for no absence"
+        }
         let innocent = new.variant.teams.filter { team in
             !guilty.contains { new.variant.team(of: $0) == team }
         }
         if let ending = new.result?.ending {
             if ending.reason == .abandoned {
-                return new.facts.emptyTicks == StakeWorld.reserveTicks
+                return new.facts.emptyTicks == StakeWorld.bankTicks
                     ? nil : "only an outage voids a match"
             }
             guard innocent.count < 2 else { return "no absence decides between two other teams" }
             return ending.winner == innocent.first ? nil : "the team without a forfeit wins"
         }
         guard innocent.count > 1 else { return "a match ends when one team is left" }
-        guard zip(old.facts.reserves, new.facts.reserves).allSatisfy(>=) else {
-            return "no reserve is refilled"
+        guard zip(old.facts.banks, new.facts.banks).allSatisfy(>=) else {
+            return "no time bank is refilled"
         }
-        // So a move takes at most a turn, the user's reserve and that of the table.
+        // So a move takes at most a turn, the user's time bank and the outage limit.
         guard step == .tick, old.facts.isOverdue, let turn = old.facts.turn else { return nil }
         func timeLeft(_ world: StakeWorld) -> Duration {
-            world.facts.reserves[turn.index] + world.facts.reserves[world.seats.count]
+            world.facts.banks[turn.index] + world.facts.banks[world.seats.count]
         }
         return timeLeft(old) - timeLeft(new) == StakeWorld.tick ? nil : "each wait costs time"
     }

@@ -8,16 +8,17 @@ import PlayerProtocol
 /// A real room with an ordered match, and what its users have really done. It is a value, so a search can branch.
 ///
 /// Time passes in ticks of 10 s. That is a turn with its lag, and the time after which a user is absent.
-/// Each user and the table have a reserve of two ticks.
+/// Each time bank and the outage limit are two ticks.
 struct StakeWorld {
     enum Step: Hashable {
         case tick, move, pause, failover
         case drop(Seat), fallSilent(Seat), loseGateway(Seat), comeBack(Seat), leave(Seat)
     }
 
-    /// A rule that is taken out, as release 0.4.0 lacked it.
+    /// A rule that is taken out, as an earlier release lacked it.
     enum Fault: CaseIterable {
         case pongIsNoSignOfLife, pauseCounts, returnIsRefused, dropRestartsClocks, leavingDecides
+        case clockRunsOffTurn, absenceStopsClock
     }
 
     enum Link: Hashable {
@@ -27,22 +28,27 @@ struct StakeWorld {
 
         var isAbsent: Bool { self == .silent || self == .offline }
         var isPresent: Bool { self == .online || self == .justOffline }
+        var isUnheard: Bool { if case .unheard = self { true } else { false } }
     }
 
     /// All that decides the future. Two worlds with the same facts differ only in their cards.
     struct Facts: Hashable {
         var links: [Link]
-        /// For how many ticks each user was absent or overdue while another team could have played.
+        /// For how many ticks each user has kept the match waiting, outside of an outage.
         var lateTicks: [Int]
         var emptyTicks = 0
         var turn: Seat?
         var isOverdue = false
-        /// The reserves in the room: those of the users, and then that of the table.
-        var reserves: [Duration] = []
+        /// Whether the clock of the user on turn has run for a tick without a stop.
+        var hasClockRun = false
+        /// Whether a user was still present after that.
+        var isWitnessed = false
+        /// What the room has left of each user's time bank, and then of the outage limit.
+        var banks: [Duration] = []
     }
 
     static let tick = Duration.seconds(10)
-    static let reserveTicks = 2
+    static let bankTicks = 2
 
     private(set) var facts: Facts
     private var room: Room
@@ -64,7 +70,7 @@ struct StakeWorld {
         order.options.turnSeconds = 7
         order.options.hasStandIn = true
         order.onAbsence = .forfeit
-        order.joinWithin = Self.tick * Self.reserveTicks
+        order.terms.timeBank = Self.tick * Self.bankTicks
         let identity = TableIdentity(
             room: RoomCode("ABC234")!, options: order.options, secret: Seed(bytes: Array(1...32))!)
         room = Room(identity, settings: settings, now: now)
@@ -76,7 +82,7 @@ struct StakeWorld {
             id: "m", order: order, instance: identity.instance, time: 0, lineage: 1, view: 1)
         Orders.open(placed, in: &room.state)
         for seat in seats { join(seat) }
-        room.state.site?.clock.spent = Clocks.tableReserve - Self.tick * Self.reserveTicks
+        room.state.site?.clock.spent = Clocks.outageLimit - Self.tick * Self.bankTicks
         observe()
     }
 
@@ -100,7 +106,7 @@ struct StakeWorld {
     /// The users who have left, or have used up their time.
     var guilty: [Seat] {
         seats.filter {
-            facts.links[$0.index] == .left || facts.lateTicks[$0.index] >= Self.reserveTicks
+            facts.links[$0.index] == .left || facts.lateTicks[$0.index] >= Self.bankTicks
         }
     }
 
@@ -152,18 +158,36 @@ struct StakeWorld {
         observe()
     }
 
+    private var links: [Link] {
+        seats.filter { !guilty.contains($0) }.map { facts.links[$0.index] }
+    }
+    private var isAnyPresent: Bool { links.contains(where: \.isPresent) }
+    private var goesOn: Bool {
+        isAnyPresent || facts.isWitnessed && !links.contains(where: \.isUnheard)
+    }
+
+    /// The user for whom the match waits.
+    private var late: Seat? {
+        facts.turn.flatMap {
+            !guilty.contains($0) && (facts.isOverdue || facts.links[$0.index].isAbsent) ? $0 : nil
+        }
+    }
+
+    /// The user whose clock must run.
+    private var timed: Seat? {
+        late.flatMap { goesOn && !facts.links[$0.index].isUnheard ? $0 : nil }
+    }
+
     private mutating func passTick() {
         let playing = seats.filter { !guilty.contains($0) }
-        let hasWitness = playing.contains { facts.links[$0.index].isPresent }
-        var waitsForGateway = false
-        if facts.isOverdue, let turn = facts.turn, case .unheard = facts.links[turn.index] {
-            waitsForGateway = true
-        }
-        if !hasWitness || waitsForGateway { facts.emptyTicks += 1 }
+        if !goesOn || late != nil && timed == nil { facts.emptyTicks += 1 }
+        facts.hasClockRun = timed != nil
+        if let timed { facts.lateTicks[timed.index] += 1 }
         for seat in playing {
             let link = facts.links[seat.index]
-            let isOverdue = link.isPresent && seat == facts.turn && facts.isOverdue
-            if hasWitness, link.isAbsent || isOverdue { facts.lateTicks[seat.index] += 1 }
+            if fault == .clockRunsOffTurn, link.isAbsent, seat != facts.turn {
+                room.state.site?.attendance[seat].clock.spent += Self.tick
+            }
             if link == .justOffline { facts.links[seat.index] = .offline }
             guard case .unheard(let ticks) = link else { continue }
             facts.links[seat.index] = ticks == 2 ? .justOffline : .unheard(ticks: ticks + 1)
@@ -190,8 +214,17 @@ struct StakeWorld {
         now += 1_000_000
         room = try Room(record: record, revision: 0, settings: settings, now: now)
         change { _ in }
+        if links.contains(where: { $0 == .online || $0 == .silent || $0.isUnheard }),
+            !links.contains(.justOffline)
+                || late.map({
+                    facts.links[$0.index] == .offline || facts.links[$0.index] == .justOffline
+                }) != true
+        {
+            facts.hasClockRun = false
+        }
         for seat in seats where !guilty.contains(seat) {
             let link = facts.links[seat.index]
+            if link == .silent, seat == facts.turn, !facts.isOverdue { facts.isWitnessed = false }
             if case .unheard = link { facts.links[seat.index] = .unheard(ticks: 0) }
             guard link == .online || link == .silent else { continue }
             let rejoin = Rejoin(
@@ -202,17 +235,19 @@ struct StakeWorld {
     }
 
     private mutating func observe() {
-        // The reserve for lag has its own tests, and would take the turns off the ticks.
+        // The lag allowance has its own tests, and would take the turns off the ticks.
         room.state.timeUsages = TimeUsages()
         facts.turn = room.table.turn?.seat
-        func left(_ clock: ChessClock?, of reserve: Duration) -> Duration {
-            clock?.end.map { $0 - now } ?? reserve - (clock?.spent ?? .zero)
+        facts.isWitnessed = late != nil && (facts.isWitnessed || facts.hasClockRun && isAnyPresent)
+        if timed == nil { facts.hasClockRun = false }
+        func left(_ clock: ChessClock?, of bank: Duration) -> Duration {
+            clock?.end.map { $0 - now } ?? bank - (clock?.spent ?? .zero)
         }
-        facts.reserves =
+        facts.banks =
             seats.map {
-                left(room.state.site?.attendance[$0].clock, of: Self.tick * Self.reserveTicks)
+                left(room.state.site?.attendance[$0].clock, of: Self.tick * Self.bankTicks)
             }
-            + [left(room.state.site?.clock, of: Clocks.tableReserve)]
+            + [left(room.state.site?.clock, of: Clocks.outageLimit)]
     }
 
     private mutating func join(_ seat: Seat) {
@@ -256,6 +291,10 @@ struct StakeWorld {
         var generator = SplitMix64(seed: 0)
         _ = room.finishOrAbort(reportsResults: false, using: &generator, effects: &effects)
         room.state.audience.release(through: .max, into: &effects)
-        if room.table.turn != turn { facts.isOverdue = false }
+        if fault == .absenceStopsClock { room.state.site?.attendance.isWitnessed = false }
+        guard room.table.turn != turn else { return }
+        facts.isOverdue = false
+        facts.hasClockRun = false
+        facts.isWitnessed = false
     }
 }

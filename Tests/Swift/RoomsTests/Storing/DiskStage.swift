@@ -195,7 +195,11 @@ final class DiskStage {
     var owner: Node {
         preferredOwner ?? nodes.first { $0.server?.manager.cluster.isOwner(of: code) == true }!
     }
-    var table: Table? { nodes.lazy.compactMap { $0.server?.manager.table(of: self.code) }.first }
+    var room: RoomState? {
+        nodes.lazy.compactMap { $0.server?.manager.rooms[self.code]?.room.state }.first
+    }
+    /// Nil once the room is closed, although that stays for the users who return.
+    var table: Table? { room.flatMap { $0.site?.closing == nil ? $0.table : nil } }
     var counters: Counts { owner.server!.manager.counters }
 
     func seatFour(turnSeconds: Int = 0) {

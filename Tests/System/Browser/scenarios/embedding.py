@@ -21,7 +21,7 @@ from support.waiting import wait
 # A site whose frame shows the URL in its fragment. It records the frame's messages.
 HOST = response("200 OK", """<!doctype html><link rel="icon" href="data:,">
     <meta name="viewport" content="width=device-width"><body style="margin: 0">
-    <iframe style="display: block; width: 100vw; height: 100vh; border: 0"></iframe><script>
+    <iframe allow="screen-wake-lock" style="display: block; width: 100vw; height: 100vh; border: 0"></iframe><script>
     const frame = document.querySelector("iframe"), messages = [];
     addEventListener("message", ({ data }) => messages.push(data));
     frame.src = location.hash.slice(1);

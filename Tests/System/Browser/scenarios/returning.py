@@ -11,7 +11,7 @@ from random import Random
 from cluster import Cluster, cluster_of
 from friend import Friend, finish_match
 from page import BLANK, HERE, PHONE, Page, expect
-from play import open_table
+from play import open_table, set_options
 from relay import Relay, relay_to
 from selenium.webdriver import Chrome, Keys
 from server import Server
@@ -319,5 +319,30 @@ def changed_seats(server: Server, driver: Chrome, draw: Random) -> None:
     host.to_front().close()
 
 
-SCENARIOS = [changed_seats, next_evening, during_failover, taken_code, no_promise, moved_tables, lasting_mute,
-             waiting_for_people, nameless_practice]
+def missed_evening(server: Server, driver: Chrome, draw: Random) -> None:
+    """A friend misses a match and new house rules, and then opens the table by the old link."""
+    with browsers(server.url, 3) as origins:
+        host, guest, absent = friends_at(origins, driver, draw)
+        open_table(host.to_front(), target=1)
+        link = "/" + host.until("location.search.includes('target') && location.search")
+        visit(absent, link).sit().press("[data-tool=menu]")
+        absent.press("[data-action=leave]")
+        visit(guest, link).sit().run((HERE / "autoplay.js").read_text(), draw.randrange(1, 1 << 30))
+        set_options(host.to_front(), no_trump=True)
+        host.press("[data-action=start]")
+        finish_match([host, guest])
+        results = host.to_front().until(f"m.tables[0].matches.length === 1 && {RESULTS}")
+        for page in (host, guest):
+            page.to_front().press("[data-action=home]")
+            page.until("m.screen === 'lobby'")
+        visit(absent, link).sit().until("s.matchNumber === 1 && s.phase === 'waiting' && !s.options.no_trump")
+        visit(guest, link).sit()
+        for page in (absent, guest):
+            page.to_front().until(f"s.options.no_trump && s.target === 1 && JSON.stringify({RESULTS}) === "
+                                  + json.dumps(json.dumps(results, separators=(",", ":"))))
+        for page in (host, guest, absent):
+            page.close()
+
+
+SCENARIOS = [changed_seats, next_evening, missed_evening, during_failover, taken_code, no_promise, moved_tables,
+             lasting_mute, waiting_for_people, nameless_practice]

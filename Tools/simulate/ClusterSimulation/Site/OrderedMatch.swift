@@ -40,7 +40,10 @@ final class OrderedMatch: SocketOwner {
     /// The seats whose users never move.
     private var cheaters: [Int] = []
     /// The seats whose users have been told that they have forfeited, while the others play on.
-    var dismissed: [Int] = []
+    private var dismissed: [Int] = []
+    /// The notices that have told users of the end.
+    private var endings: [JSONValue] = []
+    private var result: JSONValue?
 
     /// A server answers within 4 s.
     private static let answerMax = 6_000
@@ -243,8 +246,35 @@ final class OrderedMatch: SocketOwner {
 
     // MARK: The result
 
+    /// Handles a notice with a result.
+    func told(_ notice: JSONValue, to seat: Int?) {
+        if notice["result"]?["final"] == true {
+            endings.append(notice)
+        } else if let seat {
+            dismissed.append(seat)
+        }
+        compareEndings()
+    }
+
+    private func compareEndings() {
+        guard let result else { return }
+        let forfeiters = result["seats"]?.array?.filter { $0["forfeited"] == true }.map {
+            $0["seat"]
+        }
+        for notice in exchange(&endings, with: []) {
+            let shown = notice["result"]
+            expect(
+                notice["code"] == result["reason"]
+                    && ["winner", "score"].allSatisfy { shown?[$0] == result[$0] }
+                    && shown?["forfeits"]?.array?.map { $0["seat"] } == forfeiters,
+                "a user is told \(notice), and the site \(result)")
+        }
+    }
+
     func check(_ result: JSONValue) {
         guard let room else { return }
+        self.result = result
+        compareEndings()
         expect(result["room"]?.string == "\(room)", "the result is of a second room: \(result)")
         expect(result["ref"]?.int == acceptedBody, "the result is of another order: \(result)")
         let users: [String?] = order.seats.map {

@@ -30,6 +30,7 @@ final class UserDevice: SocketOwner {
     private let viewer: Int
     private var socket: SocketID?
     private var isJoined = false
+    private var awaitsResult = false
     private var nextID = 1
     private var moveID: Int?
     /// When to connect, or to give up a socket that has not joined.
@@ -90,6 +91,7 @@ final class UserDevice: SocketOwner {
         referee.disconnected(viewer)
         socket = nil
         isJoined = false
+        awaitsResult = false
         nextID = 1
         moveID = nil
         moveAt = .never
@@ -145,12 +147,25 @@ final class UserDevice: SocketOwner {
                 match.expect(message["seat"]?.isNull == true, "\(name) sits in another match")
                 return quit()
             }
+            // A user without a seat gets only the result, and then the socket closes.
+            if seat != nil, message["seat"]?.isNull == true {
+                awaitsResult = true
+                return
+            }
             joined(message)
-        case "error" where !isJoined: return refused(message["code"]?.string ?? "")
-        case "notice" where message["text"] == "you have forfeited the match":
-            // The match goes on, so this is not yet its result.
-            if let seat { match.dismissed.append(seat) }
+        case "notice" where message["result"] != nil:
+            let former = message["result"]?["seat"]?.int
+            match.expect(
+                former == seat || former == nil && !awaitsResult,
+                "\(name) is told of another seat: \(message)")
+            match.told(message, to: seat)
+            if message["result"]?["final"] == true {
+                site.oracle.received(message, in: room, id: match.id)
+            }
             return quit()
+        case "events" where awaitsResult:
+            return match.expect(false, "\(name) watches the own match")
+        case "error" where !isJoined: return refused(message["code"]?.string ?? "")
         case "seat":
             match.expect(message["seat"]?.int == seat, "\(name) is moved: \(message)")
         default: break

@@ -8,7 +8,7 @@ internal import RoomMessages
 extension NodeCalls {
     static let matches: [any NodeCall.Type] = [
         GetMatch.self, OrderMatch.self, CancelMatch.self, GetMatchRecord.self, AskMatchOwner.self,
-        ListMatches.self, GetRunningMatches.self,
+        ListMatches.self, GetRunningMatches.self, WithdrawEntry.self,
     ]
 }
 
@@ -22,19 +22,13 @@ protocol MatchCall: RoutedCall, NodeCall where Answer == CallReply {
 
 extension MatchCall {
     static var fields: [CallField<Self>] {
-        let form =
-            "1 to \(MatchOrder.idBytesMax) letters, digits, '_', '.', ':' and '-', and not only dots"
-        return [.init("id", \.id, mustBe: form, where: isID).required.audited(.subject)]
+        [.init("id", \.id, mustBe: SiteID.form, where: isID).required.audited(.subject)]
     }
 
     private static func isID(_ text: String) -> Bool {
         // Only the servers give IDs that begin with `~`, to matches that were not ordered.
-        let chosen = text.utf8.dropFirst(route.method != .put && text.hasPrefix("~") ? 1 : 0)
-            .map { Character(Unicode.Scalar($0)) }
-        return text.utf8.count <= MatchOrder.idBytesMax && chosen.contains { $0 != "." }
-            && chosen.allSatisfy {
-                $0.isASCII && ($0.isLetter || $0.isNumber || "_.:-".contains($0))
-            }
+        text.utf8.count <= SiteID.bytesMax
+            && SiteID.isValid(text.dropFirst(route.method != .put && text.hasPrefix("~") ? 1 : 0))
     }
 
     func shown(_ match: [UInt8]) throws(AdminRefusal) -> [UInt8] { match }

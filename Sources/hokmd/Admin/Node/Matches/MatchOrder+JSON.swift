@@ -6,11 +6,9 @@ internal import JSON
 internal import PlayerProtocol
 internal import RoomMessages
 internal import Text
-internal import YAML
 
 extension MatchOrder {
-    /// Reads the body of a site's request. An unknown member is an error, because a misspelled
-    /// `on_absence` would decide who gets a stake.
+    /// Reads the body of a site's request.
     init(json bytes: [UInt8]) throws(AdminRefusal) {
         let json: [UInt8]
         do { json = try TextDecoder.decode(bytes) } catch {
@@ -25,28 +23,30 @@ extension MatchOrder {
             ref = try Self.ref(in: scanner)
             canonical = try Self.canonicalText(&scanner)
         } catch { throw .invalid("the body: \(error.explained(in: json).sentence)") }
-        let body = OrderField(path: "", value: value)
-        try body.allow(["seats", "options", "join_within", "on_absence", "watchers", "ref"])
-        self.init(
-            seats: try Self.seats(body["seats"]), digest: max(1, ShortHash.number(of: canonical)))
-        try readOptions(body["options"])
-        let times = Self.joinWithinRange
-        joinWithin =
-            try body["join_within"].read("a time from 1s to 24h, such as 90 or \"1m30s\"") {
-                let text = $0.string ?? $0.description
-                return Duration(text: text.contains(where: \.isLetter) ? text : text + "s")
-                    .map { Duration.milliseconds($0.wholeMilliseconds) }
-                    .flatMap { times.contains($0) ? $0 : nil }
-            } ?? joinWithin
-        onAbsence = try body["on_absence"].choice() ?? onAbsence
-        allowsWatchers = try body["watchers"].flag()
+        self.init(seats: [], digest: max(1, ShortHash.number(of: canonical)))
+        do { try read(SiteField(path: "", value: value)) } catch { throw .invalid(error.text) }
         guard ref.count <= Self.refBytesMax else {
             throw .invalid("ref may have at most \(Self.refBytesMax) bytes, and has \(ref.count)")
         }
-        self.ref = body["ref"].value.isNull ? [] : ref
+        self.ref = value["ref"]?.isNull == false ? ref : []
     }
 
-    private static func seats(_ field: OrderField) throws(AdminRefusal) -> [Place] {
+    private mutating func read(_ body: SiteField) throws(SiteField.Fault) {
+        try body.allow(["seats", "join_within", "ref"] + SiteField.sharedNames)
+        seats = try Self.seats(body["seats"])
+        options.houseRules.players = seats.count
+        try body.readOptions(into: &options)
+        guard options.houseRules.players == seats.count else {
+            throw body["options"]["players"].mustBe("the number of seats, \(seats.count)")
+        }
+        joinWithin =
+            try body["join_within"].time(in: Self.joinWithinRange, "1s to 24h") ?? joinWithin
+        onAbsence = try body["on_absence"].choice() ?? onAbsence
+        allowsWatchers = try body["watchers"].flag() ?? false
+        terms = try body.terms()
+    }
+
+    private static func seats(_ field: SiteField) throws(SiteField.Fault) -> [Place] {
         guard let values = field.value.array, HouseRules.playersRange.contains(values.count) else {
             throw field.mustBe("a list of 2 to 4 seats")
         }
@@ -54,38 +54,20 @@ extension MatchOrder {
         var users: Set<[UInt8]> = []
         var seats: [Place] = []
         for (index, value) in values.enumerated() {
-            let seat = OrderField(path: "seats[\(index)]", value: value)
+            let seat = SiteField(path: "seats[\(index)]", value: value)
             try seat.allow(["user", "bot"])
-            let user = try seat["user"].read(
-                "a text of 1 to \(SignedUser.textBytesMax) bytes", \.userID)
-            switch (user, try seat["bot"].choice() as BotStrength?) {
+            switch (try seat["user"].userID(), try seat["bot"].choice() as BotStrength?) {
             case (let user?, nil):
                 guard users.insert(Array(user.utf8)).inserted else {
-                    throw .invalid("\(seat["user"].path) has another seat already")
+                    throw SiteField.Fault("\(seat["user"].path) has another seat already")
                 }
                 seats.append(.user(user))
             case (nil, let strength?): seats.append(.bot(strength))
             case (nil, nil), (_?, _?): throw seat.mustBe("an object with either user or bot")
             }
         }
-        guard !users.isEmpty else { throw .invalid("seats must have at least one user") }
+        guard !users.isEmpty else { throw SiteField.Fault("seats must have at least one user") }
         return seats
-    }
-
-    private mutating func readOptions(_ field: OrderField) throws(AdminRefusal) {
-        // PHP writes an empty object as `[]`.
-        if !field.value.isNull, field.value != [] {
-            try field.allow(TableOption.namesOfSites)
-        }
-        options.houseRules.players = seats.count
-        try TableOption.readFromSite(into: &options) { name, range throws(AdminRefusal) in
-            try field[name].number(in: range)
-        } flag: { name throws(AdminRefusal) in
-            try field[name].flag()
-        }
-        guard options.houseRules.players == seats.count else {
-            throw field["players"].mustBe("the number of seats, \(seats.count)")
-        }
     }
 
     private static func ref(in body: borrowing JSONScanner) throws(JSONError) -> [UInt8] {
@@ -117,56 +99,6 @@ extension MatchOrder {
             return Array("[".utf8) + parts.joined(separator: ",".utf8) + "]".utf8
         case .string: return JSONValue.string(try scanner.string()).bytes
         case .number, .bool, .null, nil: return scanner.compactText()
-        }
-    }
-}
-
-/// A value in an order, with its path for errors. A missing member is null.
-private struct OrderField {
-    let path: String
-    let value: JSONValue
-
-    subscript(key: String) -> OrderField {
-        OrderField(path: path.isEmpty ? key : "\(path).\(key)", value: value[key] ?? .null)
-    }
-
-    func mustBe(_ expected: String) -> AdminRefusal { .invalid("\(path) must be \(expected)") }
-
-    /// Throws unless the value is an object that has only these members, and none twice.
-    func allow(_ keys: [String]) throws(AdminRefusal) {
-        guard let members = value.members else { throw mustBe("an object") }
-        var seen: Set<String> = []
-        for key in members.map(\.key) {
-            guard keys.contains(key) else {
-                let name = self[String(key.unicodeScalars.prefix(40))].path
-                throw .invalid("\(name) is unknown; known are \(keys.joined(separator: ", "))")
-            }
-            guard seen.insert(key).inserted else { throw .invalid("\(self[key].path) is repeated") }
-        }
-    }
-
-    /// Returns nil for null, and throws if `convert` returns nil for another value.
-    func read<Value>(_ expected: @autoclosure () -> String, _ convert: (JSONValue) -> Value?)
-        throws(AdminRefusal) -> Value?
-    {
-        guard !value.isNull else { return nil }
-        guard let converted = convert(value) else { throw mustBe(expected()) }
-        return converted
-    }
-
-    func flag() throws(AdminRefusal) -> Bool { try read("true or false", \.bool) ?? false }
-
-    func number(in range: ClosedRange<Int>) throws(AdminRefusal) -> Int? {
-        try read("an integer from \(range.lowerBound) to \(range.upperBound)") { value in
-            value.double.flatMap { Int(exactly: $0) }.flatMap { range.contains($0) ? $0 : nil }
-        }
-    }
-
-    func choice<Value: RawRepresentable<String> & CaseIterable>() throws(AdminRefusal)
-        -> Value?
-    {
-        try read("one of " + Value.allCases.map(\.rawValue).joined(separator: ", ")) {
-            $0.string.flatMap(Value.init(rawValue:))
         }
     }
 }

@@ -100,7 +100,9 @@ struct SessionMonitor {
             for event in events { counters.count(event) }
         // These have no text for the word filter and no quota. They are listed, so that a new
         // message cannot pass unchecked.
-        case .ping, .input(.bots), .input(.trump), .input(.play), .input(.house),
+        // The page shows only names from a `share`, and those have passed the filter at their table.
+        case .ping, .input(.table(.share)), .input(.bots), .input(.trump), .input(.play),
+            .input(.house),
             .input(.table(.sit(_, nil, _))), .input(.table(.arrange)), .input(.table(.remove)),
             .input(.table(.options)), .input(.table(.start)), .input(.table(.again)),
             .input(.table(.back)), .input(.table(.replay)), .input(.table(.silent)),

@@ -1,6 +1,4 @@
-internal import PlayerProtocol
-
-/// Why a player's token was refused. No message contains a part of the token.
+/// Why a player's token was refused. No message contains a value from the token.
 public enum AuthRefusal: String, Error, CaseIterable, Sendable {
     case missing = "required"
     case malformed
@@ -32,10 +30,19 @@ public enum AuthRefusal: String, Error, CaseIterable, Sendable {
         case .expired: "the token has expired"
         case .notYetValid: "the token's nbf is in the future"
         case .noSubject: "the token needs the user's ID, by default in sub, of 1 to 128 bytes"
-        case .claims:
-            "the token's name, nbf or hokm has a value of the wrong type or size; "
-                + "hokm.avoid, for example, is a list of at most \(SignedUser.avoidedMax) user IDs"
+        case .claims: "the token's nbf must be a number"
         case .revoked: "the site has removed this user, and the token has no later iat"
         }
+    }
+}
+
+/// A refusal with the text for the site's developer.
+public struct RefusedToken: Error {
+    public let cause: AuthRefusal
+    public let message: String
+
+    init(_ cause: AuthRefusal, _ message: String? = nil) {
+        self.cause = cause
+        self.message = message ?? cause.message
     }
 }

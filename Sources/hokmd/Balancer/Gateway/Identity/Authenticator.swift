@@ -45,8 +45,6 @@ public final class Authenticator: Sendable {
     private static let leadSecondsMax: UInt64 = 86_400
     /// The year 5138. A later `exp` is in milliseconds, and the token would never expire.
     static let secondsMax = 1e11
-    /// Keeps sums and differences of ratings far from an overflow.
-    static let ratingMax = 1e6
 
     public let mode: AuthMode
     private let issuer: String?
@@ -94,19 +92,40 @@ public final class Authenticator: Sendable {
     public var refusals: [AuthRefusal: UInt64] { refused.withLock { $0 } }
 
     /// Applies the mode to the token of a player's request. Returns nil for a guest.
-    public func admit(_ token: String?, unixSeconds: Int) throws(AuthRefusal) -> TokenHolder? {
+    public func admit(_ token: String?, unixSeconds: Int) throws(RefusedToken) -> TokenHolder? {
         guard mode == .required || mode == .optional && token != nil else { return nil }
-        do throws(AuthRefusal) {
-            guard let token else { throw .missing }
+        do throws(RefusedToken) {
+            guard let token else { throw RefusedToken(.missing) }
             return try verify(token, unixSeconds: unixSeconds)
         } catch {
-            refused.withLock { $0[error, default: 0] += 1 }
+            refused.withLock { $0[error.cause, default: 0] += 1 }
             throw error
         }
     }
 
+    public func verify(_ token: String, unixSeconds: Int) throws(RefusedToken) -> TokenHolder {
+        let claims: JSONValue
+        do { claims = try self.claims(of: token, now: Double(unixSeconds)) } catch {
+            throw RefusedToken(error)
+        }
+        guard let id = claims[names.user]?.userID else { throw RefusedToken(.noSubject) }
+        let holder: TokenHolder
+        do { holder = try self.holder(id, claims, now: Double(unixSeconds)) } catch {
+            throw RefusedToken(.claims, "the token's \(error.text)")
+        }
+        if let issuedAt = holder.user.issuedAt {
+            let now = UInt64(clamping: unixSeconds)
+            siteClock.withLock { clock in
+                clock.latest = max(clock.latest ?? 0, min(issuedAt, now + Self.leadSecondsMax))
+                clock.isAhead = clock.isAhead || issuedAt > now
+            }
+        }
+        guard !revoked.withLock({ $0.refuses(holder.user) }) else { throw RefusedToken(.revoked) }
+        return holder
+    }
+
     /// The claims are parsed only after the signature is verified.
-    public func verify(_ token: String, unixSeconds: Int) throws(AuthRefusal) -> TokenHolder {
+    private func claims(of token: String, now: Double) throws(AuthRefusal) -> JSONValue {
         guard token.utf8.count <= Self.tokenBytesMax else { throw .malformed }
         let parts = Array(token.utf8).split(
             separator: UInt8(ascii: "."), maxSplits: 3, omittingEmptySubsequences: false)
@@ -126,17 +145,8 @@ public final class Authenticator: Sendable {
             signature, of: Array(token.utf8.prefix(parts[1].endIndex)), algorithm: algorithm,
             keyID: keyID)
         let claims = try Self.object(parts[1])
-        try check(claims, now: Double(unixSeconds))
-        let holder = try Self.holder(of: claims, names)
-        if let issuedAt = holder.user.issuedAt {
-            let now = UInt64(clamping: unixSeconds)
-            siteClock.withLock { clock in
-                clock.latest = max(clock.latest ?? 0, min(issuedAt, now + Self.leadSecondsMax))
-                clock.isAhead = clock.isAhead || issuedAt > now
-            }
-        }
-        guard !revoked.withLock({ $0.refuses(holder.user) }) else { throw .revoked }
-        return holder
+        try check(claims, now: now)
+        return claims
     }
 
     /// Checks whom the token is for, and when.
@@ -153,61 +163,20 @@ public final class Authenticator: Sendable {
         if let start, now < start - Self.leewaySeconds { throw .notYetValid }
     }
 
-    private static func holder(of claims: JSONValue, _ names: ClaimNames) throws(AuthRefusal)
+    private func holder(_ id: String, _ claims: JSONValue, now: Double) throws(SiteField.Fault)
         -> TokenHolder
     {
-        guard let id = claims[names.user]?.userID else { throw .noSubject }
-        let hokm = try member(claims["hokm"], \.asObject)
-        let rating = try member(hokm?["rating"], \.number)
-        guard abs(rating ?? 0) <= ratingMax else { throw .claims }
-        func group(_ name: String) throws(AuthRefusal) -> String? {
-            hokm?[name] == "" ? nil : try member(hokm?[name], \.userID)
-        }
-        // Any `hokm` sends `quick` to the matchmaker, where the empty pool is that of all others.
-        var user = SignedUser(
-            id: id, pool: try group("pool") ?? (hokm == nil ? nil : ""), party: try group("party"),
-            rating: rating.map { Int($0.rounded()) })
+        let field = SiteField(path: "", value: claims, takesQuotedNumbers: true)
+        var user = SignedUser(id: id)
         // An `iat` in milliseconds would be later than every revocation.
         user.issuedAt = claims["iat"]?.double.flatMap {
-            (0..<secondsMax).contains($0) ? UInt64($0) : nil
+            (0..<Self.secondsMax).contains($0) ? UInt64($0) : nil
         }
-        if let hokm { user.poolSettings = try settings(in: hokm) }
-        let avoided = try member(hokm?["avoid"], \.array) ?? []
-        user.avoided = avoided.compactMap(\.userID).map(Revocations.digest)
-        guard user.avoided.count == avoided.count, avoided.count <= SignedUser.avoidedMax else {
-            throw .claims
+        if !field["hokm"].value.isNull {
+            let secondsLeft = (claims["exp"]?.double ?? now) + Self.leewaySeconds - now
+            try PoolClaim.read(field["hokm"], into: &user, secondsLeft: Int(secondsLeft))
         }
-        return TokenHolder(user: user, name: try member(claims[names.name], \.string))
-    }
-
-    /// The fields have the names and values that they have in an order.
-    private static func settings(in hokm: JSONValue) throws(AuthRefusal) -> PoolSettings {
-        func integer(_ value: JSONValue?, in range: ClosedRange<Int>) throws(AuthRefusal) -> Int? {
-            try member(value) {
-                $0.number.flatMap { Int(exactly: $0) }.flatMap { range.contains($0) ? $0 : nil }
-            }
-        }
-        var settings = PoolSettings()
-        let options = try member(hokm["options"], \.asObject)
-        let known = TableOption.namesOfSites
-        guard options?.members?.allSatisfy({ known.contains($0.key) }) ?? true else {
-            throw .claims
-        }
-        try TableOption.readFromSite(into: &settings.options) { name, range throws(AuthRefusal) in
-            try integer(options?[name], in: range)
-        } flag: { name throws(AuthRefusal) in
-            try member(options?[name], \.bool)
-        }
-        settings.forfeits =
-            try member(hokm["on_absence"]) { ["bot": false, "forfeit": true][$0.string ?? ""] }
-            ?? false
-        settings.allowsWatchers = try member(hokm["watchers"], \.bool) ?? true
-        settings.allowsBots = try member(hokm["bots"], \.bool) ?? true
-        settings.ratingDifferenceMax =
-            try integer(hokm["max_rating_difference"], in: 0...2 * Int(ratingMax)).map {
-                UInt32($0)
-            }
-        return settings
+        return TokenHolder(user: user, name: try field[names.name].read("a text", \.string))
     }
 
     private static func object(_ part: ArraySlice<UInt8>) throws(AuthRefusal) -> JSONValue {
@@ -234,13 +203,5 @@ extension JSONValue {
     /// The value as the ID of a user, a pool or a party.
     package var userID: String? {
         text.flatMap { (1...SignedUser.textBytesMax).contains($0.utf8.count) ? $0 : nil }
-    }
-
-    /// PHP writes an empty object as `[]`.
-    fileprivate var asObject: JSONValue? { members != nil || self == [] ? self : .none }
-
-    /// Database drivers return a decimal as a text, such as `"1500.00"`.
-    fileprivate var number: Double? {
-        double ?? string.flatMap { (try? JSONValue.parse(Array($0.utf8)))?.double }
     }
 }

@@ -23,7 +23,7 @@ public final class GatewayLinks: ServerPort {
     /// Sends this node's load report to the scalers, unless another part of the node does.
     private var reporting: RepeatedTask?
     private let sendsReports: Bool
-    /// The servers that lack the capability `moves`.
+    /// The servers that lack the capability `movesAndTerms`.
     private var olderServers: Set<NodeID> = []
 
     /// A gateway that replaces another one numbers its event loops from the next multiple of this.
@@ -90,7 +90,7 @@ public final class GatewayLinks: ServerPort {
 
     public func send(_ frames: [GatewayFrame], to node: NodeID) {
         if node == own, let local { return local.send(frames, to: node) }
-        let frames = olderServers.contains(node) ? frames.map(\.withoutMove) : frames
+        let frames = olderServers.contains(node) ? frames.map(\.withoutMoveAndTerms) : frames
         hub.send(.sessions, FrameBatch(view: hub.view, frames: frames), on: hub.link(to: node))
     }
 
@@ -121,7 +121,7 @@ public final class GatewayLinks: ServerPort {
         switch event {
         case .up(let link):
             olderServers.remove(link.node)
-            if !link.peer.capabilities.contains(.moves) { olderServers.insert(link.node) }
+            if !link.peer.capabilities.contains(.movesAndTerms) { olderServers.insert(link.node) }
             sessions.linkUp(link.node)
             announceIfLinked(in: gossip.snapshot)
         case .incompatible, .broken: break

@@ -15,7 +15,7 @@ struct SessionIdentity: Equatable {
     mutating func identify(
         _ message: inout PlayerMessage, in state: SessionState, by authenticator: Authenticator,
         wallClock: Int64
-    ) throws(AuthRefusal) {
+    ) throws(RefusedToken) {
         switch (message.body, state) {
         case (.create, .fresh), (.join, .fresh), (.quick, .fresh), (.watch, .fresh):
             let holder = try authenticator.admit(message.auth, unixSeconds: Int(wallClock / 1_000))

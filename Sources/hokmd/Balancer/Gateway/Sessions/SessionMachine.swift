@@ -90,7 +90,7 @@ public struct SessionMachine {
                 effects.append(.count(.rateLimited))
                 return refuse(message.id, .rateLimited, effects: &effects)
             }
-            do throws(AuthRefusal) {
+            do throws(RefusedToken) {
                 if readsAuth {
                     try identity.identify(
                         &message, in: state, by: authenticator, wallClock: wallClock)
@@ -98,7 +98,8 @@ public struct SessionMachine {
             } catch {
                 effects.append(
                     .send(
-                        ServerMessage.error(re: message.id, code: error.code, text: error.message)))
+                        ServerMessage.error(
+                            re: message.id, code: error.cause.code, text: error.message)))
                 guard message.auth != nil, !allowsBadToken() else { return }
                 effects.append(.count(.tooManyMessages))
                 return close(.tooManyMessages, effects: &effects)
@@ -490,6 +491,9 @@ public struct SessionMachine {
             queued.position = position
         case .refused(_, .removed) where queued.reply == .given:
             effects.append(.send(Revocations.notice))
+            return close(.left, effects: &effects)
+        case .refused(_, .badEntry) where queued.reply == .given:
+            effects.append(.send(ServerMessage.badEntry))
             return close(.left, effects: &effects)
         case .refused(_, let code):
             return refusePlace(queued.reply.id, code, now: now, effects: &effects)

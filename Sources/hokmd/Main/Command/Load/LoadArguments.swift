@@ -1,4 +1,5 @@
 import ArgumentParser
+import Core
 import Load
 import NIOCore
 import URLs

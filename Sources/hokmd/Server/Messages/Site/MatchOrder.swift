@@ -1,6 +1,6 @@
 public import Core
 public import Game
-internal import PlayerProtocol
+package import PlayerProtocol
 
 /// A match that a site has ordered. The caller has checked that the seats fit the options, and that
 /// they have at least one user and none twice.
@@ -21,12 +21,14 @@ public struct MatchOrder: Equatable, Sendable {
     public var joinWithin: Duration = .seconds(60)
     public var onAbsence = Absence.bot
     public var allowsWatchers = false
+    /// `write(to:)` leaves these out, since release 0.5.0 reads it.
+    package var terms = SiteTerms()
     /// JSON text; empty without one.
     public var ref: [UInt8] = []
     /// Equal for two requests exactly if they order the same; never 0. See `ShortHash`.
     public var digest: UInt64
 
-    public static let idBytesMax = 64
+    public static let idBytesMax = SiteID.bytesMax
     public static let refBytesMax = 1_024
     public static let joinWithinRange = Duration.seconds(1)...Duration.seconds(86_400)
 
@@ -152,6 +154,7 @@ extension MatchRequest {
         case .order(let order):
             writer.byte(2)
             order.write(to: &writer)
+            order.terms.encode(into: &writer)
         }
         return writer.bytes
     }
@@ -161,7 +164,11 @@ extension MatchRequest {
         id = try reader.text(maxBytes: MatchOrder.idBytesMax)
         room = try RoomCode(from: &reader)
         let kind = try reader.count(max: 2)
-        action = kind == 2 ? .order(try MatchOrder(from: &reader)) : kind == 1 ? .cancel : .get
+        action = kind == 1 ? .cancel : .get
+        guard kind == 2 else { return }
+        var order = try MatchOrder(from: &reader)
+        if reader.remaining > 0 { order.terms = try SiteTerms(from: &reader) }
+        action = .order(order)
     }
 }
 

@@ -6,7 +6,7 @@ internal import PlayerProtocol
 /// The field `record` of a result: the match's journal, with which its hands are played again.
 ///
 /// It is base64url of: the version, the journal, the seeds of the hands that the
-/// result does not list, and a checksum of these and all other fields of the result. The checksum reveals
+/// result does not list, the timeline if it has one, and a checksum of these and all other fields of the result. The checksum reveals
 /// damage and edits. It has no key, so only the webhook's signature proves where a result is from.
 package struct MatchRecord {
     package struct Fault: Error, Equatable, CustomStringConvertible {
@@ -17,7 +17,7 @@ package struct MatchRecord {
         let number: Int
         let hakem: Seat
         var replay: HandReplay
-        var steps: [(events: [Event], maker: MatchJournal.Maker?)]
+        var steps: [RecordedStep]
     }
 
     private struct Note: Encodable {
@@ -29,14 +29,26 @@ package struct MatchRecord {
         let moves: Int
     }
 
+    private struct ClockNote: Encodable {
+        let seat: Int
+        let running: Bool
+        let at: String
+        /// What was left of the user's time bank.
+        let leftMs: Int64
+        let hand: Int
+        let moves: Int
+    }
+
     private let result: JSONValue
     private let room: RoomCode
     private let options: TableOptions
     private var hands: [Hand] = []
     private var notes: [Note] = []
+    private var clocks: [ClockNote] = []
 
     private static let version: UInt8 = 1
     private static let checksumBytes = 8
+    private static let malformed = Fault(description: "its record is malformed")
     /// A site's `ref` is the deepest part of a result.
     package static let depthMax = 32
 
@@ -57,6 +69,7 @@ package struct MatchRecord {
         for case .deal(let hand, _) in items where !listed.contains(hand) {
             writer.raw(identity.secret.subkey(hand).bytes)
         }
+        journal.timeline.encode(into: &writer)
         return writer.bytes
     }
 
@@ -123,19 +136,20 @@ package struct MatchRecord {
         var reader = WireReader(body.span.bytes)
         let options: TableOptions
         let items: [MatchJournal.Item]
-        let seeds: [UInt8]
+        var rest: ArraySlice<UInt8>
         do throws(WireError) {
             try reader.skip(1)
             let journal = try MatchJournal(from: &reader)
             options = journal.options
             items = try journal.items()
-            seeds = try reader.take(reader.remaining)
-        } catch { throw Fault(description: "its record is malformed") }
+            rest = try reader.take(reader.remaining)[...]
+        } catch { throw Self.malformed }
         self.result = result
         self.room = room
         self.options = options
-        try play(items, seeds: seeds[...])
+        try play(items, seeds: &rest)
         try compareWithResult()
+        do { try addTimes(Array(rest)) } catch { throw Self.malformed }
     }
 
     private var variant: Variant { Variant(options.houseRules) }
@@ -143,10 +157,10 @@ package struct MatchRecord {
         hands.compactMap(\.replay.result).last?.score ?? variant.emptyCounts
     }
 
-    private mutating func play(_ items: [MatchJournal.Item], seeds: ArraySlice<UInt8>) throws(Fault)
+    private mutating func play(_ items: [MatchJournal.Item], seeds: inout ArraySlice<UInt8>)
+        throws(Fault)
     {
         var makers = Seat.all.map { _ in MatchJournal.Maker.player }
-        var seeds = seeds
         for item in items {
             let hand = hands.last?.number ?? 0
             let moves = hands.last.map { $0.steps.count - 1 } ?? 0
@@ -157,7 +171,7 @@ package struct MatchRecord {
                 else {
                     throw Fault(description: "hand \(hand): move \(moves + 1) breaks the rules")
                 }
-                hands[hands.count - 1].steps.append((events, makers[seat.index]))
+                hands[hands.count - 1].steps.append(RecordedStep(events, by: makers[seat.index]))
             case .maker(let seat, let maker): makers[seat.index] = maker
             case .note(let seat, let note, let time):
                 let time = RFC3339.text(seconds: time)
@@ -190,7 +204,36 @@ package struct MatchRecord {
         let replay = HandReplay(
             number: number, hakem: hakem, seed: seed, room: room, options: options, score: score)
         hands.append(
-            Hand(number: number, hakem: hakem, replay: replay, steps: [(replay.opening, nil)]))
+            Hand(
+                number: number, hakem: hakem, replay: replay,
+                steps: [RecordedStep(replay.opening, by: nil)]))
+    }
+
+    /// - Parameter bytes: the timeline; empty in a record of release 0.5.0 or earlier.
+    private mutating func addTimes(_ bytes: [UInt8]) throws(WireError) {
+        guard !bytes.isEmpty else { return }
+        var reader = WireReader(bytes.span.bytes)
+        let items = try MatchTimeline(from: &reader).items()
+        let all = hands.indices.flatMap { hand in
+            hands[hand].steps.indices.dropFirst().map { (hand: hand, step: $0) }
+        }
+        var moves = all.suffix(items.count { $0.item == .move })
+        for (item, time) in items {
+            let at = RFC3339.text(seconds: time)
+            switch item {
+            case .move:
+                guard let move = moves.popFirst() else { throw .badValue }
+                hands[move.hand].steps[move.step].time = at
+            case .clock(let seat, let isRunning, let left):
+                guard let last = hands.indices.last else { throw .badValue }
+                let next = moves.first ?? (last, hands[last].steps.count)
+                clocks.append(
+                    ClockNote(
+                        seat: seat.index, running: isRunning, at: at,
+                        leftMs: left.wholeMilliseconds, hand: hands[next.hand].number,
+                        moves: next.step - 1))
+            }
+        }
     }
 
     private func compareWithResult() throws(Fault) {
@@ -210,7 +253,7 @@ package struct MatchRecord {
     }
 
     /// The record as a replay file, which the page opens. Its header has the result, when players left and
-    /// returned, and the hands that were not finished.
+    /// returned, when their clocks ran, and the hands that were not finished.
     ///
     /// - Parameter text: the result as it is stored.
     package func file(result text: [UInt8]) -> [UInt8] {
@@ -233,6 +276,8 @@ package struct MatchRecord {
         writer.key("result")
         writer.raw(text)
         writer.member("presence", encoding: notes)
+        // `hokmd verify` compares a file with this text, also one of release 0.5.0.
+        if !clocks.isEmpty { writer.member("clocks", encoding: clocks) }
         writer.key("unfinished")
         writer.beginArray()
         write(finished: false, to: &writer)

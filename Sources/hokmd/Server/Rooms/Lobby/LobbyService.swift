@@ -59,6 +59,8 @@ struct LobbyService {
 
     mutating func use(_ revocations: Revocations?) -> [LobbyEffect] { matchmaker.use(revocations) }
 
+    mutating func closeEntry(_ id: String) { matchmaker.closeEntry(id) }
+
     /// Handles the load report of another server.
     mutating func record(_ load: NodeReport.Load, of server: NodeID) {
         lobby.record(load, of: server)

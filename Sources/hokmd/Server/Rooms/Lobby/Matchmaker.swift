@@ -24,6 +24,8 @@ struct Matchmaker {
         /// Of the user's ID.
         let digest: UInt64
         let avoided: Set<UInt64>
+        /// From when the user's entry can't pay for a table.
+        var entryEnd = Instant.never
 
         func isKeptFrom(_ other: Seeker) -> Bool {
             avoided.contains(other.digest) || other.avoided.contains(digest)
@@ -102,6 +104,7 @@ struct Matchmaker {
         var seeker = Seeker(
             gateway: gateway, session: session, region: region, user: user, since: now,
             ticket: lastTicket, digest: Revocations.digest(of: user.id), avoided: Set(user.avoided))
+        if let entry = user.entry { seeker.entryEnd = now + .seconds(entry.secondsLeft) }
         if let former, Pairing.Pool(of: former.user) == Pairing.Pool(of: user),
             former.user.party == user.party
         {
@@ -125,6 +128,13 @@ struct Matchmaker {
         }
         for seeker in removed { remove(seeker.session) }
         return removed.map { LobbyEffect($0.gateway, .refused($0.session, .removed)) }
+    }
+
+    /// Handles an entry that is used or withdrawn. The next round refuses its user, unless that user's match runs.
+    mutating func closeEntry(_ id: String) {
+        for (session, seeker) in waiting where seeker.user.entry?.id == id {
+            waiting[session]?.entryEnd = .longAgo
+        }
     }
 
     /// Whether the session waits.
@@ -170,6 +180,12 @@ struct Matchmaker {
         defer { nextDeadline = waiting.isEmpty && assignments.isEmpty ? nil : now + Self.interval }
         assignments = assignments.filter { $0.value.until > now }
         var effects = returnToMatches(now: now)
+        for seeker in waiting.values.filter({ $0.entryEnd <= now }).sorted(by: {
+            $0.ticket < $1.ticket
+        }) {
+            remove(seeker.session)
+            effects.append(LobbyEffect(seeker.gateway, .refused(seeker.session, .badEntry)))
+        }
         guard placement.hasSeats, revocations != nil else { return effects }
         // Their first devices are on the way to a table, which has not reported them yet.
         let assigned = Set(assignments.values.map(\.seeker.digest))

@@ -41,7 +41,8 @@ struct Reception {
             guard try prepare(for: attach, of: arrival, to: code, &rooms, cluster, in: &turn) else {
                 return
             }
-            rooms.change(code, in: &turn) { room, _ in
+            rooms.change(code, in: &turn) { [revocations = turn.revocations] room, _ in
+                if Outcomes.tell(arrival, attach, unless: revocations, in: &room.state) { return }
                 do throws(ErrorCode) { try room.handle(attach, of: arrival) } catch {
                     refusal = error
                 }

@@ -394,6 +394,13 @@ public struct RoomManager {
             && !reception.mayReturn(code, rooms.ended, cluster, now: turn.now)
     }
 
+    /// Ends the room of a site's match that has been over for the longest time.
+    ///
+    /// - Returns: false if there is none.
+    mutating func endFinishedRoom() -> Bool {
+        rooms.endLongestAbandoned(onlyFinished: true, in: &turn)
+    }
+
     mutating func open(_ code: RoomCode, _ options: TableOptions) {
         reception.open(code, options, &rooms, cluster, in: &turn)
     }

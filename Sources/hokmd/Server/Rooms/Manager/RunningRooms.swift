@@ -127,21 +127,33 @@ struct RunningRooms {
     }
 
     /// Ends the room whose players have been away for the longest time, if a room has none present.
-    mutating func endLongestAbandoned(in turn: inout RoomsTurn) {
+    ///
+    /// - Parameter onlyFinished: whether only the room of a site's finished match may end.
+    /// - Returns: whether there is one.
+    @discardableResult
+    mutating func endLongestAbandoned(onlyFinished: Bool = false, in turn: inout RoomsTurn) -> Bool
+    {
         var longest: (since: Instant, code: RoomCode)?
         // A room that waits for its successor may run on another server by now.
         for code in abandoned {
             guard let running = all[code], running.pendingSince == nil else { continue }
-            guard running.room.state.site?.placed == nil, running.room.state.site?.closing == nil
-            else { continue }
-            guard let since = running.room.occupancy.abandonedSince else { continue }
+            var since = running.room.expiry.overSince
+            if !onlyFinished {
+                // The room of a finished match that is closed holds no seat.
+                guard running.room.state.site?.placed == nil,
+                    running.room.state.site?.closing == nil
+                else { continue }
+                since = running.room.occupancy.abandonedSince
+            }
+            guard let since else { continue }
             if let longest, (longest.since, longest.code.number) < (since, code.number) { continue }
             longest = (since, code)
         }
-        guard let longest else { return }
+        guard let longest else { return false }
         change(longest.code, in: &turn) { room, _ in
             room.end("this room has ended: its players are gone, and the server is full")
         }
+        return true
     }
 
     /// Remembers the end of a room, which may have run on another server.

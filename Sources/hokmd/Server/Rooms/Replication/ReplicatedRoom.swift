@@ -221,8 +221,9 @@ struct RoomMetrics {
 // of copying it.
 extension Room {
     mutating func metrics() -> RoomMetrics {
-        RoomMetrics(
-            players: hasEnded ? 0 : occupancy.present, heldSeats: hasEnded ? 0 : occupancy.seats,
+        let isOver = hasEnded || state.site?.closing != nil
+        return RoomMetrics(
+            players: isOver ? 0 : occupancy.present, heldSeats: isOver ? 0 : occupancy.seats,
             version: state.table.version, isInMatch: state.position.isRunning)
     }
 

@@ -58,7 +58,11 @@ struct Room {
         switch attach {
         case .resume, .replace, .rejoin: break
         case .create, .join, .quick, .matched, .watch:
-            guard state.site?.closing == nil else { throw .matchOver }
+            let isSeated =
+                arrival.profile.user.flatMap { state.seat(ofUser: state.key(ofUser: $0.id)) } != nil
+            guard state.site?.closing == nil || isSeated && attach != .watch else {
+                throw .matchOver
+            }
             if let user = arrival.profile.user {
                 arrival.profile.key = state.register(user)
             }
@@ -104,7 +108,10 @@ struct Room {
 
     /// The next time at which something happens without an input.
     var nextDeadline: Instant? {
-        guard !hasEnded, state.site?.closing == nil else { return nil }
+        guard !hasEnded else { return nil }
+        guard state.site?.closing == nil else {
+            return state.site?.unstored.isEmpty == true ? expiry.deadline(of: state) : nil
+        }
         if let until = state.restoration.heldUntil { return until }
         var next = expiry.deadline(of: state)
         func consider(_ time: Instant?) {
@@ -124,8 +131,9 @@ struct Room {
     mutating func advance(using generator: inout some RandomNumberGenerator) {
         let now = state.now
         func isDue(_ time: Instant?) -> Bool { now.hasReached(time) }
-        guard state.site?.closing == nil else { return }
-        if let until = state.restoration.heldUntil {
+        if state.site?.closing != nil {
+            if isDue(nextDeadline) { end("this room has ended") }
+        } else if let until = state.restoration.heldUntil {
             if isDue(until) { Restarts.endHold(in: &state) }
         } else if Clocks.advance(in: &state) {
             return
@@ -206,10 +214,7 @@ struct Room {
         if occupancy.update(state.table.position, now: state.now) { state.audience.markChanged() }
         let isOver = hasEnded || state.site?.closing != nil
         bots.plan(in: state, hasEnded: isOver, using: &generator, effects: &effects)
-        if state.position.isWaiting, bots.fillAt != nil || state.audience.bulletins.has(.countdown)
-        {
-            state.audience.announce(.countdown(botsAt: bots.fillAt), now: state.now)
-        }
+        if state.position.isWaiting { announceCountdown() }
         announceVacancy(isOver: isOver, effects: &effects)
         guard state.site?.pool != nil else { return }
         let users = hasEnded ? [] : Pools.users(in: state)
@@ -224,8 +229,15 @@ struct Room {
         Forfeits.update(in: &state)
         if state.position.isRunning, isDeserted() { Results.close(.abandoned, in: &state) }
         guard let reason = state.site?.closing else { return Clocks.update(in: &state) }
-        Results.dismissAll(for: reason, in: &state)
-        hasEnded = !owesSite()
+        Outcomes.dismissAll(for: reason, in: &state)
+        hasEnded = !owesSite() && !Outcomes.areAwaited(in: state)
+    }
+
+    private mutating func announceCountdown() {
+        let end = state.site?.placed == nil ? bots.fillAt : state.site?.clock.end
+        guard end != nil || state.audience.bulletins.has(.countdown) else { return }
+        let bringsBots = state.shownTerms?.bots ?? true
+        state.audience.announce(.countdown(until: end, bringsBots: bringsBots), now: state.now)
     }
 
     /// Whether a match has no result yet, or the store lacks an event.
@@ -239,6 +251,7 @@ struct Room {
     /// a new owner would not continue. `mutating` avoids a copy of the room.
     mutating func canEnd() -> Bool {
         isDeserted() && !state.audience.outbox.holdsTableState && !owesSite()
+            && !Outcomes.areAwaited(in: state)
     }
 
     private mutating func isDeserted() -> Bool {

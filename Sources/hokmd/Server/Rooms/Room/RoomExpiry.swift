@@ -11,7 +11,7 @@ struct RoomExpiry {
     private(set) var overSince: Instant?
 
     mutating func update(_ room: borrowing RoomState) {
-        if room.position.isOver, room.site?.placed != nil {
+        if room.site?.closing != nil || room.position.isOver && room.site?.placed != nil {
             overSince = overSince ?? room.now
         }
         if !room.audience.isEmpty {
@@ -28,11 +28,12 @@ struct RoomExpiry {
     func deadline(of room: borrowing RoomState) -> Instant? {
         let afterMatch = overSince.map { $0 + RoomSettings.endAfterMatch }
         // An order has its own times.
-        guard let desertedSince, room.site?.placed == nil else { return afterMatch }
-        let hasMatch = room.position.isRunning || overSince != nil
+        guard let desertedSince, room.site?.placed == nil, overSince == nil else {
+            return afterMatch
+        }
         let timeout =
-            hasMatch && !wasBarelyPlayed
+            room.position.isRunning && !wasBarelyPlayed
             ? RoomSettings.endAfterDesertion : RoomSettings.endUnstartedAfterDesertion
-        return min(afterMatch ?? .never, desertedSince + timeout)
+        return desertedSince + timeout
     }
 }

@@ -252,6 +252,7 @@ public struct RoomServer {
             manager.turn.advance(to: now)
             store.receive(batch, on: link, &manager)
             desk.handleAnswers(&manager)
+            while let id = store.popClosedEntry() { lobby.closeEntry(id) }
             finishTurn(now)
         case .load, .loads, .nodeReport, .scaler, .weight:
             reporter.receive(
@@ -331,6 +332,12 @@ public struct RoomServer {
     ) {
         switch frame {
         case .seek, .abandon:
+            if case .seek(let session, _, _, _, let user, _, _) = frame, let entry = user?.entry {
+                guard store.refusal(ofOrder: true) == nil else {
+                    return gateways.send(.refused(session, .unavailable), to: gateway)
+                }
+                store.checkEntry(entry.id, now: now)
+            }
             let region = gateways.region(of: gateway)
             gateways.send(
                 lobby.receive(frame, from: gateway, region: region, load: seatLoad, now: now))

@@ -51,6 +51,7 @@ package enum Erasure {
         guard let site = room.site else { return false }
         func isUser(_ id: String?) -> Bool { id?.utf8.elementsEqual(user.utf8) == true }
         return site.users.contains { isUser($0.id) }
+            || site.entries.contains { isUser($0.user) }
             || room.spectators.known.contains { isUser($0.user) }
             || room.formerPlayers.all.contains { isUser($0.person.user) }
             || site.placed?.order.seats.contains { isUser($0.user) } == true
@@ -70,6 +71,7 @@ package enum Erasure {
             placed.order.seats[seat.index] = .bot(.normal)
             room.site?.origin = .order(placed)
         }
+        room.site?.entries.removeAll { $0.user.utf8.elementsEqual(user.utf8) }
         room.needsCheckpoint = true
         room.audience.markChanged()
         let revision = room.audience.newestRevision

@@ -12,6 +12,7 @@ public enum MatchJSON {
         let team: Int
         let user: String?
         let name: String?
+        let entry: String?
         let bot: Bool
         let botMoves: Int
         let absent: Bool
@@ -61,7 +62,7 @@ public enum MatchJSON {
     /// A match that has no result.
     static func open(_ room: borrowing RoomState) -> [UInt8] {
         let pool = pool(of: room.matchNumber, in: room)
-        let seats = seats(places(of: room))
+        let seats = seats(places(of: room), in: room.matchNumber, room)
         let ref = room.site?.placed?.order.ref ?? []
         return object(id: id(of: room), room: room.code, state: state(of: room), ref: ref) {
             $0.member("pool", encoding: pool)
@@ -81,7 +82,40 @@ public enum MatchJSON {
     }
 
     static func places(of room: borrowing RoomState) -> [MatchSheet.Place] {
-        room.site?.sheet?.places ?? room.options.seats.map { .init(person: room.person(on: $0)) }
+        if let sheet = room.site?.sheet { return sheet.places }
+        return room.options.seats.map { seat in
+            // A user who leaves while the store uses the entry is in the match all the same.
+            let payer = entry(on: seat, in: room.matchNumber, room).map {
+                MatchSheet.Person(user: $0.user)
+            }
+            return MatchSheet.Place(person: room.person(on: seat) ?? payer)
+        }
+    }
+
+    private static func entry(on seat: Seat, in match: Int, _ room: borrowing RoomState)
+        -> SiteState.Entry?
+    {
+        match == 1 ? room.site?.entries.first { $0.seat == seat } : nil
+    }
+
+    /// Reads the order of a pool's table, for the result of a room that is lost.
+    static func order(ofPool stored: SiteEntry) -> (PlacedOrder, [SiteState.Entry])? {
+        guard let seats = try? JSONValue.parse(stored.data)["seats"]?.array else { return nil }
+        // Any digest gives the result a stake.
+        var order = MatchOrder(
+            seats: seats.map { $0["user"]?.string.map(MatchOrder.Place.user) ?? .bot(.normal) },
+            digest: 1)
+        order.options.houseRules.players = seats.count
+        let placed = PlacedOrder(
+            id: stored.key, order: order, instance: stored.fingerprint, time: stored.time,
+            lineage: 0, view: 0)
+        let entries = zip(Seat.all, seats).compactMap { seat, json -> SiteState.Entry? in
+            guard let user = json["user"]?.string, let id = json["entry"]?.string else {
+                return nil
+            }
+            return SiteState.Entry(seat: seat, user: user, id: id)
+        }
+        return (placed, entries)
     }
 
     /// A lost match ends in another room than it began.
@@ -119,11 +153,13 @@ public enum MatchJSON {
         switch event {
         case .ordered:
             placed?.encode(into: &bytes)
-            return entry(nil, match: 1, fingerprint: room.instance, data: bytes.bytes)
+            return entry(
+                nil, match: 1, fingerprint: room.instance,
+                data: placed == nil ? open(room) : bytes.bytes)
         case .started(let sheet, let time):
             let data = object(id: id(sheet.match), room: code, ref: ref) { writer in
                 writer.member("pool", encoding: pool(of: sheet.match, in: room))
-                writer.member("seats", encoding: seats(sheet.places))
+                writer.member("seats", encoding: seats(sheet.places, in: sheet.match, room))
             }
             return SiteEntry(.matchStarted, origin: origin(sheet.match), time: time, data: data)
         case .ended(let sheet, let ending):
@@ -136,7 +172,7 @@ public enum MatchJSON {
                 writer.member("score", encoding: ending.score)
                 let time = ending.reason == .lost ? nil : RFC3339.text(seconds: ending.time)
                 writer.member("ended_at", encoding: time)
-                writer.member("seats", encoding: seats(sheet.places))
+                writer.member("seats", encoding: seats(sheet.places, in: sheet.match, room))
                 writer.member("hands", encoding: hands(of: sheet, identity))
             }
             let journal = ending.reason == .lost ? nil : sheet.journal
@@ -195,12 +231,16 @@ public enum MatchJSON {
         return Array(lines.suffix(chatMax))
     }
 
-    private static func seats(_ places: [MatchSheet.Place]) -> [SeatJSON] {
+    private static func seats(
+        _ places: [MatchSheet.Place], in match: Int, _ room: borrowing RoomState
+    ) -> [SeatJSON] {
         let variant = Variant(HouseRules(players: places.count))
         return zip(variant.seats, places).map { seat, place in
             SeatJSON(
                 seat: seat.index, team: variant.team(of: seat).index, user: place.person?.user,
-                name: place.person?.name, bot: place.person == nil, botMoves: place.botMoves,
+                name: place.person?.name,
+                entry: place.person == nil ? nil : entry(on: seat, in: match, room)?.id,
+                bot: place.person == nil, botMoves: place.botMoves,
                 absent: place.isAbsent, forfeited: place.hasForfeited, replacedBy: place.replacedBy)
         }
     }

@@ -179,7 +179,7 @@ struct SiteDesk {
         if let reason = store.refusal(ofOrder: true) { return answer(query, .refused(reason)) }
         // The users are let in whatever the load, so the number of rooms needs a limit of its own.
         guard manager.freeCapacity > 0, !manager.isOverloaded,
-            manager.roomCount < manager.settings.capacity
+            manager.roomCount < manager.settings.capacity || manager.endFinishedRoom()
         else {
             return answer(query, .refused("the server for this match is full"))
         }
@@ -203,20 +203,26 @@ struct SiteDesk {
         _ stored: SiteEntry, for query: Query, _ manager: inout RoomManager
     ) {
         let code = query.request.room
-        let bytes = stored.data
-        var reader = WireReader(bytes.span.bytes)
         // A room is only lost with a server, and so in a later view.
         guard missing.hasWaited(for: stored.key, now: manager.turn.now), query.absentIn != nil,
             manager.isCertainlyAbsent(code), let view = manager.map.view,
-            let placed = try? PlacedOrder(from: &reader),
+            let (placed, entries) = Self.order(in: stored),
             view.lineage != placed.lineage || view.number > placed.view
         else { return answer(query, .unavailable("the room's servers do not answer")) }
         manager.open(code, placed.order.tableOptions)
         manager.change(code) { room in
             Orders.open(placed, in: &room.state)
+            room.state.site?.entries = entries
             Results.close(.lost, in: &room.state)
         }
         wait(query)
+    }
+
+    private static func order(in stored: SiteEntry) -> (PlacedOrder, [SiteState.Entry])? {
+        if stored.isPoolOrder { return MatchJSON.order(ofPool: stored) }
+        let bytes = stored.data
+        var reader = WireReader(bytes.span.bytes)
+        return (try? PlacedOrder(from: &reader)).map { ($0, []) }
     }
 
     private mutating func answer(_ query: Query?, _ answer: MatchAnswer) {

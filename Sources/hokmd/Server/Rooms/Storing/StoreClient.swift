@@ -14,6 +14,7 @@ final class StoreClient {
         case load(RoomCode)
         case lookUp(query: UInt64)
         case removal
+        case entryCheck(String)
         case stop
     }
 
@@ -36,6 +37,8 @@ final class StoreClient {
     /// The IDs of the site's queries that have no answer yet.
     private var lookUps: [UInt64: String] = [:]
     private var answers: Deque<StoreAnswer> = []
+    /// What `checkEntry` has found, for the matchmaker.
+    private var closedEntries: [String] = []
     private var stop = Stop.running
     private var hasFlushed = false
     /// The view's servers that have begun to drain. One that has left since will not play on either.
@@ -150,14 +153,18 @@ final class StoreClient {
         case (.lookUp(let query), .entry(let entry)):
             lookUps[query] = nil
             answers.append(.found(entry, query: query))
-        case (.save, _), (.list, _), (.load, _), (.lookUp, _), (.removal, _): break
+        case (.entryCheck(let id), .entry(_?)): closedEntries.append(id)
+        case (.save, _), (.entryCheck, _), (.list, _), (.load, _), (.lookUp, _), (.removal, _):
+            break
         }
     }
 
     private func saved(_ save: RoomSaver.Save, _ reply: StoreReply, _ manager: inout RoomManager) {
         let running = save.running
         let now = manager.turn.now
-        guard reply == .done || running.room.hasEnded else {
+        var closed: [String] = []
+        if case .closedEntries(let ids) = reply { closed = ids }
+        guard reply == .done || !closed.isEmpty || running.room.hasEnded else {
             // The store has another room with this code, or another outcome of this match.
             connection.send(
                 .remove(running.code.id, instance: running.room.state.instance, nil), for: .removal,
@@ -170,7 +177,11 @@ final class StoreClient {
         manager.wake(running)
         guard save.content.event != nil else { return }
         // The successors' copy still has the event.
-        manager.change(running.code) { $0.state.audience.markChanged() }
+        manager.change(running.code) { room in
+            room.state.audience.markChanged()
+            guard save.content.event == .ordered, room.state.site?.pool != nil else { return }
+            Entries.settle(closed: closed, in: &room.state)
+        }
         answers.append(.decided(running.code))
     }
 
@@ -351,10 +362,22 @@ final class StoreClient {
 
     func lookUp(_ id: String, query: UInt64, now: Instant) {
         lookUps[query] = id
-        // The site repeats its requests, which would pile up behind a batch that can't commit.
-        guard now - (connection.waitingSince ?? now) < SiteDesk.queryTimeMax else { return }
-        connection.send(.lookUp(id), for: .lookUp(query: query), now: now)
+        lookUp(id, for: .lookUp(query: query), now: now)
     }
+
+    /// Finds out whether the entry of a waiting user is closed, so that the user spoils no table. The answer may
+    /// be missing or outdated: only the commit of the table decides.
+    func checkEntry(_ id: String, now: Instant) {
+        lookUp(SiteEntry.key(ofPaidEntry: id), for: .entryCheck(id), now: now)
+    }
+
+    private func lookUp(_ key: String, for purpose: Purpose, now: Instant) {
+        // Sites and users repeat their requests, which would pile up behind a batch that can't commit.
+        guard now - (connection.waitingSince ?? now) < SiteDesk.queryTimeMax else { return }
+        connection.send(.lookUp(key), for: purpose, now: now)
+    }
+
+    func popClosedEntry() -> String? { closedEntries.popLast() }
 
     func dropLookUps(unless isNeeded: (_ query: UInt64) -> Bool) {
         lookUps = lookUps.filter { isNeeded($0.key) }

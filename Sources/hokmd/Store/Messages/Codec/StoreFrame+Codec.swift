@@ -103,6 +103,7 @@ extension StoreReply: WireValue {
         case .room(let room): writer.put(case: 3, room)
         case .rooms(let codes, let stopped): writer.put(case: 4, codes, stopped)
         case .entry(let entry): writer.put(case: 5, entry)
+        case .closedEntries(let ids): writer.put(case: 6, ids)
         }
     }
 
@@ -115,6 +116,7 @@ extension StoreReply: WireValue {
         case 3: self = try .room(reader.next())
         case 4: self = try .rooms(reader.next(), stopped: reader.next())
         case 5: self = try .entry(reader.next())
+        case 6: self = try .closedEntries(reader.next())
         default: throw .badValue
         }
     }

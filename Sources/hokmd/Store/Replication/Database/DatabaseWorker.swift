@@ -139,7 +139,7 @@ extension StoreCommand {
     fileprivate var keys: [StoreRow.Key] {
         switch self {
         case .save(let code, _, let event), .remove(let code, _, let event):
-            [.room(code.number)] + (event.map { [.entry($0.key)] } ?? [])
+            [.room(code.number)] + (event?.keys ?? []).map { .entry($0) }
         case .load(let code): [.room(code.number)]
         case .lookUp(let key), .resend(let key, _), .giveUp(let key), .amend(let key, _, _):
             [.entry(key)]
@@ -147,4 +147,8 @@ extension StoreCommand {
         case .list, .stopped, .revoke, .barrier: []
         }
     }
+}
+
+extension SiteEntry {
+    fileprivate var keys: [String] { [key] + paidEntries.map(Self.key(ofPaidEntry:)) }
 }

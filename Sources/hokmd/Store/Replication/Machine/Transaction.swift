@@ -133,9 +133,32 @@ struct Transaction {
     ) throws(StoreFailure) -> StoreReply {
         let stored = try room(code)
         if let stored, stored.instance != instance { return .codeTaken }
-        if let event, try !add(event) { return .refused }
+        var closed: [String] = []
+        if let event {
+            closed = try useEntries(of: event)
+            if closed.isEmpty, try !add(event) { return .refused }
+        }
         if stored != nil || newer != nil { put(.room(code, newer)) }
-        return .done
+        return closed.isEmpty ? .done : .closedEntries(closed)
+    }
+
+    /// Uses all paid entries of a new order, or none.
+    ///
+    /// - Returns: those that are used or withdrawn already, or that two seats have.
+    private mutating func useEntries(of order: SiteEntry) throws(StoreFailure) -> [String] {
+        let ids = order.paidEntries
+        guard !ids.isEmpty, try entry(order.key) == nil else { return [] }
+        var closed: [String] = []
+        for id in ids {
+            let isShared = ids.count { $0 == id } > 1
+            if try entry(SiteEntry.key(ofPaidEntry: id)) != nil || isShared { closed.append(id) }
+        }
+        guard closed.isEmpty else { return closed }
+        for id in ids {
+            let row = SiteEntry(closing: id, match: order.key, time: order.time)
+            put(.entry(row.key, StoredEntry(row, storedAt: header.time, due: nil)))
+        }
+        return []
     }
 
     /// The first order and the first result of an ID win. A repeat changes nothing.

@@ -3,6 +3,7 @@
 import { h, keyed } from "../dom.js";
 import { medallion } from "../faces/medallion.js";
 import { t } from "../i18n.js";
+import { isArranged } from "../stakes.js";
 import { hasPartners, isHost, isMine, isMuted, isOtherPerson, openSeats, placeOf, seatAt, sideOf } from "../state.js";
 import { button } from "./controls.js";
 import { face, nameTag } from "./person.js";
@@ -24,7 +25,7 @@ function chair(app, state, seat, note) {
   return h(onclick ? "button" : "div", {
     class: `chair chair-${placeOf(state, seat)} ${sideOf(state, seat)} ${player ? "" : "free"} ${note === "away" ? "offline" : ""}`,
     data: { seat }, onclick,
-  }, face(state, seat, seat === state.host && h("span", { class: "tag", text: t("host") })), nameTag(player, state.ordered ? "seat.expected" : "seat.free"), note && h("small", { text: t(note) }));
+  }, face(state, seat, seat === state.host && h("span", { class: "tag", text: t("host") })), nameTag(player, isArranged(state) ? "seat.expected" : "seat.free"), note && h("small", { text: t(note) }));
 }
 
 export class Board {

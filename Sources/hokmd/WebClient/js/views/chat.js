@@ -43,11 +43,12 @@ export class Chat {
     this.close = h("button", { class: "round chat-close", type: "button", "aria-label": t("close"), onclick: () => app.open(null) }, icon("close"));
     // On a phone, the chat covers the table's own prompt, so it shows a copy.
     this.prompt = h("p", { class: "chat-prompt" });
+    this.freeText = h("div", { class: "say-row" }, this.field,
+      h("button", { class: "round send", type: "submit", "aria-label": t("send"), title: t("send") }, icon("send")));
     this.say = h("form", { class: "say", onsubmit: (event) => this.#say(event) },
       h("div", { class: "emotes", role: "group", "aria-label": t("emotes") }, ...EMOTES.map((emote) =>
         h("button", { class: "emote-button", type: "button", text: emoteText(emote), data: { emote }, onclick: () => app.ask({ type: "emote", emote }) }))),
-      h("div", { class: "say-row" }, this.field,
-        h("button", { class: "round send", type: "submit", "aria-label": t("send"), title: t("send") }, icon("send"))));
+      this.freeText);
     this.audience = new AudienceList(app);
     this.name = nameField({ id: "chat-name", class: "chat-field", required: true, pattern: ".*\\S.*", placeholder: t("your.name") });
     this.nameAbout = h("label", { for: "chat-name" });
@@ -74,6 +75,7 @@ export class Chat {
     setAttribute(this.element, "data-open", opened ? "" : null);
     this.opened = opened;
     this.audience.update(model);
+    this.freeText.toggleAttribute("hidden", state.terms?.chat === false);
     const access = chatAccess(model);
     for (const [name, foot] of Object.entries(this.feet)) foot.toggleAttribute("hidden", name !== access);
     setText(this.nameAbout, t(model.name && !model.busy ? "chat.name.other" : "chat.name"));
@@ -116,7 +118,7 @@ export class Chat {
 
   // On a phone, focusing the text field would open the keyboard, which covers the messages and the
   // phrases.
-  #first() { return (!matchMedia("(pointer: coarse)").matches && this.feet[this.access].querySelector("input")) || this.close; }
+  #first() { return (!matchMedia("(pointer: coarse)").matches && this.feet[this.access].querySelector(".say-row:not([hidden]) input")) || this.close; }
 
   #introduce(event) {
     event.preventDefault();

@@ -3,7 +3,9 @@
 import { h, isTyping, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { isolate, leftToRight, t } from "../i18n.js";
+import { isArranged, mayForfeit } from "../stakes.js";
 import { asPlayed, isBetweenMatches, isHost, isInMatch } from "../state.js";
+import { leaveQuestion, stakeText } from "../terms.js";
 import { button, item } from "./controls.js";
 import { guideView } from "./guide.js";
 import { deviceView } from "./device.js";
@@ -13,6 +15,7 @@ import { optionsSummary, optionsView } from "./options.js";
 import { personView } from "./person.js";
 import { practiceView } from "./practice.js";
 import { nameView, pictureView } from "./profile.js";
+import { recordView } from "./record.js";
 import { replayKey, replayView } from "./replay.js";
 import { movingView } from "./saved.js";
 import { settingsView } from "./settings.js";
@@ -67,12 +70,12 @@ export class Dialogs {
       return;
     }
     const key = [name, subject, model.settings, name === "sheet" && state.hands, name === "last" && state.lastTrick,
-      name === "person" && [state.seats, isHost(state), isBetweenMatches(state)], state.room, state.options, name === "menu" && state.phase === "waiting"];
+      name === "person" && [state.seats, isHost(state), isBetweenMatches(state)], state.room, state.options, ["menu", "leave"].includes(name) && state.phase === "waiting"];
     if (name === "device") key.push(this.app.token);
     key.push(name === "concede" && state.notes.conceding, name === "menu" && isInMatch(model));
     keyed(this.body, key, () => this.#build(name, model));
     // The keyboard must be able to scroll a long text.
-    setAttribute(this.body, "tabindex", ["rules", "sheet", "last"].includes(name) && 0);
+    setAttribute(this.body, "tabindex", ["rules", "sheet", "last", "record"].includes(name) && 0);
     setText(this.title, name === "person" ? isolate(state.seats[subject].name) : t(TITLES[name] ?? name));
     this.element.dataset.dialog = name;
     // While the player is typing, no button gets the focus, because the next key could press it.
@@ -107,11 +110,12 @@ export class Dialogs {
       case "name": return nameView(app, subject);
       case "person": return personView(app, state, subject);
       case "replay": return replayView(app, state, subject);
+      case "record": return recordView(app, subject);
       case "device": return deviceView(app);
       case "standings": return standingsView(app, subject);
       case "moving": return movingView(app);
       case "link": return linkView(state);
-      case "leave": return this.#confirm(name, t(state.ordered ? "leave.ordered" : "leave.sure"), "stay", () => app.leave());
+      case "leave": return this.#confirm(name, `${leaveQuestion(state)} ${stakeText(state.terms)}`.trim(), "stay", () => app.leave());
       case "remove": return this.#confirm(name, t("remove.sure", { name: isolate(state.seats[subject].name) }), "cancel", () => {
         this.#shut();
         app.company.remove(subject);
@@ -123,15 +127,16 @@ export class Dialogs {
   #menu(state) {
     const { app } = this;
     const opening = (panel, symbol = panel) => item(TITLES[panel] ?? panel, symbol, () => app.open(panel));
+    const mayMiss = Boolean(state.ordered) && mayForfeit(state) && state.phase === "waiting" && !state.spectator;
     return h("div", { class: "items" },
       h("p", { class: "faint", text: `${t("own.code", { code: leftToRight(state.room) })}${t("separator")}${optionsSummary(state)}` }),
-      !state.ordered && item("share", "share", () => app.company.share()),
+      !isArranged(state) && item("share", "share", () => app.company.share()),
       !state.spectator && opening("device"),
       state.phase !== "waiting" && [opening("sheet"), opening("last")],
       app.model.tables.some(({ link }) => link === state.table) && item("standings", "crown", () => app.open("standings", state.table)),
       opening("rules", "help"), opening("settings"),
       isInMatch(app.model) && opening("concede", "flag"),
-      item("leave", "leave", () => (isInMatch(app.model) ? app.open("leave") : app.leave())));
+      item("leave", "leave", () => (isInMatch(app.model) || mayMiss ? app.open("leave") : app.leave())));
   }
 
   #confirm(action, question, refusal, act) {

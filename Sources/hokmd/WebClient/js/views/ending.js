@@ -5,6 +5,7 @@ import { h, setText } from "../dom.js";
 import { picture } from "../faces/deck.js";
 import { t } from "../i18n.js";
 import { sortHand } from "../rules.js";
+import { hasStake } from "../stakes.js";
 import { canClaim, hasStandIn, isMine, isOtherPerson } from "../state.js";
 
 /** @typedef {import("../app.js").App} EndingApp */
@@ -30,7 +31,9 @@ function concedeOffer(state) {
  */
 export function concedeView(app, state) {
   const offer = concedeOffer(state);
-  const needsOthers = state.seats.some((_, seat) => isOtherPerson(state, seat) && !hasStandIn(state, seat) && sharesDefeat(state, seat));
+  // With a stake, a rival who is away must agree too.
+  const isAsked = (/** @type {number} */ seat) => !hasStandIn(state, seat) || (hasStake(state) && !isMine(state, seat));
+  const needsOthers = state.seats.some((_, seat) => isOtherPerson(state, seat) && isAsked(seat) && sharesDefeat(state, seat));
   const answer = (/** @type {string} */ action, /** @type {boolean} */ agree) => h("button", {
     class: agree ? "button danger" : "button", type: "button", text: t(action), data: { action }, "data-first": !agree,
     onclick: () => {

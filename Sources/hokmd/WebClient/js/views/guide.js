@@ -4,6 +4,7 @@
 import { h } from "../dom.js";
 import { counted, has, t } from "../i18n.js";
 import { site } from "../site.js";
+import { turnRule } from "../terms.js";
 import { button } from "./controls.js";
 import { Lesson } from "./lesson.js";
 import { startPractice } from "./practice.js";
@@ -15,15 +16,14 @@ import { startPractice } from "./practice.js";
 const GUIDE_ENDINGS = { 2: ".two", 3: ".three" };
 
 /** @param {import("../../sdk/hokm.js").State} state */
-function tableRules({ room, seats, target, options }) {
+function tableRules(state) {
+  const { room, seats, target, options } = state;
   const ending = GUIDE_ENDINGS[seats.length] ?? "";
   const keys = [ending && 1, ending && 2, options.redeal && "redeal", seats.length === 2 && "stock", 5, options.no_trump && "no_trump", 6]
     .filter(Boolean).map((name) => `rules.${name}`);
-  // The front page has no turn time.
-  const n = options.turn_seconds;
   return [
     h("p", { class: "house-rule" }, h("b", { text: `${t(room ? "rules.table" : "rules.usual")}: ` }),
-      counted("rules.target", target), n !== undefined && ` ${t(n ? "rules.turn" : "rules.no.limit", { n })}`),
+      `${counted("rules.target", target)} ${turnRule(state)}`.trim()),
     h("ol", { class: "rules" }, keys.map((key) => h("li", { text: t(has(key + ending) ? key + ending : key) }))),
   ];
 }

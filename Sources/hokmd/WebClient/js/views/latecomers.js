@@ -1,10 +1,11 @@
 // The line at the top of the table about watchers and people who came during the match, and the host's buttons for
 // those who wait. During the first trick after a new deal, the line explains that instead. So it does while
-// a countdown to a forfeit runs.
+// a countdown to a forfeit runs. At a site's table, it also has the stake and the player's time bank.
 
 import { h, keyed } from "../dom.js";
 import { isolate, t } from "../i18n.js";
 import { admitsLatecomers, isHost, ordinalOf } from "../state.js";
+import { bankText, forfeitText, stakeText } from "../terms.js";
 import { audienceLine, audienceText, shownName } from "./audience.js";
 import { ForfeitCountdown } from "./forfeit.js";
 
@@ -35,13 +36,15 @@ export class LatecomerLine {
     const people = seated.filter(({ seat, hand, admitted }) => admitted || (hand === now && seats[seat]?.bot)).map(({ name, hand, admitted }) =>
       t(admitted ? "late.admitted" : "late.seated", { name: isolate(name), n: ordinalOf(state, hand) }));
     const audience = audienceText(model);
+    const terms = [stakeText(model.state.terms), bankText(model.state), ...model.state.forfeiters.map((one) => forfeitText(model.state, one))]
+      .filter(Boolean).join(t("separator"));
     const isCounting = model.state.forfeits.length > 0;
     this.forfeit.update(model.state);
     // A screen reader would otherwise read the line each second.
     this.element.setAttribute("aria-live", isCounting ? "off" : "polite");
-    keyed(this.element, [people, requests, state.isDealtAnew, audience, isCounting], () => [
+    keyed(this.element, [people, requests, state.isDealtAnew, audience, terms, isCounting], () => [
       isCounting ? this.forfeit.element : state.isDealtAnew ? h("p", { class: "anew", text: t("dealt.anew") })
-        : (audience || people.length > 0) && h("div", {}, audienceLine(audience),
+        : (terms || audience || people.length > 0) && h("div", {}, terms && h("p", { class: "stake", text: terms }), audienceLine(audience),
           people.length > 0 && h("p", { text: t("late.line", { people: people.join(t("comma")) }) })),
       ...requests.map(({ name, ticket }) => {
         const title = t("late.admit.about", { name: isolate(name) });

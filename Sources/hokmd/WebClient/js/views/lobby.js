@@ -9,6 +9,7 @@ import { PICTURES, portrait } from "../faces/portraits.js";
 import { fitted, isolate, leftToRight, t } from "../i18n.js";
 import { codeOf, isSeatAt, isTableLink, roomInInput } from "../links.js";
 import { isFramed, site } from "../site.js";
+import { poolText } from "../terms.js";
 import { tool } from "./controls.js";
 import { OwnTables, nameList, presentAt, tableName } from "./owntables.js";
 import { practiceWay, startPractice } from "./practice.js";
@@ -27,9 +28,9 @@ const hero = () => (site.logo ? h("img", { class: "logo", src: site.logo, alt: "
 const wordmark = () => (site.en?.title ? h("h1", { class: "wordmark branded", dir: "auto", text: t("title") })
   : h("h1", { class: "wordmark" }, ["en", "fa"].map((lang) => h("span", { lang, text: t("title", {}, lang) }))));
 
-const way = (name, look, symbol, onclick) =>
+const way = (name, look, symbol, onclick, about) =>
   h("button", { class: `way ${look}`, type: "button", onclick, data: { way: name } }, symbol && icon(symbol),
-    h("span", {}, t(name), /large|explained/.test(look) && h("small", { text: t(`${name}.about`) })));
+    h("span", {}, t(name), /large|explained/.test(look) && h("small", { text: about ?? t(`${name}.about`) })));
 
 export class Lobby {
   constructor(app) {
@@ -151,17 +152,19 @@ export class Lobby {
     return back;
   }
 
-  #ways({ kept }) {
+  #ways({ kept, user }) {
     const { app } = this;
     const [quick, short] = [false, true].map((isShort) => this.#with((name) => app.quick(name, { late: true, short: isShort })));
     const nameless = (go) => this.#with(go, { needsName: false });
+    // A pool has its own terms, and no short match.
+    const terms = user?.pool ? poolText(user.pool) : undefined;
     return h("div", { class: "ways" },
       kept ? this.#back(kept)
-        : h("div", { class: "quick-ways" }, way("quick", "large gold", "bolt", quick), way("quick.short", "outlined explained", null, short)),
+        : h("div", { class: "quick-ways" }, way("quick", "large gold", "bolt", quick, terms), !terms && way("quick.short", "outlined explained", null, short)),
       way("friends", "large teal", "people", this.#with((name) => app.create(name, {}))),
       way("join", "outlined", "door", () => this.#show("join")),
       practiceWay(way("bots", "outlined", "robot", nameless((name) => startPractice(app, name))), nameless((name) => app.open("practice", name))),
-      kept && h("div", { class: "row" }, way("quick", "plain", null, quick), way("quick.short", "plain", null, short)));
+      kept && h("div", { class: "row" }, way("quick", terms ? "plain explained" : "plain", null, quick, terms), !terms && way("quick.short", "plain", null, short)));
   }
 
   #actions(...buttons) {

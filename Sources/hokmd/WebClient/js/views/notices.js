@@ -5,8 +5,10 @@ import { teamName } from "../announce.js";
 import { h, setText } from "../dom.js";
 import { picture, suitSign } from "../faces/deck.js";
 import { digits, t } from "../i18n.js";
+import { hasStake, isArranged } from "../stakes.js";
 import { remembered, sideOf, teamsOf } from "../state.js";
 import { seatOfBrowser } from "../storage.js";
+import { endingTexts, stakeText } from "../terms.js";
 import { button } from "./controls.js";
 
 const exitButton = (app) => button("home", () => app.exit());
@@ -17,7 +19,7 @@ export function queueView(app) {
     h("div", { class: "turning", "aria-hidden": "true" }, ...["S", "H", "C", "D"].map((suit) => suitSign(suit))),
     h("h1", { text: t("queue.title") }),
     position,
-    h("p", { class: "faint", text: t("queue.about") }),
+    h("p", { class: "faint", text: t(app.model.user?.pool?.bots === false ? "queue.people" : "queue.about") }),
     h("button", { class: "button", type: "button", text: t("cancel"), onclick: () => app.home() }));
   return {
     element,
@@ -53,7 +55,7 @@ function lastScore(state) {
 export function lostView(app, screen) {
   const { state, name } = app.model;
   const lasts = screen === "gone" && state.table;
-  const words = lasts ? "reopen" : screen;
+  const words = lasts ? "reopen" : screen === "gone" && hasStake(state) ? "closed" : screen;
   const title = h("h1", { tabindex: -1, text: t(`${words}.title`) });
   // A guest without a name needs the lobby's field first.
   const another = () => (!name ? app.home() : lasts ? app.join(state.table) : app.another());
@@ -62,16 +64,20 @@ export function lostView(app, screen) {
     title,
     h("p", { class: "quiet-text", text: t(`${words}.about`) }),
     h("div", { class: "row" },
-      !state.ordered && h("button", { class: "button primary", type: "button", text: t(lasts ? "sit" : "lost.again"), onclick: another }),
+      !isArranged(state) && h("button", { class: "button primary", type: "button", text: t(lasts ? "sit" : "lost.again"), onclick: another }),
       exitButton(app)));
   return { element, title, update: () => {} };
 }
 
 export function endedView(app) {
-  const { state } = app.model;
-  const title = h("h1", { tabindex: -1, text: t(`ended.${state.ending}`) });
+  const { state, user } = app.model;
+  const [headline, lines] = endingTexts(state);
+  const title = h("h1", { tabindex: -1, text: headline });
+  const isOfPool = user?.pool && !state.ordered && state.seat !== null;
   const element = h("main", { class: "quiet" },
     lastScore(state) ?? h("div", { class: "quiet-card", "aria-hidden": "true" }, picture(null)),
-    title, h("p", { class: "quiet-text", text: t(`ended.${state.ending}.about`) }), exitButton(app));
+    title, h("p", { class: "quiet-text", text: lines.join(" ") }),
+    state.terms?.stake && h("p", { class: "faint", text: stakeText(state.terms) }),
+    h("div", { class: "row" }, isOfPool && button("match.next", () => app.home(), { look: "button primary" }), exitButton(app)));
   return { element, title, update: () => {} };
 }

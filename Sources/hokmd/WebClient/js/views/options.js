@@ -2,6 +2,7 @@
 
 import { h, setText } from "../dom.js";
 import { digits, errorText, t } from "../i18n.js";
+import { bankText, stakeText, turnSeconds } from "../terms.js";
 import { choice } from "./choice.js";
 import { button } from "./controls.js";
 
@@ -22,10 +23,11 @@ const houseRules = ({ seats, options }) =>
   [...(seats.length < 4 ? [seats.length] : []), ...SWITCHES.filter((name) => options[name])].map((name) => `house.${name}`);
 
 export function optionsSummary(state) {
-  const n = state.options.turn_seconds;
+  const n = turnSeconds(state);
   const turn = n === undefined ? [] : [t(n ? "terms.turn" : "terms.no.limit", { n })];
   const bots = state.notes.bots === "normal" ? [] : [t(`terms.${state.notes.bots}`)];
-  return [t("terms.target", { n: state.target }), ...turn, ...bots, ...houseRules(state).map((key) => t(key))].join(t("separator"));
+  const rules = houseRules(state).map((key) => t(key));
+  return [stakeText(state.terms), t("terms.target", { n: state.target }), ...turn, bankText(state), ...bots, ...rules].filter(Boolean).join(t("separator"));
 }
 
 export function optionsView(app, state) {

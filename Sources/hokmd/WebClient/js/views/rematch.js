@@ -3,6 +3,7 @@
 import { h, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { t } from "../i18n.js";
+import { hasStake } from "../stakes.js";
 import { hasPartners, isHost, isOtherPerson, seatsOf, sideOf, teamsOf } from "../state.js";
 import { tallyText } from "../tally.js";
 import { button } from "./controls.js";
@@ -34,10 +35,13 @@ export class Rematch {
     this.players = h("ul", { class: "readiness" });
     this.watcher = new WatcherBar(app);
     const toggleReady = () => app.company.again(!app.model.state.ready.includes(app.model.state.seat));
-    this.again = button("rematch", toggleReady, { look: "button gold" });
+    // The next match of a pool begins in the lobby, which shows its terms.
+    this.isOfPool = hasStake(app.model.state) && !app.model.state.spectator;
+    const next = this.isOfPool && button("match.next", () => app.leave(() => app.home()), { look: "button gold" });
+    this.again = button("rematch", toggleReady, { look: next ? "button" : "button gold" });
     this.actions = h("div", { class: "end-actions" });
     const parts = app.model.state.ordered ? h("h2", { text: t("ordered.over") })
-      : [h("div", {}, h("h2", { text: t("rematch.title") }), this.about, this.tally), this.players, this.watcher.element, this.again];
+      : [h("div", {}, h("h2", { text: t("rematch.title") }), this.about, this.tally), this.players, this.watcher.element, this.again, next];
     this.element = h("div", { class: "desk" }, parts, this.actions);
   }
 
@@ -52,7 +56,7 @@ export class Rematch {
     const isReady = state.ready.includes(state.seat);
     this.again.toggleAttribute("hidden", state.spectator);
     setAttribute(this.again, "aria-pressed", String(isReady));
-    setText(this.again, t(isReady ? "rematch.ready" : "rematch"));
+    setText(this.again, t(isReady ? "rematch.ready" : this.isOfPool ? "rematch.free" : "rematch"));
     keyed(this.actions, [isHost(state), state.hands.length], () => [
       isHost(state) && button("partners", () => app.company.reopen(), { symbol: "swap", text: t(hasPartners(state) ? "partners" : "seats") }),
       state.hands.length > 0 && button("replay", () => openReplay(app, app.model.state.hands[0]?.hand ?? 1), { symbol: "eye" }),

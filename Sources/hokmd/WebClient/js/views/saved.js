@@ -81,7 +81,8 @@ export function fileControls(app) {
     else if (typeof file === "string") {
       setText(problem, t(`file.${file}`));
       problem.scrollIntoView({ block: "nearest" });
-    } else if (input.isConnected) app.open("replay", { file, replay: file.replays[0], step: 0 });
+    } else if (input.isConnected && file.moments) app.open("record", file);
+    else if (input.isConnected) app.open("replay", { file, replay: file.replays[0], step: 0 });
   });
   /** @type {(action: string, symbol: string, onclick: () => void) => HTMLElement} */
   const control = (action, symbol, onclick) => h("button", { class: "way plain", type: "button", data: { action }, onclick }, icon(symbol), t(action));

@@ -4,6 +4,7 @@ import { nameOf } from "../announce.js";
 import { h, keyed, setText } from "../dom.js";
 import { counted, t } from "../i18n.js";
 import { linkTo } from "../links.js";
+import { isArranged } from "../stakes.js";
 import { awaitsPeople, hasPartners, isHost, isHosted, personCount } from "../state.js";
 import { tallyText } from "../tally.js";
 import { Board } from "./board.js";
@@ -14,7 +15,7 @@ import { remindSwitch } from "./switches.js";
 import { WatcherBar } from "./watcher.js";
 
 function noteOf({ state, quick }, free) {
-  if (state.ordered) return "";
+  if (isArranged(state)) return "";
   if (free === 0) return t("start.full");
   if (quick) return t("queue.about");
   return state.options.stand_in ? counted("start.about", free) : t("start.bots");
@@ -23,7 +24,7 @@ function noteOf({ state, quick }, free) {
 export class WaitingRoom {
   constructor(app, chat) {
     this.app = app;
-    const { ordered } = app.model.state;
+    this.isArranged = isArranged(app.model.state);
     const board = new Board(app);
     const watcher = new WatcherBar(app);
     this.parts = [board, watcher, chat];
@@ -38,7 +39,7 @@ export class WaitingRoom {
     this.element = h("div", { class: "stage waiting" },
       h("header", { class: "stage-head" }, tool(app, "menu"), h("div", {}, this.title, this.count), chat.tool, chat.preview.element),
       h("main", { class: "desk-part" }, board.element,
-        h("div", { class: "desk" }, ordered ? h("p", { class: "desk-status", text: t("ordered.about") }) : this.invitation,
+        h("div", { class: "desk" }, this.isArranged ? h("p", { class: "desk-status", text: t("ordered.about") }) : this.invitation,
           h("div", { class: "terms" }, this.tally, this.terms, remindSwitch(app)), watcher.element, this.awaiting, this.start, this.note)),
       chat.element);
   }
@@ -51,8 +52,8 @@ export class WaitingRoom {
     const persons = personCount(state);
     const free = state.seats.length - persons;
     const missing = state.seats.filter((player) => !player?.online).length;
-    setText(this.title, t(state.ordered ? "ordered.title" : isHost(state) ? "waiting.own" : name ? "waiting.of" : "waiting.title", { name }));
-    setText(this.count, state.ordered ? (missing ? counted("ordered.missing", missing) : "")
+    setText(this.title, t(this.isArranged ? "ordered.title" : isHost(state) ? "waiting.own" : name ? "waiting.of" : "waiting.title", { name }));
+    setText(this.count, this.isArranged ? (missing ? counted("ordered.missing", missing) : "")
       : counted("players", persons) + (free ? t("comma") + counted("seats.free", free) : ""));
     setText(this.note, noteOf(model, free));
     this.awaiting.toggleAttribute("hidden", !awaitsPeople(state) || persons > 1);
@@ -62,7 +63,7 @@ export class WaitingRoom {
     const panel = isHost(state) ? "options" : "rules";
     keyed(this.terms, [summary, panel], () =>
       [h("p", { text: summary }), button(panel, () => app.open(panel), { look: "way plain", text: t(`terms.${panel}`) })]);
-    const mayStart = !state.ordered && (isHosted(state) ? isHost(state) : !state.spectator);
+    const mayStart = !this.isArranged && (isHosted(state) ? isHost(state) : !state.spectator);
     const mayDraw = isHosted(state) && hasPartners(state) && persons > 1;
     const mayWait = state.options.public && !awaitsPeople(state) && persons === 1;
     keyed(this.start, [mayStart || name, mayDraw, mayWait], () => (mayStart

@@ -5,6 +5,7 @@ import { nameOf } from "../announce.js";
 import { h, keyed } from "../dom.js";
 import { t } from "../i18n.js";
 import { partnerOf } from "../rules.js";
+import { isArranged } from "../stakes.js";
 import { admitsLatecomers, hasPartners, isBetweenMatches, openSeats } from "../state.js";
 import { audienceLine, audienceText } from "./audience.js";
 import { button } from "./controls.js";
@@ -57,7 +58,7 @@ export class WatcherBar {
     const audience = isBetweenMatches(state) ? audienceText(model) : "";
     keyed(this.audience, audience, () => audienceLine(audience));
     this.countdown.update(model);
-    const isShown = state.spectator && !state.ordered;
+    const isShown = state.spectator && !isArranged(state);
     const key = isShown && [openSeats(state), state.seats.map((player) => player?.name), state.queued, awaitedSeat(state)];
     keyed(this.offers, key, () => isShown && offers(this.app, state));
   }

@@ -18,7 +18,7 @@ struct RecordParts {
     /// A new part goes at the end, since it may extend an earlier one.
     var all: [any RecordPart.Type] = [
         SiteRecord.self, SpectatorRecord.self, TableNotes.self, Subscribers.self, StoreDuty.self,
-        StakeRecord.self, TimeUsages.self, FormerPlayers.self, LinkRecord.self,
+        StakeRecord.self, TimeUsages.self, FormerPlayers.self, LinkRecord.self, TermsRecord.self,
     ]
 
     static let current = RecordParts()

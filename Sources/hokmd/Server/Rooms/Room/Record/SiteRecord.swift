@@ -35,7 +35,7 @@ enum SiteRecord: RecordPart {
             writer.byte((room.position.isWaiting ? Countdown.join : .abandon).rawValue)
             writer.time(countdown - now)
         }
-        writer.reason(site.closing)
+        writer.choice(site.closing)
         writer.count(site.unstored.count)
         for (event, _) in site.unstored { event.encode(into: &writer) }
     }
@@ -61,7 +61,7 @@ enum SiteRecord: RecordPart {
             else { throw .badValue }
             if kind != .forfeit { site.clock.end = room.now + left }
         }
-        site.closing = try reader.reason()
+        site.closing = try reader.choice()
         for _ in 0..<(try reader.count(max: reader.remaining)) {
             site.unstored.append((try SiteEvent(from: &reader), room.audience.revision + 1))
         }
@@ -107,9 +107,8 @@ extension SiteEvent {
         case .ended(let sheet, let ending):
             writer.byte(Kind.ended.rawValue)
             sheet.encode(into: &writer)
-            writer.reason(ending.reason)
-            writer.count(ending.winner.map { $0.index + 1 } ?? 0)
-            writer.bytes(ending.score.map { UInt8(clamping: $0) })
+            writer.choice(ending.reason)
+            writer.result(winner: ending.winner, score: ending.score)
             writer.varint(ending.time)
         case .reported(let person, let revision, let time, _):
             writer.byte(Kind.reported.rawValue)
@@ -127,9 +126,8 @@ extension SiteEvent {
         case .started: self = .started(try MatchSheet(from: &reader), time: try reader.seconds())
         case .ended:
             let sheet = try MatchSheet(from: &reader)
-            guard let reason = try reader.reason() else { throw .badValue }
-            let winner = Team(rawValue: try reader.byte() &- 1)
-            let score = try reader.bytes(max: 3).map(Int.init)
+            guard let reason: MatchEnding.Reason = try reader.choice() else { throw .badValue }
+            let (winner, score) = try reader.result()
             self = .ended(
                 sheet,
                 MatchEnding(
@@ -192,8 +190,15 @@ extension WireWriter {
         if let name = person?.name { text(name) }
     }
 
-    fileprivate mutating func reason(_ reason: MatchEnding.Reason?) {
-        count(reason.flatMap(MatchEnding.Reason.allCases.firstIndex).map { $0 + 1 } ?? 0)
+    /// Writes the number of a case from 1, or 0.
+    mutating func choice<Value: CaseIterable & Equatable>(_ value: Value?)
+    where Value.AllCases == [Value] {
+        count(value.flatMap(Value.allCases.firstIndex).map { $0 + 1 } ?? 0)
+    }
+
+    mutating func result(winner: Team?, score: [Int]) {
+        count(winner.map { $0.index + 1 } ?? 0)
+        bytes(score.map { UInt8(clamping: $0) })
     }
 }
 
@@ -208,8 +213,14 @@ extension WireReader {
     }
 
     @_lifetime(self: copy self)
-    fileprivate mutating func reason() throws(WireError) -> MatchEnding.Reason? {
-        let number = try count(max: MatchEnding.Reason.allCases.count)
-        return number == 0 ? nil : MatchEnding.Reason.allCases[number - 1]
+    mutating func choice<Value: CaseIterable>() throws(WireError) -> Value?
+    where Value.AllCases == [Value] {
+        let number = try count(max: Value.allCases.count)
+        return number == 0 ? nil : Value.allCases[number - 1]
+    }
+
+    @_lifetime(self: copy self)
+    mutating func result() throws(WireError) -> (winner: Team?, score: [Int]) {
+        (Team(rawValue: try byte() &- 1), try bytes(max: 3).map(Int.init))
     }
 }

@@ -36,11 +36,13 @@ enum Arrivals {
         }
         let player = Player(key: arrival.key)
         guard room.isOpen || isAssigned || room.site?.placed != nil else { throw .roomFull }
+        guard !Entries.arePending(in: room) else { throw .roomFull }
         let seat = try seat(for: player, wanted: wanted, in: room)
         if let refusal = room.refusal(of: player.key) { throw refusal }
         Restarts.endHold(in: &room)
         room.seat(
             player, arrival.session, name: name, picture: arrival.profile.picture ?? 0, on: seat)
+        if isAssigned { Entries.note(arrival.profile.user, on: seat, in: &room) }
         Hosts.update(in: &room)
         welcome(arrival, to: seat, in: &room)
     }
@@ -146,6 +148,7 @@ enum Arrivals {
         answer.company = CompanyView(room.table, startsIn: nil)
         answer.link = room.link
         answer.ordered = room.site?.placed?.id
+        answer.terms = room.shownTerms
         attach(arrival, to: seat, version: version, answer: answer.json(), in: &room)
         send(missed, to: arrival.connection(to: seat), in: &room)
     }
@@ -244,6 +247,7 @@ enum Arrivals {
         message.company = CompanyView(room.table, startsIn: room.startsIn?.wholeMilliseconds)
         message.link = room.link
         message.ordered = room.site?.placed?.id
+        message.terms = room.shownTerms
         return message
     }
 

@@ -36,9 +36,12 @@ enum Concessions {
             variant.team(of: $0) != loser && !forfeited.contains($0)
         }
         let winner = rivals.max { rank($0) < rank($1) }.map(variant.team)
+        // With a stake, a rival loses only by own consent, which neither a bot nor an absent user gives.
+        // Between two bots, no stake is decided.
+        let asksRivals =
+            room.terms != nil && Forfeits.userSeats(in: room).contains(where: rivals.contains)
         let isAgreed = variant.seats.allSatisfy { seat in
-            // With a stake, a third user who is away for a moment does not lose by the others' choice.
-            let isAsked = room.terms != nil && room.players[seat] != nil && rivals.contains(seat)
+            let isAsked = asksRivals && rivals.contains(seat)
             return variant.team(of: seat) == winner || agreed.contains(seat)
                 || position.isPlayedByBot(seat) && !isAsked
         }

@@ -2,7 +2,7 @@ internal import Core
 internal import Game
 internal import PlayerProtocol
 
-/// What follows if a user leaves a match with a stake, or has used up the reserve of `Clocks`.
+/// What follows if a user leaves a match with a stake, or has used up the time bank of `Clocks`.
 ///
 /// The user's team can't win any more. If two other teams remain, they decide the match by playing,
 /// and a bot fills the seat.
@@ -26,14 +26,31 @@ enum Forfeits {
     static func forfeit(_ late: [Seat], in room: inout RoomState) {
         let losers = seats(in: room) + late
         guard !losers.isEmpty else { return }
-        for seat in losers { room.site?.sheet?.places[seat.index].hasForfeited = true }
+        for seat in losers { mark(seat, late.contains(seat) ? .time : .left, in: &room) }
         guard teams(without: losers, in: room).count > 1, room.players.count > late.count else {
             return Results.close(.forfeit, winner: winner(without: losers, in: room), in: &room)
         }
         for seat in late {
-            let notice = ServerMessage.notice("you have forfeited the match", code: "forfeit")
+            let notice = Outcomes.notice(for: seat, in: room)
             room.audience.dismiss(notice) { $0.seat == seat }
             room.vacate(seat)
+        }
+    }
+
+    /// Records a forfeit, unless the seat has one.
+    static func mark(_ seat: Seat, _ cause: Forfeiter.Cause, in room: inout RoomState) {
+        room.site?.sheet?.places[seat.index].hasForfeited = true
+        if room.site?.attendance[seat].forfeit == nil {
+            room.site?.attendance[seat].forfeit = cause
+        }
+    }
+
+    /// The users who have forfeited the match with a stake.
+    static func all(in room: borrowing RoomState) -> [Forfeiter] {
+        Seat.all.compactMap { seat in
+            guard let cause = room.site?.attendance[seat].forfeit else { return nil }
+            let name = room.knownPlayers.last { $0.seat == seat }?.person.name
+            return Forfeiter(seat, name: name, cause: cause)
         }
     }
 
@@ -62,7 +79,12 @@ enum Forfeits {
 
     /// Whether a team has never had a user.
     static func hasTeamOfBots(_ room: borrowing RoomState) -> Bool {
-        !teams(without: room.players.seats { _ in true } + leftSeats(in: room), in: room).isEmpty
+        !teams(without: userSeats(in: room), in: room).isEmpty
+    }
+
+    /// The seats that have or had a user in this match.
+    static func userSeats(in room: borrowing RoomState) -> [Seat] {
+        room.players.seats { _ in true } + leftSeats(in: room)
     }
 
     private static func leftSeats(in room: borrowing RoomState) -> [Seat] {

@@ -35,7 +35,7 @@ enum Inputs {
         room.audience.put(.close(session, .left), to: sender.gateway)
     }
 
-    /// The room does not store why it refused an input. A player's chat has only one reason.
+    /// The room does not store why it refused an input. A player's chat has only one usual reason.
     private static func repeatedRefusal(of input: RoomInput, from sender: Connection) -> ErrorCode {
         if sender.seat != nil, case .say = input { return .rateLimited }
         if sender.seat != nil, case .emote = input { return .rateLimited }
@@ -111,6 +111,11 @@ enum Inputs {
     private static func chat(_ action: Action, by seat: Seat, in room: inout RoomState)
         throws(ErrorCode)
     {
+        if room.site?.terms.allowsChat == false {
+            guard case .emote(let name) = action, SiteTerms.emotes.contains(name) else {
+                throw .notAllowed
+            }
+        }
         if room.hasStrangers, !room.chatLimit.allows(seat, now: room.now) { throw .rateLimited }
         try attempt(action, by: seat, in: &room)
     }

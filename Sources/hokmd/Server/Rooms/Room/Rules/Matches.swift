@@ -8,7 +8,7 @@ enum Matches {
         guard room.position.isWaiting, room.position.freeSeats.isEmpty, room.site?.placed == nil,
             room.site?.closing == nil, Pools.goneSeats(in: room).isEmpty
         else { return }
-        if !room.options.isHosted { start(in: &room) }
+        if !room.options.isHosted, !Entries.holdMatch(in: &room) { start(in: &room) }
     }
 
     /// Starts the rematch if a player is online, and all who are want it.

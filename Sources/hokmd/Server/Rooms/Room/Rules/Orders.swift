@@ -30,7 +30,7 @@ enum Orders {
         }
         if room.site?.clock.end == nil { room.audience.markChanged() }
         let now = room.now
-        room.site?.clock.set(isRunning: true, reserve: order.joinWithin, now: now)
+        room.site?.clock.set(isRunning: true, allowance: order.joinWithin, now: now)
     }
 
     /// Decides about a match whose users have not all been connected at once within its time.
@@ -45,7 +45,7 @@ enum Orders {
             return start(in: &room)
         }
         for seat in missing where order.onAbsence == .forfeit {
-            room.site?.sheet?.places[seat.index].hasForfeited = true
+            Forfeits.mark(seat, .noShow, in: &room)
         }
         Results.close(
             .noShow, winner: hasUser ? Forfeits.winner(without: missing, in: room) : nil, in: &room)

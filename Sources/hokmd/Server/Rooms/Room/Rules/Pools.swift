@@ -27,6 +27,7 @@ enum Pools {
     /// - Returns: whether bots take the free seats.
     static func endWait(in room: inout RoomState) -> Bool {
         guard room.site?.pool != nil else { return true }
+        guard !Entries.arePending(in: room) else { return false }
         for seat in goneSeats(in: room) { room.vacate(seat) }
         let allowsBots = room.site?.poolSettings.allowsBots == true
         if room.players.count > 0, allowsBots || room.position.freeSeats.isEmpty { return true }

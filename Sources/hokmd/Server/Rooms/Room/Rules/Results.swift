@@ -12,9 +12,9 @@ enum Results {
         if case .over(let winner) = room.position.phase {
             record(room.table.isConceded ? .conceded : .completed, winner: winner, in: &room)
         } else if isWanted, room.position.isRunning, room.site?.sheet == nil {
-            let places = room.options.seats.map { MatchSheet.Place(person: room.person(on: $0)) }
             let sheet = MatchSheet(
-                match: room.matchNumber, places: places, journal: journal(of: room))
+                match: room.matchNumber, places: MatchJSON.places(of: room),
+                journal: journal(of: room))
             room.site = room.site ?? SiteState()
             room.site?.sheet = sheet
             announceStart(in: &room)
@@ -39,7 +39,7 @@ enum Results {
         add(.started(sheet, time: room.wallClock), in: &room)
     }
 
-    /// Ends the match early, unless it has a result, and then the room.
+    /// Ends the match early, unless it has a result, and closes the room.
     static func close(_ reason: MatchEnding.Reason, winner: Team? = nil, in room: inout RoomState) {
         guard room.site?.closing == nil else { return }
         let closing = room.hasOpenMatch ? reason : .completed
@@ -48,18 +48,12 @@ enum Results {
         room.audience.markChanged()
     }
 
-    /// Tells all sessions of a closing room why it ends, also those that return after a failover.
-    static func dismissAll(for reason: MatchEnding.Reason, in room: inout RoomState) {
-        guard !room.audience.connections.isEmpty else { return }
-        let (code, text): (StaticString?, String) =
-            switch reason {
-            case .forfeit: ("forfeit", "the match has ended, because a player left or stayed away")
-            case .noShow: ("no_show", "the match does not take place, because players did not come")
-            case .cancelled: ("cancelled", "the match was cancelled")
-            case .abandoned: ("abandoned", "the match has ended, because its players are gone")
-            case .completed, .conceded, .lost: (nil, "this room has ended")
-            }
-        room.audience.dismiss(ServerMessage.notice(text, code: code)) { _ in true }
+    /// The points of each team. After a concession the table shows the target, but this has those that were played.
+    static func score(in room: borrowing RoomState) -> [Int] {
+        room.table.identity.variant.teams.map { team in
+            guard room.table.isConceded else { return room.position.score[team] }
+            return room.table.log.hands.reduce(0) { $0 + ($1.winner == team ? $1.points : 0) }
+        }
     }
 
     /// Whether the seat's player is missing, or lets a bot play.
@@ -70,6 +64,15 @@ enum Results {
     private static func record(
         _ reason: MatchEnding.Reason, winner: Team?, in room: inout RoomState
     ) {
+        // A pool's table that never became full has no match.
+        let hasMatch = room.site?.sheet != nil || !room.position.isWaiting
+        if room.site?.outcome == nil, room.terms != nil, hasMatch {
+            Clocks.stopAll(in: &room)
+            let outcome = SiteState.Outcome(
+                reason: reason, winner: winner, score: score(in: room),
+                userSeats: Forfeits.userSeats(in: room))
+            room.site?.outcome = outcome
+        }
         guard var sheet = room.site?.sheet.take() else { return }
         for seat in room.options.seats where reason != .lost {
             let place = sheet.places[seat.index]
@@ -77,18 +80,11 @@ enum Results {
                 place.person != nil
                 && (place.hasForfeited || place.replacedBy != nil || isAbsent(seat, in: room))
         }
-        var score = room.position.score
-        if reason == .conceded, let winner {
-            // The table shows the target, but a result has the points that were played.
-            score[winner] = room.table.log.hands.reduce(0) {
-                $0 + ($1.winner == winner ? $1.points : 0)
-            }
-        }
         invariant(reason != .completed || winner != nil, "a completed match has a winner")
         invariant(sheet.hands.count <= room.position.handNumber, "a result has only dealt hands")
         let ending = MatchEnding(
             reason: reason, winner: winner,
-            score: room.table.identity.variant.teams.map { score[$0] },
+            score: score(in: room),
             time: reason == .lost ? room.site?.placed?.time ?? 0 : room.wallClock)
         add(.ended(sheet, ending), in: &room)
     }

@@ -56,6 +56,10 @@ enum TableRequests {
             try requireHostBetweenMatches(own, in: room)
             guard room.isOpen, room.position.seatCount == Seat.all.count else { throw .notAllowed }
             Matches.start(drawsPartners: true, in: &room)
+        case (.share(let text), let own?):
+            guard room.link != nil else { throw .notAllowed }
+            let others = room.audience.connections.filter { $0.seat != nil && $0.seat != own }
+            room.audience.send(ServerMessage.shared(text), to: others)
         case (.strength(let strength), let own?):
             try requireHostBetweenMatches(own, in: room)
             guard room.isOpen else { throw .notAllowed }
@@ -148,7 +152,7 @@ extension RoomRequest {
         case .reportSpectator: WrongField("ticket", "must name a spectator with a name")
         case .reportPerson: WrongField("person", "must name a player or a spectator with a name")
         case .options, .start, .again, .back, .replay, .silent, .heard, .admit, .concede, .claim,
-            .drawPartners, .strength, .unknown:
+            .drawPartners, .strength, .share, .unknown:
             nil
         }
     }

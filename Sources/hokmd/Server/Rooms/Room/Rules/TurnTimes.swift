@@ -4,16 +4,16 @@ internal import Game
 /// How long a room waits for a player's move.
 ///
 /// *Lag.* A turn reaches a slow phone late, and so does its move the room. So the room waits beyond the
-/// deadline for as long as the player's reserve lasts. A late move is paid from that reserve, a missed turn
+/// deadline for as long as the player's allowance lasts. A late move is paid from that allowance, a missed turn
 /// empties it, and each move in time adds `lagRefund`. The room's own clock is the only input, so a client
-/// gains at most the full reserve once, and `lagRefund` a move.
+/// gains at most the full allowance once, and `lagRefund` a move.
 ///
 /// *Stalling.* Among strangers, each turn that a player lets pass halves the next one. Only the player's
 /// own move restores the full time.
 enum TurnTimes {
     /// Twice the round trip of a bad mobile link. A table with short turns allows half a turn.
-    static let lagReserveMax = Duration.seconds(3)
-    /// A whole hand restores the reserve.
+    static let lagAllowanceMax = Duration.seconds(3)
+    /// A whole hand restores the allowance.
     static let lagRefund = Duration.milliseconds(250)
     /// The time for a turn at a table without a limit, if the match has a stake.
     static let turnMax = 600_000
@@ -29,7 +29,7 @@ enum TurnTimes {
         guard let shown = room.table.turnEnd else { return nil }
         guard let seat = room.table.turn?.seat, room.players[seat] != nil else { return shown }
         let spent = room.timeUsages.isEmpty ? .zero : room.timeUsage(on: seat)?.lag ?? .zero
-        return shown + max(.zero, fullReserve(in: room) - spent)
+        return shown + max(.zero, fullAllowance(in: room) - spent)
     }
 
     /// Counts a move.
@@ -43,7 +43,7 @@ enum TurnTimes {
         guard maker != .bot, let old = room.timeUsage(on: seat) else { return }
         var usage = old
         if let deadline, isLate {
-            usage.lag = min(fullReserve(in: room), usage.lag + (room.now - deadline))
+            usage.lag = min(fullAllowance(in: room), usage.lag + (room.now - deadline))
         } else if maker == .player {
             usage.lag = max(.zero, usage.lag - lagRefund)
         }
@@ -70,7 +70,7 @@ enum TurnTimes {
         return backlog + max(min(full, shortTurn), full >> lapses)
     }
 
-    private static func fullReserve(in room: borrowing RoomState) -> Duration {
-        min(lagReserveMax, .milliseconds((room.table.identity.turnMilliseconds ?? 0) / 2))
+    private static func fullAllowance(in room: borrowing RoomState) -> Duration {
+        min(lagAllowanceMax, .milliseconds((room.table.identity.turnMilliseconds ?? 0) / 2))
     }
 }

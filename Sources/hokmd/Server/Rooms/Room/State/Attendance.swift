@@ -1,11 +1,13 @@
 internal import Core
 internal import Game
+internal import PlayerProtocol
 
 /// The clocks of the users in a match with a stake. `Clocks` has the rules.
 struct Attendance: Equatable {
     struct User: Equatable {
         var clock = ChessClock()
         var hasLeft = false
+        var forfeit: Forfeiter.Cause?
         /// Whether the socket is open, but the client answers no ping. No record has this, since the
         /// gateway repeats it.
         var isSilent = false
@@ -14,6 +16,8 @@ struct Attendance: Equatable {
     private var users = [User](repeating: User(), count: Seat.all.count)
     /// Whether the time of the turn is over, and the match waits for its user.
     var isOverdue = false
+    /// Whether the clock of this turn has begun while a user was certainly present.
+    var isWitnessed = false
     /// When the turn ends, at a table without a time limit.
     var turnEnd: Instant?
 
@@ -25,6 +29,7 @@ struct Attendance: Equatable {
     var ends: [Instant?] { users.map(\.clock.end) }
     /// Whether a clock has run, so that clients may show one.
     var hasRun: Bool { users.contains { $0.clock != ChessClock() } }
+    var hasForfeit: Bool { users.contains { $0.forfeit != nil } }
 
     /// Each user has a count that only release 0.4.0 uses: the moves that a bot has made for the user.
     func encode(into writer: inout WireWriter, now: Instant) {

@@ -13,9 +13,9 @@ struct Bulletins {
     enum Content: Equatable {
         case latecomers(Latecomers)
         case spectators(SpectatorList)
-        case countdown(botsAt: Instant?)
-        /// When each seat forfeits, if its countdown runs.
-        case forfeits([Instant?])
+        case countdown(until: Instant?, bringsBots: Bool)
+        /// The clock of each seat, and the users who have forfeited.
+        case forfeits([ChessClock], timeBank: Duration, [Forfeiter])
         /// The number of each seat's player.
         case people([UInt64?])
 
@@ -34,13 +34,15 @@ struct Bulletins {
             case .latecomers(let latecomers): latecomers.json()
             case .spectators(let list): list.json()
             case .people(let numbers): ServerMessage.people(numbers)
-            case .countdown(let time):
-                ServerMessage.countdown(botsIn: time.map { ($0 - now).wholeMilliseconds })
-            case .forfeits(let ends):
+            case .countdown(let time, let bringsBots):
+                ServerMessage.countdown(
+                    time.map { ($0 - now).wholeMilliseconds }, bringsBots: bringsBots)
+            case .forfeits(let clocks, let bank, let forfeits):
                 ServerMessage.forfeit(
-                    zip(Seat.all, ends).compactMap { seat, end in
-                        end.map { (seat, ($0 - now).wholeMilliseconds) }
-                    })
+                    banks: clocks.map {
+                        ($0.left(of: bank, now: now).wholeMilliseconds, $0.end != nil)
+                    },
+                    forfeits: forfeits)
             }
         }
     }

@@ -172,6 +172,7 @@ struct RoomState {
             site?.attendance.turnEnd = nil
             if action.isMove {
                 site?.attendance.isOverdue = false
+                site?.attendance.isWitnessed = false
                 TurnTimes.moved(seat, maker, deadline: deadline, in: &self)
             } else if position.isPaused, !wasPaused {
                 TurnTimes.paused(in: &self)

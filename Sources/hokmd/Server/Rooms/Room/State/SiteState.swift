@@ -32,10 +32,27 @@ struct SiteState {
         }
     }
 
+    /// What a user has paid for a seat of a pool's match.
+    struct Entry {
+        let seat: Seat
+        let user: String
+        let id: String
+    }
+
+    /// How the match with a stake has ended, for the users who return later.
+    struct Outcome {
+        let reason: MatchEnding.Reason
+        let winner: Team?
+        let score: [Int]
+        let userSeats: [Seat]
+    }
+
     var origin: Origin?
     var poolSettings = PoolSettings()
     var attendance = Attendance()
     var users: [User] = []
+    var entries: [Entry] = []
+    var outcome: Outcome?
     /// A number for each pair of a reporter and a reported player.
     var reports: [UInt64] = []
     /// The match that has no result yet, if the site gets one.
@@ -44,7 +61,7 @@ struct SiteState {
     var clock = ChessClock()
     /// In the order in which they go to the store, each with the first revision that has it.
     var unstored: [(event: SiteEvent, revision: UInt64)] = []
-    /// Set if the room ends as soon as nothing is `unstored`.
+    /// Set if no game follows in this room. It then only tells its users of the `outcome`.
     var closing: MatchEnding.Reason?
     /// The revision from which the latest erased user is gone. No record has it.
     var erasedIn: UInt64 = 0
@@ -55,6 +72,18 @@ struct SiteState {
     var placed: PlacedOrder? { if case .order(let placed) = origin { placed } else { nil } }
     var pool: String? { if case .matchmaker(let pool) = origin { pool } else { nil } }
 
+    var terms: SiteTerms {
+        get { placed?.order.terms ?? poolSettings.terms }
+        set {
+            guard var placed else {
+                poolSettings.terms = newValue
+                return
+            }
+            placed.order.terms = newValue
+            origin = .order(placed)
+        }
+    }
+
     /// The first revision that players may not see, because the store lacks its order or result.
     var heldRevision: UInt64? { unstored.first { $0.event.holdsPlayers }?.revision }
 
@@ -64,13 +93,12 @@ struct SiteState {
 /// What an absence means in a match with a stake.
 struct StakeTerms {
     let forfeits: Bool
-    /// For how long each user may be absent or overdue.
-    let reserve: Duration
+    /// For how long the match waits for each user in all.
+    let timeBank: Duration
 
-    /// Whatever an order's `joinWithin` is.
-    fileprivate static let reserveMax = Duration.seconds(120)
-    /// That of an order with the default `joinWithin`.
-    fileprivate static let reserveInPools = Duration.seconds(60)
+    /// An order's default is its `joinWithin`, up to this time.
+    fileprivate static let defaultBankMax = Duration.seconds(120)
+    fileprivate static let defaultBankInPools = Duration.seconds(60)
 }
 
 /// An order with what the cluster has added when it accepted it.
@@ -88,6 +116,7 @@ struct PlacedOrder: Equatable {
 
 /// Something that a room has to put into the store. Times are seconds since 1970.
 enum SiteEvent: Equatable {
+    /// A site's order, or a pool's table whose users pay with entries.
     case ordered
     case started(MatchSheet, time: UInt64)
     case ended(MatchSheet, MatchEnding)
@@ -118,12 +147,29 @@ extension RoomState {
         case .order(let placed):
             StakeTerms(
                 forfeits: placed.order.onAbsence == .forfeit,
-                reserve: min(placed.order.joinWithin, StakeTerms.reserveMax))
+                timeBank: placed.order.terms.timeBank
+                    ?? min(placed.order.joinWithin, StakeTerms.defaultBankMax))
         case .matchmaker where matchNumber == 1:
             StakeTerms(
-                forfeits: site?.poolSettings.forfeits == true, reserve: StakeTerms.reserveInPools)
+                forfeits: site?.poolSettings.forfeits == true,
+                timeBank: site?.poolSettings.terms.timeBank ?? StakeTerms.defaultBankInPools)
         case .matchmaker, nil: nil
         }
+    }
+
+    /// Nil at a table that its players have chosen themselves.
+    var shownTerms: TableTerms? {
+        guard let site, site.origin != nil else { return nil }
+        var shown = TableTerms(site.terms)
+        guard let terms else { return shown }
+        shown.match = MatchJSON.id(of: self)
+        shown.pool = site.pool
+        shown.stake = site.terms.stake
+        shown.bots = site.placed == nil ? site.poolSettings.allowsBots : !terms.forfeits
+        guard terms.forfeits else { return shown }
+        shown.onAbsence = MatchOrder.Absence.forfeit.rawValue
+        shown.timeBankMs = terms.timeBank.wholeMilliseconds
+        return shown
     }
 
     /// Whether the site can read and cancel the present match. That of a pool has no sheet without a webhook.

@@ -8,7 +8,7 @@ struct TimeUsages {
         let key: UInt64
         /// The turns that the player has let pass since the last own move.
         var lapses = 0
-        /// How much of the reserve for lag is spent.
+        /// How much of the lag allowance is spent.
         var lag: Duration = .zero
     }
 
@@ -47,7 +47,7 @@ extension TimeUsages: RecordPart {
         _ room: borrowing RoomState, into writer: inout WireWriter, now: Instant
     ) {
         // The table's snapshot has no deadline that has passed.
-        writer.time(room.table.turnEnd.map { min(now - $0, TurnTimes.lagReserveMax) })
+        writer.time(room.table.turnEnd.map { min(now - $0, TurnTimes.lagAllowanceMax) })
         writer.count(room.timeUsages.entries.count)
         for (seat, usage) in room.timeUsages.entries {
             writer.byte(seat.rawValue)

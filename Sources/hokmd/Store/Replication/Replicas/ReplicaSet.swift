@@ -186,8 +186,9 @@ struct ReplicaSet: CommitTarget {
 
     /// Asks for another primary. An unlisted one must have a newer disk than all founders.
     private mutating func yield(to node: NodeID, in turn: inout StoreTurn) {
-        // A disk may answer through a relay although gossip has failed it. The voters would give the role back.
-        guard turn.roster.nodes[node]?.status.isPresent != false else { return }
+        // A disk may answer through a relay although gossip has failed it, or has not named it since this
+        // node's start. The voters would give the role back.
+        guard turn.roster.isPresent(node) else { return }
         var next = list
         if list.replica(node) == nil,
             let peer = followers.first(where: { $0.peer.id == node })?.peer

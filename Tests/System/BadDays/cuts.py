@@ -83,6 +83,8 @@ def test_a_cut_off_machine_sends_its_users_away_and_their_clocks_stand(world: Wo
         near = [await join(match, f"near{number}", first) for number, match in enumerate(matches)]
         far = [await join(match, f"far{number}", third) for number, match in enumerate(matches)]
         set_path([(first, third), (second, third)], is_open=False)
+        # Each match soon waits for its far user.
+        games = [asyncio.create_task(player.play()) for player in near]
         fault = asyncio.create_task(asyncio.sleep(FORFEIT_AFTER + 7))
         codes = await asyncio.wait_for(asyncio.gather(*map(close_code, far)), PATIENCE)
         assert set(codes) == {1013}, codes
@@ -94,6 +96,7 @@ def test_a_cut_off_machine_sends_its_users_away_and_their_clocks_stand(world: Wo
         for number, match in enumerate(matches):
             assert await asyncio.to_thread(match.outcome) == ("forfeit", [f"far{number}"])
         await asyncio.gather(*(player.socket.close() for player in near))
+        await asyncio.gather(*games, return_exceptions=True)
 
     with lan.entered():
         asyncio.run(cut())

@@ -207,12 +207,14 @@ def test_another_cluster_leaves_the_data_alone_until_the_operator_decides(world:
     paid = first.finish("paid", 2)
     other = set_url(add_node(world), database.url())
     first.wait_for_backlog(0)
-    wait("the rooms have ended", lambda: not database.sql("SELECT code FROM hokmd.rooms"))
+    # The rooms of cancelled matches stay for a while, and could commit between the two looks.
+    first.stop()
     before = database.sql("TABLE hokmd.store")
     other.start(other.program)
     expect_wait(other, "the data of another cluster")
     assert database.sql("TABLE hokmd.store") == before
-    paid += first.finish("more", 1)
+    paid += first.run().finish("more", 1)
+    expect_wait(other, "the data of another cluster")
     open_rooms(first, 1)
     first.kill()
     assert re.search(r"[1-9] stored rooms? given up", command(other, "recover", "--database"))

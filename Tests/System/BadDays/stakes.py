@@ -59,20 +59,27 @@ async def until(player: Player, holds: Callable[[Message], bool]) -> Message:
     return message
 
 
+async def play_until(player: Player, kind: str) -> Message:
+    while (message := await player.receive())["type"] != kind:
+        await player.follow(message)
+    return message
+
+
 def test_a_link_that_stalls_costs_only_the_time_of_its_absence(world: World) -> None:
     match = Match(world, add_node(world).run(), ["ann", "bob", None, None], reserve=8)
 
     async def stall() -> None:
         ann, bob = await match.join("ann"), await match.join("bob")
         ann.socket.transport.pause_reading()
-        [clock] = (await until(bob, lambda message: message["type"] == "forfeit"))["seats"]
+        # Her clock starts when the match waits for her.
+        [clock] = (await play_until(bob, "forfeit"))["seats"]
         assert clock == {"seat": 0, "in_ms": 8_000}
         # The client sends nothing but its pongs.
         ann.socket.transport.resume_reading()
         assert (await until(bob, lambda message: message["type"] in ("forfeit", "notice")))["seats"] == []
         await ann.socket.close()
         [clock] = (await until(bob, lambda message: message["type"] == "forfeit"))["seats"]
-        assert 6_000 < clock["in_ms"] < 8_000, "the reserve is not refilled"
+        assert 6_000 < clock["in_ms"] < 8_000, "the time bank is not refilled"
         await bob.expect("ok", "leave")
     asyncio.run(stall())
     assert match.outcome() == ("forfeit", ["bob"])
@@ -192,8 +199,9 @@ def test_two_of_three_players_play_on_after_the_third_has_left(world: World) -> 
     async def leave() -> None:
         *others, leaver = [await match.join(user) for user in ("ann", "bob", "cy")]
         await leaver.expect("ok", "leave")
-        again = await connect(node)
-        await again.expect("match_over", "join", room=match.room, auth=world.signer.token("cy"))
+        again = await match.join("cy")
+        assert again.entered["seat"] is None
+        assert (await until(again, lambda message: message["type"] == "notice"))["code"] == "forfeit"
         assert node.get(match.path)["state"] == "playing"
         await asyncio.gather(*(player.play() for player in others), return_exceptions=True)
     asyncio.run(leave())

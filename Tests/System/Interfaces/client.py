@@ -83,6 +83,7 @@ def orders_lists_and_cancels(site: Site, models: ModuleType) -> None:
     ended = site.call("listMatches", since=datetime.now(UTC) - timedelta(hours=1), user="u2")
     assert [match.id for match in ended.matches] == [name]
     assert site.call("getMatch", "unknown", status=404).error == "not_found"
+    assert site.call("withdrawEntry", "unused").used is False
 
 
 async def reads_a_played_match(site: Site, models: ModuleType, node: SiteNode) -> None:

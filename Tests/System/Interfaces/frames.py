@@ -136,11 +136,11 @@ async def tour(url: str) -> None:
         await watcher.expect("ok", "say", text="Good luck")
         await guest.expect("ok", "say", text="Salaam")
         await guest.expect("ok", "emote", emote="👏")
+        await guest.expect("ok", "report", seat=0)
+        await host.expect("ok", "report", ticket=(await host.until("spectator_said"))["ticket"])
         await host.expect("ok", "share", text="{}")
         assert (await guest.until("shared"))["text"] == "{}"
         await watcher.expect("not_joined", "share", text="{}")
-        await guest.expect("ok", "report", seat=0)
-        await host.expect("ok", "report", ticket=(await host.until("spectator_said"))["ticket"])
         await host.expect("ok", "options", options={**options, "turn_seconds": 0})
         await host.expect("ok", "arrange", seats=[1, 0])
         host.entered["seat"], guest.entered["seat"] = 1, 0

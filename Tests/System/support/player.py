@@ -97,9 +97,13 @@ class Player:
         while self.winner is None and self.plays < until:
             message = await self.receive()
             assert message["type"] != "error" and (only is None or message["type"] in only), message
-            if message["type"] == "events":
-                for event in message["events"]:
-                    await self._handle(event)
+            await self.follow(message)
+
+    async def follow(self, message: Message) -> None:
+        """Handles the events of a message, and moves if they give the player the turn."""
+        if message["type"] == "events":
+            for event in message["events"]:
+                await self._handle(event)
 
     async def _handle(self, event: Message) -> None:
         is_own = event.get("seat") == self.entered["seat"]

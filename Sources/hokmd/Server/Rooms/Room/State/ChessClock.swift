@@ -8,7 +8,7 @@ struct ChessClock: Equatable {
     var end: Instant?
 
     func left(of allowance: Duration, now: Instant) -> Duration {
-        end.map { max(.zero, $0 - now) } ?? allowance - spent
+        max(.zero, end.map { $0 - now } ?? allowance - spent)
     }
 
     mutating func set(isRunning: Bool, allowance: Duration, now: Instant) {

@@ -26,7 +26,7 @@ RULES = re.compile("|".join([
     r"cursor must be that of an earlier answer",
     # The range of a time with its unit, of a year, and of an offset from UTC.
     r"must be a time .*, not '((?!19|2)\d{4}-.*|.*[+-](1[4-9]|2\d):\d\d)'",
-    r"join_within must be a time from",
+    r"(join_within|time_bank) must be a time from",
     r"^'[\d.usmhd]+…?' where a time of up to 24h",
 ]))
 

@@ -80,6 +80,10 @@ import Testing
         for node in stage.nodes { stage.restart(node) }
         stage.nodes[2].asleepUntil = stage.now + 2_000
         stage.run(for: 10_000)
+        // The voters would give the role of an unknown node back.
+        #expect(!stage.isServing && stage.replicas[0].node != stage.nodes[2].id)
+        stage.introduceAll()
+        stage.run(for: 10_000)
         #expect(stage.isServing)
         #expect(
             stage.replicas.allSatisfy { stage.node($0.node).disk.contents.entries["m1"] != nil })

@@ -101,23 +101,28 @@ final class StoreStage {
                 { [unowned self] in
                     guard next.number > node.view else { return }
                     guard !isLossy || chance(8) else { return learn(next, on: node) }
-                    var (roster, metadata) = (
-                        StoreRoster(),
-                        Metadata(
-                            modes: .balancer, state: .ready, disk: 1,
-                            lineage: next.lineage)
-                    )
-                    metadata.deliversResults = hasWebhooks
-                    for each in nodes where !unknown.contains(each.id) {
-                        roster.update(
-                            each.id, instance: each.instance,
-                            failed.contains(each.id) ? .failed : .alive, metadata)
-                    }
-                    node.view = next.number
-                    node.machine.update(
-                        view: next, roster: roster, seesMajority: seesMajority, now: now)
+                    tell(next, to: node)
                 }
             ))
+    }
+
+    /// Lets gossip name all nodes, without a new view.
+    func introduceAll() {
+        unknown = []
+        for node in nodes { view.map { tell($0, to: node) } }
+    }
+
+    private func tell(_ view: View, to node: Node) {
+        var roster = StoreRoster()
+        var metadata = Metadata(modes: .balancer, state: .ready, disk: 1, lineage: view.lineage)
+        metadata.deliversResults = hasWebhooks
+        for each in nodes where !unknown.contains(each.id) {
+            roster.update(
+                each.id, instance: each.instance, failed.contains(each.id) ? .failed : .alive,
+                metadata)
+        }
+        node.view = view.number
+        node.machine.update(view: view, roster: roster, seesMajority: seesMajority, now: now)
     }
 
     /// Has each node that counts itself as the primary store a result of its own for the match.

@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import subprocess
 import sys
 import time
 from collections.abc import Sequence
@@ -11,8 +12,9 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "Handover"))
 
 from balancers import owning_successors, upgrade
 from replicas import add_node, wait_for_replicas, wait_for_three_voters
+from support.paths import BINARY
 from support.player import Player
-from support.waiting import wait
+from support.waiting import PATIENCE, wait
 from users import outcome, player_at, until
 from world import SiteNode, World
 
@@ -186,3 +188,14 @@ def test_an_entry_buys_one_match_through_a_failover_and_a_power_cut(world: World
         assert not withdraw(nodes[1], "late")["used"]
         assert [each["id"] for each in nodes[1].get("/v1/matches")["matches"]] == [match]
     asyncio.run(play())
+
+
+def test_simulated_players_with_stakes_meet_in_pools_and_forfeit_by_leaving(world: World) -> None:
+    node = add_node(world).run()
+    # A pool gathers its users for 4 s.
+    subprocess.run([BINARY, "load", "burst", "--size", "8", "--duration", "12s", "--think", "100ms", "--staked",
+                    "--url", f"ws://{node.address('players')}", "--auth-keys-file", world.folder / "keys.json"],
+                   check=True, timeout=PATIENCE)
+    wait("both results", lambda: len(node.results()) == 2)
+    matches = [node.get(f"/v1/matches/{match}")["result"] for match in node.results()]
+    assert [match["reason"] for match in matches] == ["forfeit"] * 2, matches

@@ -45,22 +45,26 @@ class Period:
 class Visitors:
     """A crowd that grows in steps. Each step is a worker of `hokmd load`, since a worker reports each second."""
 
-    def __init__(self, workspace: Workspace, tool: Path, think: str = f"{SECONDS_PER_MOVE}s") -> None:
-        self.workspace, self.flags = workspace, ["--think", think, *PAGE_FLAGS]
+    def __init__(self, workspace: Workspace, tool: Path, think: str = f"{SECONDS_PER_MOVE}s",
+                 flags: Sequence[str] = (), name: str = "visitors") -> None:
+        self.workspace, self.name, self.flags = workspace, name, ["--think", think, *PAGE_FLAGS, *flags]
         # Nodes that ran from the same file would find their code in the processor's caches, and a baseline would not.
-        self.tool = shutil.copy(tool, workspace.folder / "visitors")
+        self.tool = shutil.copy(tool, workspace.folder / name)
         self.workers: list[Process] = []
         self.players = 0
 
     def add(self, players: int, balancers: Sequence[BareNode], patience: float = 20,
             per_second: int = ARRIVALS_PER_SECOND) -> bool:
         """Returns whether they have got their seats in time."""
+        return self.add_at(players, [node.address("players") for node in balancers], patience, per_second)
+
+    def add_at(self, players: int, addresses: Sequence[str], patience: float, per_second: int) -> bool:
         seconds, number = players / per_second, len(self.workers)
-        self.workers.append(self.workspace.start(f"visitors-{number}", [
+        self.workers.append(self.workspace.start(f"{self.name}-{number}", [
             self.tool, "load", "ramp", "--players", f"1-{players}", "--duration", f"{round(seconds * 1000)}ms",
             "--plateau", "1h", "--seed", number + 1, "--insecure", *self.flags,
             "--processes", 1, "--worker", 0, "--source", SOURCES[number % len(SOURCES)],
-            *(f"--url=wss://{node.address('players')}" for node in balancers)]))
+            *(f"--url=wss://{address}" for address in addresses)]))
         self.players += players
         time.sleep(seconds)
         end = time.monotonic() + patience

@@ -4,7 +4,6 @@ import os
 import socket
 import subprocess
 import time
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from cluster.nodes import Cluster, Node
@@ -17,8 +16,6 @@ from peers.targets import HERE as PEERS
 COMPARED_PLAYERS = 20_000
 SINGLE_NODE_PLAYERS = 10_000
 STEP = 5_000
-# Two clusters with so many fit on two cores, and each server has enough of them to gather its work.
-PAIRED_PLAYERS = 6_000
 PLAYERS_MAX = 150_000
 # Two balancers share the seats of each table. A further pair starts before they run out of descriptors.
 PLAYERS_PER_PAIR = 35_000
@@ -73,26 +70,6 @@ def growth(workspace: Workspace, program: Path, tool: Path) -> Figures:
         if not is_seated and visitors.players >= COMPARED_PLAYERS:
             break
     return figures | {f"the largest crowd with p99 < {P99_MAX_MS} ms and no pause > {PAUSE_MAX_MS} ms": largest}
-
-
-def paired(workspace: Workspace, program: Path, tool: Path) -> Figures:
-    """Runs the cluster of `growth` beside one of the tool, so that both meet the same noise of the machine.
-
-    The tool's own column thus shows the error of this method.
-    """
-    with Workspace() as second, ThreadPoolExecutor() as pool:
-        sides = [(start_site_cluster(place, each), Visitors(place, tool))
-                 for place, each in [(workspace, program), (second, tool)]]
-        ramps = [pool.submit(visitors.add, PAIRED_PLAYERS, cluster.balancers, per_second=150)
-                 for cluster, visitors in sides]
-        if not all(ramp.result() for ramp in ramps):
-            raise Failure("some players got no seat")
-        time.sleep(SECONDS_PER_MOVE)
-        cores = cores_used([processes(cluster.servers + cluster.balancers) for cluster, _ in sides],
-                           2 * MEASURED_SECONDS)
-        rates = [visitors.last(2 * MEASURED_SECONDS).moves_per_second for _, visitors in sides]
-    return {f"{PAIRED_PLAYERS:,} pages: CPU of a move, % of that in a cluster of hokmd beside it":
-            100 * cores[0] / rates[0] / (cores[1] / rates[1])}
 
 
 def floor(workspace: Workspace, _program: Path, _tool: Path) -> Figures:

@@ -39,10 +39,15 @@ def start_hokmd(program: Path, workspace: Workspace, scheme: str) -> Target:
 
 
 def start_proxy(name: str, wsecho: Path, workspace: Workspace, scheme: str) -> Target:
-    with listen() as backend, listen() as plain, listen() as secure:
-        ports = {"backend": backend.getsockname()[1], "ws": plain.getsockname()[1], "wss": secure.getsockname()[1]}
+    with listen() as backend:
         backend.setblocking(False)
         server = workspace.start("wsecho", [wsecho], stdin=backend)
+        return start_proxy_before(name, server, backend.getsockname()[1], workspace, scheme)
+
+
+def start_proxy_before(name: str, server: Process, port: int, workspace: Workspace, scheme: str) -> Target:
+    with listen() as plain, listen() as secure:
+        ports = {"backend": port, "ws": plain.getsockname()[1], "wss": secure.getsockname()[1]}
     file, flags = {
         "haproxy": ("haproxy.cfg", ["-db", "-f"]),
         "nginx": ("nginx.conf", ["-e", "stderr", "-p", workspace.folder, "-c"]),

@@ -22,6 +22,8 @@ package final class SimulatedClients: Sendable {
         package var imitatesPage = false
         /// Nil for guests.
         package var signer: UserSigner?
+        /// Whether the users of each table meet in a pool in which an absent user forfeits.
+        package var isStaked = false
         package var seed: UInt64 = 1
         /// How long connecting may take.
         package var connectTimeMax = TimeAmount.seconds(1)
@@ -39,7 +41,7 @@ package final class SimulatedClients: Sendable {
         package func tables(for count: Int) -> Int { (count + players - 1) / players }
 
         /// Whether the rooms have a host who starts the match.
-        var isHosted: Bool { imitatesPage || !houseRules.isEmpty }
+        var isHosted: Bool { !isStaked && (imitatesPage || !houseRules.isEmpty) }
     }
 
     /// How much later one player may get a frame than another.

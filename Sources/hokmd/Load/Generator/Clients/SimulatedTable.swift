@@ -80,9 +80,11 @@ final class SimulatedTable: CustomStringConvertible {
         }
     }
 
-    /// Connects the first player, who creates the room. The others follow when it exists.
+    /// Connects the players. If the first one creates the room, the others follow when it exists.
     func begin() {
-        for player in code == nil ? [players[0]] : players { player.connect() }
+        for player in code == nil && !pool.options.isStaked ? [players[0]] : players {
+            player.connect()
+        }
     }
 
     /// Makes all players reconnect with their tokens and ask for the whole state.
@@ -133,6 +135,7 @@ final class SimulatedTable: CustomStringConvertible {
             return ["type": "join", "room": .string(order.room), "auth": .string(token)]
         }
         let name = JSONValue.string("t\(index)p\(player.viewer)")
+        guard !pool.options.isStaked else { return ["type": "quick", "name": name] }
         guard player.viewer > 0, let code else {
             return [
                 "type": "create", "name": name,
@@ -157,9 +160,20 @@ final class SimulatedTable: CustomStringConvertible {
             request["options"]?["hosted"] = true
         }
         if let signer = pool.options.signer, let name = request["name"]?.string {
-            request["auth"] = .string(signer.token(of: "load-\(key)", name: name))
+            request["auth"] = .string(signer.token(of: "load-\(key)", name: name, pool: poolClaim))
         }
         return request
+    }
+
+    private var poolClaim: JSONValue? {
+        guard pool.options.isStaked else { return nil }
+        var claim = pool.options.houseRules.adding(to: [
+            "pool": .string("load-\(firstKey)"), "on_absence": "forfeit",
+            "bots": .bool(players.count < pool.options.houseRules.seats),
+            "options": ["target": .int(Int64(pool.options.target)), "turn_seconds": 120],
+        ])
+        claim["options"]?["hosted"] = nil
+        return claim
     }
 
     /// A player has got a seat, or has resumed.
@@ -173,6 +187,7 @@ final class SimulatedTable: CustomStringConvertible {
         }
         guard code == nil else { return }
         code = referee.room(of: player.viewer)
+        guard !pool.options.isStaked else { return }
         guard players.count > 1 else { return player.request(["type": "bots"]) }
         for other in players.dropFirst() { other.connect() }
     }

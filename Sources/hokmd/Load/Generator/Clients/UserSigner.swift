@@ -24,12 +24,14 @@ package struct UserSigner: Sendable {
         self.header = Base64URL.encode(header.bytes)
     }
 
-    package func token(of user: String, name: String) -> String {
+    /// - Parameter pool: the claim `hokm`.
+    package func token(of user: String, name: String, pool: JSONValue? = nil) -> String {
         let now = SystemClock.seconds
         var claims: JSONValue = [
             "sub": .string(user), "name": .string(name), "iat": .int(now),
             "exp": .int(now + Self.lifetimeSeconds),
         ]
+        claims["hokm"] = pool
         claims["iss"] = issuer.map(JSONValue.string)
         claims["aud"] = audience.map(JSONValue.string)
         let content = "\(header).\(Base64URL.encode(claims.bytes))"
@@ -40,5 +42,4 @@ package struct UserSigner: Sendable {
         crypto_auth_hmacsha256_final(&state, &code)
         return "\(content).\(Base64URL.encode(code))"
     }
-
 }

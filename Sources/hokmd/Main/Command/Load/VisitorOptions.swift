@@ -19,14 +19,19 @@ struct VisitorOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The aud of the users' tokens.", valueName: "text"))
     var authAudience: String?
 
+    @Flag(help: "Play matches with a stake, each in a pool of its own. They store every move.")
+    var staked = false
+
     func validate() throws {
-        guard authKeysFile != nil || authIssuer == nil && authAudience == nil else {
-            throw ValidationError("--auth-issuer and --auth-audience need --auth-keys-file")
+        guard authKeysFile != nil || authIssuer == nil && authAudience == nil && !staked else {
+            throw ValidationError(
+                "--auth-issuer, --auth-audience and --staked need --auth-keys-file")
         }
     }
 
     func apply(to options: inout SimulatedClients.Options) throws(Failure) {
         options.imitatesPage = page
+        options.isStaked = staked
         guard let path = authKeysFile else { return }
         do throws(SettingsError) {
             let bytes = try TextFile.read(path)

@@ -145,9 +145,11 @@ private func check<LinkFrame: BatchedFrame>(
 ) {
     guard let batch, !batch.frames.isEmpty else { return }
     let again = FrameBatch.encode(batch.frames, view: batch.view)
-    // An `attach` of release 0.5.0 may have another level or no profile, which makes no difference.
+    // Release 0.5.0 may send an `attach` with another level or no profile, and an `attached` without its second flag.
     let hasAttach = batch.frames.contains {
-        if case .attach? = $0 as? GatewayFrame { true } else { false }
+        if case .attached? = $0 as? RoomFrame { return true }
+        if case .attach? = $0 as? GatewayFrame { return true }
+        return false
     }
     #expect(
         again == [bytes] || hasAttach && (try? decode(again[0], LinkFrame.self)) == batch,

@@ -12,7 +12,8 @@ import Testing
         "package import Foundation", "// TODO: later", "/* FIXME */", "let x = y!", "f(a)!.b",
         "list[0]!", "let name: String!", "final class A: @unchecked Sendable {}",
         "nonisolated(unsafe) var x = 1", "\"\\(x!)\"", "(a, b.c) = (1, 2)", "let (a, b) = (1, 2)",
-        "guard a else { return b = 1 }",
+        "guard a else { return b = 1 }", "let a: Mutex<(@Sendable () -> Void)?>",
+        "let a = Mutex<Work?>(nil)\ntypealias Work = () -> Void",
     ])
     func `each rule finds its sample`(text: String) {
         #expect(Tidy.findings(in: file("let before = 1\n\(text)\n")).map(\.line) == [2])

@@ -53,7 +53,7 @@ enum Tidy {
 
     static func findings(in file: SourceFile) -> [Finding] {
         calls(in: file) + notes(in: file) + unwraps(in: file) + unsafety(in: file)
-            + longFunctions(in: file) + joinedStatements(in: file)
+            + longFunctions(in: file) + joinedStatements(in: file) + lockedFunctions(in: file)
     }
 
     static func calls(in file: SourceFile) -> [Finding] {
@@ -165,6 +165,19 @@ enum Tidy {
             }
             guard returnsAssignment || assignsTuple else { return nil }
             return Finding(path: file.path, line: index + 1, reason: "write one statement a line")
+        }
+    }
+
+    /// Each `withLock` wraps a function in another thunk, so calls grow slower and memory grows.
+    static func lockedFunctions(in file: SourceFile) -> [Finding] {
+        guard file.holds("Mutex<") else { return [] }
+        let aliases = file.code.filter { $0.contains("->") }.compactMap { line in
+            line.split(separator: " ").drop { $0 != "typealias" }.dropFirst().first
+        }
+        let words = aliases.map { "Mutex<\($0)" } + ["Mutex<(@", "Mutex<@"]
+        return file.code.enumerated().compactMap { index, line in
+            guard words.contains(where: { contains(line, word: $0) }) else { return nil }
+            return Finding(path: file.path, line: index + 1, reason: "put the function in a struct")
         }
     }
 

@@ -7,11 +7,16 @@ internal import Synchronization
 package final class NodeQueries: Sendable {
     package typealias Handler = @Sendable (any AdminCall) async throws(AdminRefusal) -> CallReply
 
+    /// A `Mutex` must not hold a function directly: each `withLock` would wrap it in another thunk, for good.
+    private struct Local {
+        var handler: Handler?
+    }
+
     /// The name of this node.
     package let name: String
     package let gossip: GossipService
     private let service: QueryService
-    private let local = Mutex<Handler?>(nil)
+    private let local = Mutex(Local())
 
     /// How long a scaler may take if another one can be asked after it, and how long a call is
     /// repeated while the store changes its primary.
@@ -27,7 +32,9 @@ package final class NodeQueries: Sendable {
     }
 
     /// Sets the function that answers for this node. Call it before any service starts.
-    package func answerHere(with handler: @escaping Handler) { local.withLock { $0 = handler } }
+    package func answerHere(with handler: @escaping Handler) {
+        local.withLock { $0.handler = handler }
+    }
 
     /// Lets that function answer these calls of other nodes too.
     package func accept(_ calls: [any AdminCall.Type]) {
@@ -53,7 +60,9 @@ package final class NodeQueries: Sendable {
     }
 
     private func answerHere(_ call: any AdminCall) async throws(AdminRefusal) -> CallReply {
-        guard let handler = local.withLock({ $0 }) else { throw AdminRefusal(.noAnswer, of: name) }
+        guard let handler = local.withLock({ $0.handler }) else {
+            throw AdminRefusal(.noAnswer, of: name)
+        }
         return try await handler(call)
     }
 

@@ -12,13 +12,22 @@ final class LoopTimers: DescriptorOwner {
     final class Timer: Sendable {
         typealias Completion = @Sendable (EventLoopError?) -> Void
 
-        private let completion: Mutex<Completion?>
+        /// See `NodeQueries.Local`.
+        private struct Pending {
+            let completion: Completion
+        }
 
-        init(_ completion: @escaping Completion) { self.completion = Mutex(completion) }
+        private let pending: Mutex<Pending?>
 
-        var isComplete: Bool { completion.withLock { $0 == nil } }
+        init(_ completion: @escaping Completion) {
+            pending = Mutex(Pending(completion: completion))
+        }
 
-        func complete(_ error: EventLoopError?) { completion.withLock { $0.take() }?(error) }
+        var isComplete: Bool { pending.withLock { $0 == nil } }
+
+        func complete(_ error: EventLoopError?) {
+            pending.withLock { $0.take() }?.completion(error)
+        }
     }
 
     private struct Entry: Comparable {

@@ -51,10 +51,11 @@ extension Base64Variant {
     package static func decode(_ text: some Collection<UInt8>, ignoring ignored: String? = nil)
         -> [UInt8]?
     {
-        // libsodium 1.0.18 decodes each byte above 127 like the alphabet's last letter.
-        guard text.allSatisfy({ $0 < 0x80 }) else { return nil }
-        var letters = text.map { CChar($0) }
+        // A loop over the generic collection would take ten times as long as libsodium.
+        var letters = [UInt8](text)
         defer { sodium_memzero(&letters, letters.count) }
+        // libsodium 1.0.18 decodes each byte above 127 like the alphabet's last letter.
+        guard letters.allSatisfy({ $0 < 0x80 }) else { return nil }
         var bytes = [UInt8](repeating: 0, count: letters.count)
         var count = 0
         let status = sodium_base642bin(

@@ -36,7 +36,7 @@ extension [UInt8] {
 
     /// The same for a secret: no copy of the digits stays in memory.
     package init?(hexDigits text: some Collection<UInt8>) {
-        var digits = text.map { CChar(truncatingIfNeeded: $0) }
+        var digits = [UInt8](text)
         defer { sodium_memzero(&digits, digits.count) }
         self.init(repeating: 0, count: digits.count / 2)
         guard sodium_hex2bin(&self, digits.count / 2, digits, digits.count, nil, nil, nil) == 0

@@ -86,7 +86,7 @@ package struct AuditMAC: Equatable, Sendable, CustomStringConvertible {
     init?(hex: some StringProtocol) {
         // A line with a MAC in upper case is not the line that the node wrote.
         guard let bytes = [UInt8](hexText: hex), bytes.count == Self.bytesCount,
-            !hex.contains(where: \.isUppercase)
+            bytes.hexText == hex
         else { return nil }
         self.bytes = bytes
     }

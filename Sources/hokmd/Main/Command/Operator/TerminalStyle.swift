@@ -36,6 +36,8 @@ struct TerminalStyle {
     }
 
     static func clean(_ text: String) -> String {
+        // Unicode's tables are slow, and most texts are printable ASCII.
+        if text.utf8.allSatisfy({ (0x20..<0x7F).contains($0) }) { return text }
         var clean = ""
         for scalar in text.unicodeScalars {
             switch scalar.properties.generalCategory {

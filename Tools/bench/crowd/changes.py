@@ -17,13 +17,15 @@ from crowd.visitors import SECONDS_PER_MOVE, Visitors, start_site
 # A planned change takes up to 20 s, and a drained server reports its end within a few more.
 CHANGE_SECONDS = 24
 FIRST_PLAYERS = 2_000
+# A balancer and a worker of the load tool each have 20,000 descriptors.
+PLAYERS_PER_BALANCER = 16_000
 DRAINED_PLAYERS = 10_000
 STOP_SECONDS = 75
 ARRIVALS_PER_SECOND = 200
 
 
 class BusyCluster:
-    """A balancer and two servers with a CPU limit, with as many players as take a given share of that limit."""
+    """Balancers, and two servers with a CPU limit, with as many players as take a given share of that limit."""
 
     def __init__(self, workspace: Workspace, program: Path, tool: Path, cores: float, usage: float) -> None:
         groups = ServerGroups(workspace, cores)
@@ -34,12 +36,14 @@ class BusyCluster:
         self.cores = cores
         self.cluster = Cluster(workspace, program, ["--state-dir", "{name}", *start_site(workspace)], start)
         self.servers = [self.cluster.add_server(CAPACITY) for _ in range(2)]
-        self.cluster.add_balancer("wss")
-        self.cluster.wait_until_ready()
         self.visitors = Visitors(workspace, tool)
         step = FIRST_PLAYERS
         while step > 0:
-            if not self.visitors.add(step, self.cluster.balancers, per_second=ARRIVALS_PER_SECOND):
+            if self.visitors.players % PLAYERS_PER_BALANCER == 0:
+                self.cluster.add_balancer("wss")
+                self.cluster.wait_until_ready()
+            step = min(step, PLAYERS_PER_BALANCER - self.visitors.players % PLAYERS_PER_BALANCER)
+            if not self.visitors.add(step, self.cluster.balancers[-1:], per_second=ARRIVALS_PER_SECOND):
                 raise Failure(f"only {self.visitors.total('seated'):,} players got a seat")
             time.sleep(SECONDS_PER_MOVE)
             # Further players cost less than the first, so this estimate stays below the goal.

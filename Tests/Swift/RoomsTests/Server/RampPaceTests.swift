@@ -32,8 +32,8 @@ import Testing
         #expect(steps == [32, 32, 1])
     }
 
-    @Test mutating func `a server that refuses players wants its relief at once`() {
-        #expect(steps(cpu: 900, players: 5_000) == 1)
+    @Test mutating func `a server that refuses players takes steps too`() {
+        #expect(steps(cpu: 900, players: 5_000) == 32)
     }
 
     @Test mutating func `a server that hurries takes no steps again`() {

@@ -18,14 +18,12 @@ struct RampPace {
 
     /// Call this with each load report.
     ///
-    /// - Parameters:
-    ///   - cpuPermille: the usage in thousandths of the server's limit.
-    ///   - load: a server that refuses players needs its relief at once.
+    /// - Parameter cpuPermille: the usage in thousandths of the server's limit.
     mutating func update(
         cpuPermille: Int, load: NodeReport.Load, settings: RoomSettings, now: Instant
     ) {
         let byUsage = Self.stepsAtHalfUsage * cpuPermille / max(1_000 - cpuPermille, 1)
-        let wanted = load.isFull ? 1 : min(byUsage, Int(GossipLimits.rampStepsMax))
+        let wanted = min(byUsage, Int(GossipLimits.rampStepsMax))
         var needed: UInt8 = 1
         while needed < wanted, 2 * Int(needed) * settings.stepRoomsMin <= load.rooms { needed *= 2 }
         need.record(needed, now: now)

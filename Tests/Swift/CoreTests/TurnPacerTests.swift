@@ -20,6 +20,17 @@ import Testing
         #expect(pauses(players: 1_000, after: [100, 101, 106, 114]) == [nil, 105, 110, 115])
     }
 
+    @Test func `a gateway gathers for 12 ms, unless connections wait`() {
+        var pacer = TurnPacer()
+        pacer.tier = .gateway
+        pacer.players = 1_000
+        let start = Instant.origin + .seconds(1)
+        #expect(pacer.pause(at: start) == nil)
+        #expect(pacer.pause(at: start + .milliseconds(1)) == start + .milliseconds(12))
+        pacer.skipPause()
+        #expect(pacer.pause(at: start + .milliseconds(13)) == nil)
+    }
+
     @Test(arguments: [(750, 105), (825, 110), (900, 115), (1_000, 115)])
     func `a loop that is short of CPU gathers for longer`(cpu: Int, end: Int64) {
         #expect(pauses(players: 1_000, cpu: cpu, after: [100, 101]) == [nil, end])

@@ -6,7 +6,7 @@ import Testing
 @Suite struct PresenceProbeTests {
     private var probe = PresenceProbe(interval: .seconds(2), now: .origin)
 
-    private mutating func steps(at seconds: [Int], activity: Int = 0) -> [PresenceProbe.Step] {
+    private mutating func steps(at seconds: [Double], activity: Int = 0) -> [PresenceProbe.Step] {
         seconds.map {
             probe.tick(
                 activity: Instant.origin.advanced(by: .seconds(activity)),
@@ -14,9 +14,10 @@ import Testing
         }
     }
 
-    @Test mutating func `a silent client is pinged after 6 seconds and reported after 10`() {
-        #expect(steps(at: [5, 6, 7, 8, 9, 10]) == [.wait, .ping, .wait, .wait, .wait, .report])
-        #expect(steps(at: [12, 13, 16, 17], activity: 11) == [.retract, .wait, .wait, .ping])
+    @Test mutating func `a silent client is pinged within 7 seconds and reported after 10`() {
+        #expect(
+            steps(at: [6.4, 6.5, 7, 8, 9.9, 10]) == [.wait, .ping, .wait, .wait, .wait, .report])
+        #expect(steps(at: [12, 13, 17.4, 17.5], activity: 11) == [.retract, .wait, .wait, .ping])
     }
 
     @Test

@@ -4,7 +4,7 @@ internal import Core
 /// The other players should not wait until the socket times out.
 ///
 /// A Ping that leaves with another frame costs no packet. So with intervals of 2 s, it may leave after 4 s of
-/// silence, and must after 6 s. The report follows after 10 s, which leaves a bad link a stall of 4 s.
+/// silence, and must after 6.5 s. The report follows after 10 s, which leaves a bad link a stall of 3.5 s.
 struct PresenceProbe {
     enum Step {
         case wait
@@ -22,20 +22,20 @@ struct PresenceProbe {
         case overdue
     }
 
-    /// A time in half intervals, which are seconds by default.
+    /// A time in twentieths of the interval, which are tenths of a second by default.
     private struct Span {
-        let halfIntervals: Int64
+        let units: Int64
 
-        static let earliestPing = Span(halfIntervals: 4)
-        static let latestPing = Span(halfIntervals: 6)
-        static let answerDue = Span(halfIntervals: 8)
+        static let earliestPing = Span(units: 40)
+        static let latestPing = Span(units: 65)
+        static let answerDue = Span(units: 80)
         /// What a client gets for its answer if the Ping has left late.
-        static let answerMin = Span(halfIntervals: 2)
-        static let grace = Span(halfIntervals: 2)
+        static let answerMin = Span(units: 15)
+        static let grace = Span(units: 20)
     }
 
     /// In nanoseconds.
-    private let halfInterval: Int64
+    private let unit: Int64
     private var state = State.listening
     private var lastActivity: Instant
     /// Whether the room's latest information is that the client is silent.
@@ -43,7 +43,7 @@ struct PresenceProbe {
     private(set) var deadline = Instant.never
 
     init(interval: Duration, now: Instant) {
-        halfInterval = interval.nanoseconds / 2
+        unit = interval.nanoseconds / 20
         lastActivity = now
         deadline = time(.latestPing, after: now)
     }
@@ -89,6 +89,6 @@ struct PresenceProbe {
     }
 
     private func time(_ span: Span, after start: Instant) -> Instant {
-        Instant(nanoseconds: start.nanoseconds + span.halfIntervals * halfInterval)
+        Instant(nanoseconds: start.nanoseconds + span.units * unit)
     }
 }

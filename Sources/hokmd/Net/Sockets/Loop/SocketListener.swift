@@ -93,6 +93,7 @@ package final class SocketListener: DescriptorOwner {
                 other.value.updateGroup()
             }
         }
+        loop.pacer.skipPause()
     }
 
     /// Returns the other listener that should serve new connections, if there is one.

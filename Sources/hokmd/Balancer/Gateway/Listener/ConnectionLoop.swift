@@ -11,6 +11,7 @@ public final class ConnectionLoop {
     public let counters: GatewayCounters
     let refusals: RefusalLog
     let timeScale: TimeScale
+    var spareBuffers = SpareBuffers()
 
     private var connections: [any LoopConnection] = []
     /// The next deadline of each connection. They are stored apart from them, so that a check of

@@ -26,8 +26,8 @@ public final class WebSocketConnection {
     /// These two are set while the socket is open.
     private var owner: (any WebSocketConnectionOwner)?
     private var socket: StreamSocket?
-    private var outbound = ByteBuffer()
-    private var willFlush = false
+    /// The frames of this turn, in a buffer of the loop. Nil unless a flush is scheduled.
+    private var outbound: ByteBuffer?
     private var isPaused = false
     private var overhead = OverheadBudget()
     private var wakeAt = Instant.never
@@ -44,9 +44,6 @@ public final class WebSocketConnection {
         didSet { loop.setDeadline(deadline, of: self) }
     }
 
-    /// The size of the outbound buffer that a connection keeps from one burst to the next, in
-    /// bytes. The frames of a move fit; those of a deal are too rare to keep memory for.
-    private static let retainedBytesMax = 512
     /// The request to move is repeated, so a client needs no timer for a failed attempt.
     private static let moveInterval = Duration.milliseconds(500)
 
@@ -88,7 +85,6 @@ extension WebSocketConnection {
 
     func ping(now: Instant) {
         perform(machine.ping(now: now), payload: RawSpan())
-        flushSoon()
     }
 
     /// Sends a text message. The bytes must be valid UTF-8.
@@ -100,11 +96,12 @@ extension WebSocketConnection {
         send(.binary, binary)
     }
 
-    /// Schedules a flush at the end of the event loop's turn.
-    private func flushSoon() {
-        guard !willFlush else { return }
-        willFlush = true
-        loop.eventLoop.flushLater(self)
+    /// Adds frames to those that leave at the end of the event loop's turn.
+    private func collect(_ write: (inout ByteBuffer) -> Void) {
+        if outbound == nil { loop.eventLoop.flushLater(self) }
+        var buffer = outbound.take() ?? loop.spareBuffers.take()
+        write(&buffer)
+        outbound = consume buffer
     }
 
     /// Starts the closing handshake; the session's `closed` follows. Has no effect on a connection
@@ -115,9 +112,8 @@ extension WebSocketConnection {
         // The client's Close frame must be read.
         resumeReading()
         _ = machine.close(code, now: loop.now)
-        FrameWriter.appendClose(code, reason: reason, to: &outbound)
+        collect { FrameWriter.appendClose(code, reason: reason, to: &$0) }
         loop.noLaterThan(machine.deadline, of: self)
-        flushSoon()
     }
 
     /// Schedules a call of the session's `tick`. If there are several requests, the earliest
@@ -151,8 +147,7 @@ extension WebSocketConnection {
 
     private func send(_ opcode: Opcode, _ payload: RawSpan) {
         guard machine.isOpen else { return }
-        FrameWriter.append(opcode, payload, to: &outbound)
-        flushSoon()
+        collect { FrameWriter.append(opcode, payload, to: &$0) }
     }
 }
 
@@ -169,7 +164,7 @@ extension WebSocketConnection: Flushable {
     func detach() {
         guard socket != nil else { return }
         socket = nil
-        outbound = ByteBuffer()
+        outbound = nil
         loop.remove(self)
         if machine.isOpen { loop.counters.count(.connectionsLost) }
         machine.transportEnded()
@@ -196,7 +191,6 @@ extension WebSocketConnection: Flushable {
         }
         if case .fail(let code) = frame, case .sendLastClose = effect { report(failure: code) }
         perform(effect, payload: payload)
-        flushSoon()
         return false
     }
 
@@ -216,16 +210,17 @@ extension WebSocketConnection: Flushable {
     /// Writes all collected frames in one write and then continues the closing handshake, if there
     /// is one.
     package func flush() {
-        willFlush = false
         guard let socket else { return }
-        if outbound.readableBytes > 0, let activity = machine.lastActivity {
+        if outbound != nil, let activity = machine.lastActivity {
             let now = loop.now
             let probes = presence?.pingsEarly(activity: activity, now: now) == true
             perform(
                 probes ? machine.ping(now: now) : machine.pingEarly(now: now), payload: RawSpan())
         }
-        socket.write(outbound)
-        outbound.empty(keepingAtMost: Self.retainedBytesMax)
+        if let frames = outbound.take() {
+            socket.write(frames)
+            loop.spareBuffers.giveBack(frames)
+        }
         if isBehind { readerIsSlow() }
         guard !machine.isOpen else { return }
         if machine.isClosed { socket.close() } else if machine.isDraining { socket.endOutput() }
@@ -255,13 +250,14 @@ extension WebSocketConnection: Flushable {
 
     private func perform(_ effect: WebSocketMachine.Effect, payload: RawSpan) {
         switch effect {
-        case .nothing, .deliver, .shutDown, .drop: return
-        case .pong: FrameWriter.append(.pong, payload, to: &outbound)
+        case .nothing, .deliver: return
+        case .shutDown, .drop: loop.eventLoop.flushLater(self)
+        case .pong: collect { FrameWriter.append(.pong, payload, to: &$0) }
         case .ping:
-            FrameWriter.append(.ping, payload, to: &outbound)
+            collect { FrameWriter.append(.ping, payload, to: &$0) }
             pings.sent(now: loop.now)
         case .sendClose(let code), .sendLastClose(let code):
-            FrameWriter.appendClose(code, to: &outbound)
+            collect { FrameWriter.appendClose(code, to: &$0) }
             loop.noLaterThan(machine.deadline, of: self)
         }
     }

@@ -2,7 +2,7 @@ internal import Core
 internal import NIOCore
 
 /// Encrypts and decrypts for a `StreamSocket`, after the handshake.
-final class StreamTLS {
+struct StreamTLS {
     private let machine: TLSMachine
     private let loop: TLSLoop
 

@@ -46,7 +46,10 @@ enum ErrorQueue {
     /// The number of errors that are included in the text. Further ones repeat the first.
     private static let reasonsMax = 4
 
-    static func clear() { ERR_clear_error() }
+    /// `ERR_clear_error` alone would touch all 16 entries of an empty queue.
+    static func clear() {
+        if ERR_peek_error() != 0 { ERR_clear_error() }
+    }
 
     /// Returns the errors as text, beginning with the first cause, and empties the queue.
     static func drain() -> String {

@@ -178,6 +178,8 @@ final class ReplicatedRoom {
     ///   - commit: when the commit began that has just ended.
     func excuse(outage: Instant = .never, commit: Instant = .never, now: Instant) {
         let commit = min(commit, pendingSince ?? .never)
+        // Nearly all commits are quick, and need no look at the room.
+        guard outage < now || commit < now - RoomSettings.ignoredPauseMax else { return }
         // A slow commit is no pause once the players see the turn. A stranger could cause one after another.
         let isTurnShown = room.hasStrangers() && room.state.turnStart < commit
         let ignored = isTurnShown ? RoomSettings.pauseNoticeDelay : RoomSettings.ignoredPauseMax

@@ -110,7 +110,7 @@ public struct RoomServer {
     /// still. Players lose no time by that.
     private mutating func noticePause(now: Instant) {
         let before = exchange(&awakeAt, with: now)
-        guard before < now - Self.reportInterval * 2 else { return }
+        guard before < now - Self.reportInterval.times(2) else { return }
         for running in manager.rooms.sorted() {
             running.excuse(outage: before, now: now)
             manager.turn.note(running.code, .interrupted(.serverStoodStill), lasting: now - before)

@@ -170,6 +170,11 @@ bench-site: bench release
 bench-backup: check-dependencies release
 	Tools/bench/cluster/backup $(PROGRAM) $(FLAGS)
 
+# Orders, lists, backups, the audit log, backtests and reports, on two sizes. Some: FLAGS='store audit'
+.PHONY: bench-features
+bench-features: check-dependencies release
+	Tools/bench/cluster/features $(PROGRAM) $(FLAGS)
+
 # The import of 300,000 results from the files of release 0.3.0.
 .PHONY: bench-import
 bench-import: check-dependencies release released-packages

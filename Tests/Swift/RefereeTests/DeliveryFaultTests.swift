@@ -217,6 +217,16 @@ import Testing
         #expect(found.contains { $0.requirement == example.requirement }, "\(found)")
     }
 
+    @Test func `a place in the queue is the reply to quick`() {
+        var referee = MatchReferee()
+        let viewer = referee.addViewer()
+        referee.connected(viewer)
+        referee.sent(["type": "quick", "name": "Mina", "id": 1], by: viewer)
+        referee.received(["type": "queued", "re": 1, "position": 1] as JSONValue, by: viewer)
+        referee.finish()
+        #expect(referee.faults.isEmpty)
+    }
+
     @Test func `every requirement has a test that breaks it`() {
         let delivery: Set<Fault.Requirement> = [
             .missedFrame, .versionOrder, .extraFrame, .differingEvents, .privateCards, .dealing,

@@ -629,10 +629,7 @@ public struct MatchReferee: Sendable {
             report(.reply, "reply to an unknown or answered request: \(message)", index)
             return nil
         }
-        // After `quick`, `queued` comes with each new position, until the player gets a seat.
-        if message["type"] != "queued" || request.message["type"] == "sit" {
-            viewers[index].requests[id] = nil
-        }
+        viewers[index].requests[id] = nil
         return request
     }
 }

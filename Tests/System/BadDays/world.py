@@ -93,7 +93,8 @@ class SiteNode(BareNode):
         found, cursor = set(), ""
         while cursor is not None:
             page = wait("the results are listed", lambda cursor=cursor: self.get(f"/v1/matches?cursor={cursor}"))
-            found, cursor = found | {match["id"] for match in page["matches"]}, page["cursor"]
+            found |= {match["id"] for match in page["matches"]}
+            cursor = page["cursor"]
         return found
 
     def stored_results(self):

@@ -99,7 +99,7 @@ final class AlarmWatch: Sendable {
             snapshot: snapshot, load: reading.load,
             scaler: ScalerPresence(snapshot: snapshot, acting: actingScaler(in: snapshot)),
             founders: settings.bootstrapExpect, replaced: replacedServers(snapshot, reading),
-            hasStore: snapshot.view?.store?.replicas.isEmpty == false,
+            hasStore: !snapshot.replicas.isEmpty,
             hadBalancer: hadBalancer.load(ordering: .relaxed), diagnosis: advice?.cause)
         let digests = reading.statuses.map { ($0.member.name, $0.status.figures?.settings ?? []) }
         let spread = ServerSpread(snapshot: snapshot) { id in

@@ -7,6 +7,7 @@ import urllib.request
 
 from configured import ConfiguredNode
 from replicas import add_node, wait_for_replicas, wait_for_three_voters
+from results import lost_node
 from support.paths import BINARY, ROOT
 from support.player import Player
 from support.waiting import PATIENCE, wait
@@ -133,6 +134,16 @@ def test_a_user_is_erased_without_a_webhook(world: World) -> None:
     finish(node, 3)
     assert erase(node) == 200
     assert traces(node) == [] and len(node.results()) == 3
+
+
+def test_a_user_is_erased_from_more_results_than_one_search_returns(world: World) -> None:
+    node = lost_node(world, 1_250)
+    node.command("restore", node.backup_file)
+    node.start(node.program)
+    node.wait_for_log("results imported")
+    wait("the erasure", lambda: node.request("/v1/users/erase", {"user": "u2"})[0] == 200)
+    assert node.get("/v1/matches?user=u2")["matches"] == []
+    assert node.get("/v1/matches?user=u1")["matches"] and len(node.results()) == 1_250
 
 
 def test_verify_checks_each_record_of_a_file(world: World) -> None:

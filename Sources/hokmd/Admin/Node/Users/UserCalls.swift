@@ -148,7 +148,9 @@ struct EraseEvents: NodeCall {
     var target: CallTarget { .primary }
 
     /// Players wait for the store, so it must not work on one commit for long.
-    private static let eventsPerStep = 100
+    private static let eventsPerCommit = 100
+    /// A search sorts all events of the user, so it must serve many commits.
+    private static let eventsPerStep = 10 * eventsPerCommit
 
     var user = ""
     var time: UInt64?
@@ -172,7 +174,11 @@ struct EraseEvents: NodeCall {
                 .amend(event.key, former: ShortHash.number(of: event.data), $0)
             }
         }
-        let count = try await store.submit(commands).count { $0 == .done }
+        var count = 0
+        for first in stride(from: 0, to: commands.count, by: Self.eventsPerCommit) {
+            let batch = commands[first...].prefix(Self.eventsPerCommit)
+            count += try await store.submit(Array(batch)).count { $0 == .done }
+        }
         let last = events.count == Self.eventsPerStep ? events.last : nil
         if last == nil, count == commands.count { try await store.submit([.revoke(.erasureMark)]) }
         return Answer(

@@ -56,5 +56,5 @@ def lost_node(world: World, count: int) -> ConfiguredNode:
     node.backup()
     node.lose()
     write(node.backup_file, multiplied(node.backup_file.read_bytes(), count))
-    node.patience = 900
+    node.patience = max(node.patience, count / 300)
     return node

@@ -8,7 +8,7 @@ AT_ONCE = --no-print-directory --jobs=$(JOBS) --keep-going --output-sync=target
 STEP = @Tests/step $@ $(if $(filter $@,$(ALONE)),--alone) $(if $(filter $@,$(CALM)),--calm)
 # These steps measure pauses and rates of a whole cluster, which other steps distort on a slow machine.
 # The calm ones need less than a core together, so they run beside each other.
-CALM := docs/commands end-to-end/FiguresTests
+CALM := docs/commands end-to-end/HistoryMetricsTests
 ALONE := end-to-end/Failover
 
 # The tier decides which Swift tests are built and run: see Tests/Swift/TestSupport/Tier.swift.

@@ -10,9 +10,9 @@ import Testing
 @testable import hokmd
 
 @Suite struct LiveHistoryTests {
-    private func sample(players: Int, seats: Double = 100) -> PeriodFigures {
-        var sample = PeriodFigures()
-        for figure in [Figure.players, .playersMax] { sample[figure] = Double(players) }
+    private func sample(players: Int, seats: Double = 100) -> PeriodMetrics {
+        var sample = PeriodMetrics()
+        for metric in [HistoryMetric.players, .playersMax] { sample[metric] = Double(players) }
         sample[.seats] = seats
         sample.counts[.matchesStarted] = 1
         sample.setLength(seconds: 1)
@@ -49,19 +49,20 @@ import Testing
 
     @Test func `a node keeps little more than a day, whose answer fits into 256 KiB`() throws {
         var status = NodeReport.Status(connections: 1, cpuPermille: 333, memoryBytes: 3 << 30)
-        status.figures = NodeFigures(instance: 1, uptimeSeconds: 0)
-        status.figures?.network = .init(read: 1 << 30, written: 1 << 30)
+        status.metrics = ReportedMetrics(instance: 1, uptimeSeconds: 0)
+        status.metrics?.network = .init(read: 1 << 30, written: 1 << 30)
         var history = LocalHistory()
         for minute in 0..<4_000 { history.recordOwn(status, nil, uptime: .seconds(minute * 60)) }
-        let json = history.ownDay.json(Figure.ofNode, range: .day, source: "s1", now: 3_999 * 60)
+        let json = history.ownDay.json(
+            HistoryMetric.ofNode, range: .day, source: "s1", now: 3_999 * 60)
         #expect(history.ownDay.steps.count <= 1_440 * 9 / 8 && json.bytes.count < 256 << 10)
         #expect(json["cpu"]?.array?.compactMap(\.double) == Array(repeating: 0.333, count: 1_440))
     }
 
-    @Test func `the figures of nodes add up as their table says`() {
-        var cluster = PeriodFigures()
+    @Test func `the metrics of nodes add up as their table says`() {
+        var cluster = PeriodMetrics()
         for cpu in [200, 600] {
-            var node = PeriodFigures(.init(connections: 5, cpuPermille: cpu, memoryBytes: 0))
+            var node = PeriodMetrics(.init(connections: 5, cpuPermille: cpu, memoryBytes: 0))
             node[.cpuMax] = node[.cpu]
             cluster.add(node: node)
         }
@@ -77,16 +78,16 @@ import Testing
     }
 
     @Test func `rates and the longest pause cover ten seconds`() {
-        var (window, figures) = (FiguresWindow(), NodeFigures(instance: 1, uptimeSeconds: 0))
+        var (window, metrics) = (MetricsWindow(), ReportedMetrics(instance: 1, uptimeSeconds: 0))
         for second in 0...12 {
             window.add(
                 TrafficTotals(received: Double(second * 100), sent: second == 0 ? 0 : 5_000),
-                pause: .seconds(second == 1 ? 2 : 0), uptime: .seconds(second), to: &figures)
+                pause: .seconds(second == 1 ? 2 : 0), uptime: .seconds(second), to: &metrics)
             guard second == 10 else { continue }
-            #expect(figures.network?.written == 500 && figures.longestPauseSeconds == 2)
+            #expect(metrics.network?.written == 500 && metrics.longestPauseSeconds == 2)
         }
-        #expect(figures.network == .init(read: 100, written: 0) && figures.disk == nil)
-        #expect(figures.longestPauseSeconds == 0)
+        #expect(metrics.network == .init(read: 100, written: 0) && metrics.disk == nil)
+        #expect(metrics.longestPauseSeconds == 0)
     }
 
     @Test func `a stay is counted in its bucket of the metric`() {

@@ -27,12 +27,12 @@ import Testing
                 raisedAlarms: [
                     RaisedAlarm(alarm: .scalerLaunchesFail, since: Moment(seconds: 0), text: "")
                 ], counters: Counts()), loads: 1, refusals: 0)
-        + Collectors.scaler(figures)
+        + Collectors.scaler(metrics)
 
-    private static var figures: ClusterFigures {
-        var figures = ClusterFigures(seatsPerServer: 1)
-        figures.cost = .init(currency: "EUR", today: 1, forecast: 2, budget: 3, revenuePerMatch: 4)
-        return figures
+    private static var metrics: ScalerMetrics {
+        var metrics = ScalerMetrics(seatsPerServer: 1)
+        metrics.cost = .init(currency: "EUR", today: 1, forecast: 2, budget: 3, revenuePerMatch: 4)
+        return metrics
     }
 
     private static let traffic = TrafficTotals(

@@ -25,11 +25,11 @@ import Testing
         for _ in 0..<seconds {
             second += 1
             for (name, server) in servers {
-                let figures = NodeFigures(
+                let metrics = ReportedMetrics(
                     instance: server.instance, uptimeSeconds: second - server.startedAt,
                     totals: server.totals)
                 meter.receive(
-                    figures, rooms: server.rooms, of: NodeID(name: name), at: .seconds(second))
+                    metrics, rooms: server.rooms, of: NodeID(name: name), at: .seconds(second))
             }
             let present = Set(servers.keys.map { NodeID(name: $0) })
             var increase = Counts()
@@ -63,7 +63,8 @@ import Testing
         run(3)
         servers = ["s1": Server(rooms: 0, instance: 2, startedAt: second)]
         for _ in 0..<150 {
-            let store = NodeFigures.Store(rooms: 25, orphans: 25, bytes: 1, writeP99Seconds: nil)
+            let store = ReportedMetrics.Store(
+                rooms: 25, orphans: 25, bytes: 1, writeP99Seconds: nil)
             meter.receive(store, at: .seconds(second))
             run(1)
         }

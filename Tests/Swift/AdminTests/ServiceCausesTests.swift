@@ -58,7 +58,7 @@ import Testing
     }
 
     @Test func `a switched policy is an info with its author, age and end`() {
-        let override = ClusterFigures.Override(policy: "p", by: "ops", since: 0, until: 7_200_000)
+        let override = ScalerMetrics.Override(policy: "p", by: "ops", since: 0, until: 7_200_000)
         var tracker = AlarmTracker<Instant>()
         let text = "ops switched the policy to p, until 1970-01-01 02:00 UTC."
         #expect(

@@ -5,7 +5,7 @@ import Testing
 @testable import EndToEndSupport
 
 extension EndToEnd {
-    /// Tests that the figures of one node reach the status and the history of the others.
+    /// Tests that the metrics of one node reach the status and the history of the others.
     @Suite struct OverviewTests {
         private func json(_ path: String, _ node: ClusterNode) async throws -> JSONValue {
             try JSONValue.parse(Array(try await node.page(path).utf8))

@@ -11,9 +11,9 @@ extension EndToEnd {
         /// The rates in bytes per second, for each decision that the scaler recorded.
         private func rates(in file: String) throws -> [[String: Double]] {
             try lines(of: file).map { line in
-                let figures = try JSONValue.parse(Array(line.utf8))["figures"]
+                let metrics = try JSONValue.parse(Array(line.utf8))["figures"]
                 return ["disk_read", "disk_write", "network_in", "network_out"]
-                    .reduce(into: [:]) { $0[$1] = figures?[$1]?["sum"]?.double }
+                    .reduce(into: [:]) { $0[$1] = metrics?[$1]?["sum"]?.double }
             }
         }
 

@@ -95,10 +95,10 @@ import Testing
             name: "predictive", file: "/etc/hokmd/policy.yaml", milliseconds: 1_764_000_000_000,
             refusal: "policy.yaml:4:18: unknown key 'mux'")
         policy.node = "m2"
-        var (scaling, figures) = (report, NodeFigures(instance: 1, uptimeSeconds: 2))
-        (figures.downSeconds, figures.settings) = (0, [7, 0, .max])
-        figures.policy = PolicyStamp(time: 1_764_000_000_000, digest: .max)
-        scaling.status.figures = figures
+        var (scaling, metrics) = (report, ReportedMetrics(instance: 1, uptimeSeconds: 2))
+        (metrics.downSeconds, metrics.settings) = (0, [7, 0, .max])
+        metrics.policy = PolicyStamp(time: 1_764_000_000_000, digest: .max)
+        scaling.status.metrics = metrics
         scaling.status.scaler = ScalerDigest(
             instances: 2, decision: nil, action: nil, policy: policy)
         #expect(try NodeReport(decoding: scaling.encode().span.bytes) == scaling)

@@ -43,7 +43,7 @@ import Testing
         #expect(fixture.machine.balancers.wanted == 2 + launches)
     }
 
-    @Test func `a launch names its figures, and the maximum raises an alarm`() throws {
+    @Test func `a launch names its metrics, and the maximum raises an alarm`() throws {
         var fixture = try settled("balancers: {max: 3}")
         fixture.connections = ["m1": 100, "m2": 100]
         fixture.run(3)

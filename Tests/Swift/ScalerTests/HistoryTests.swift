@@ -95,11 +95,11 @@ import Testing
     @Test(.tier(.check))
     func `five weeks of minutes are kept, in a few megabytes`() throws {
         var table = DemandHistory()
-        var figures = PeriodFigures()
-        figures[.players] = 1_234
+        var metrics = PeriodMetrics()
+        metrics[.players] = 1_234
         let weeks = Int64(36 * 1_440)
         for minute in monday.minute...monday.minute + weeks {
-            table.add(figures, of: minute)
+            table.add(metrics, of: minute)
             table.add(record(minute, players: 1_234))
         }
         #expect(table.minutes.count == 35 * 1_440 + 1, "the oldest go, a day at once")

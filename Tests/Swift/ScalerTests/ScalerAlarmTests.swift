@@ -102,11 +102,11 @@ import Testing
     private static let collapse = ", collapse: {drop: 50%, within: 10m, freezeScaleIn: 45m}"
 
     private func report(leaves: Int, to fixture: inout ScalerFixture) {
-        let figures = NodeFigures(
+        let metrics = ReportedMetrics(
             instance: 1, uptimeSeconds: 1_000, totals: Counts([.seatsLeft: leaves]))
         let status = NodeReport.Status(
             connections: 0, cpuPermille: nil, memoryBytes: 0, scaler: nil, alarms: [],
-            figures: figures, cluster: nil)
+            metrics: metrics, cluster: nil)
         let now = fixture.now
         fixture.machine.alarms.receive(
             NodeReport(node: "b1", instance: 1, values: [:], status: status), at: now)

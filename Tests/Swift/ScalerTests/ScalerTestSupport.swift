@@ -140,7 +140,7 @@ struct ScalerFixture {
         case .rollout(.assign(let role, let server)):
             if followsRoles { change(server.name) { $0.role = role } }
         case .rollout(.check(let server)): machine.handleCheck(of: server, failure: checkFailure)
-        case .share, .weigh, .rollout, .record, .keep, .alarm, .ended, .release, .fence,
+        case .share, .weigh, .rollout, .record, .keep, .alarm, .ended, .release, .cordon,
             .movePlayers:
             break
         }
@@ -203,8 +203,8 @@ struct ScalerFixture {
         for balancer in cluster.balancers where balancer.state.isPresent {
             let count = connections[balancer.name] ?? 0
             var status = NodeReport.Status(connections: count, memoryBytes: 0)
-            status.figures = NodeFigures(instance: 1, uptimeSeconds: 1)
-            status.figures?.connectionsMax = connectionsMax
+            status.metrics = ReportedMetrics(instance: 1, uptimeSeconds: 1)
+            status.metrics?.connectionsMax = connectionsMax
             let values = [Metric.cpu.rawValue: Double(count) * connectionCPU]
             machine.balancers.receive(
                 NodeReport(node: balancer.name, instance: 1, values: values, status: status),

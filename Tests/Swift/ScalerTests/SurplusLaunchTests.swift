@@ -11,7 +11,7 @@ import Testing
     /// Eight servers were requested, and none has joined. Their `readyWithin` is 20 s.
     private func booting(answersCalls: Bool = true) throws -> ScalerFixture {
         var fixture = ScalerFixture(try testPolicy(limits: "{min: 8, max: 8}"))
-        fixture.cluster.fences = FenceRequest(view: 1, servers: [])
+        fixture.cluster.cordons = CordonRequest(view: 1, servers: [])
         fixture.becomesReady = false
         fixture.answersCalls = answersCalls
         fixture.run(7)
@@ -28,17 +28,17 @@ import Testing
         fixture.machine.roster.instances.filter { $0.phase == .stopping }.map(\.id.name)
     }
 
-    private func fence(_ names: [String], in fixture: inout ScalerFixture) {
-        fixture.cluster.fences = FenceRequest(view: 2, servers: names.map { NodeID(name: $0) })
+    private func cordon(_ names: [String], in fixture: inout ScalerFixture) {
+        fixture.cluster.cordons = CordonRequest(view: 2, servers: names.map { NodeID(name: $0) })
         fixture.turn()
     }
 
-    @Test func `the newest are ended once they are fenced, and that is no failure`() throws {
+    @Test func `the newest are ended once they are cordoned, and that is no failure`() throws {
         var fixture = try booting()
         try lowerTarget(of: &fixture)
         #expect(stopping(in: fixture) == surplus)
         #expect(fixture.takeActions() == [])
-        fence(surplus, in: &fixture)
+        cordon(surplus, in: &fixture)
         #expect(fixture.takeActions() == surplus.map { "terminate:\($0)" })
         fixture.run(5)
         #expect(fixture.phases == ["auto-1 launching", "auto-2 launching"])
@@ -46,13 +46,13 @@ import Testing
         #expect(fixture.outcomes.allSatisfy { $0.hasSuffix(" done") })
     }
 
-    @Test func `a server that gets rooms before its fence is drained`() throws {
+    @Test func `a server that gets rooms before its cordon is drained`() throws {
         var fixture = try booting()
         try lowerTarget(of: &fixture)
         fixture.serve("auto-8", rooms: 3)
         fixture.change("auto-8") { $0.state = .warming }
         fixture.performsAccepted = false
-        fence(Array(surplus.dropLast()), in: &fixture)
+        cordon(Array(surplus.dropLast()), in: &fixture)
         fixture.run(3)
         let actions = fixture.takeActions()
         #expect(actions.contains("drain:auto-8"))
@@ -85,9 +85,9 @@ import Testing
         #expect(fixture.machine.servers.starting == 8)
     }
 
-    @Test func `no launch is taken back while the views can't fence`() throws {
+    @Test func `no launch is taken back while the views can't cordon`() throws {
         var fixture = try booting()
-        fixture.cluster.fences = nil
+        fixture.cluster.cordons = nil
         try lowerTarget(of: &fixture)
         #expect(fixture.machine.servers.starting == 8)
     }

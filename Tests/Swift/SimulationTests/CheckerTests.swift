@@ -103,20 +103,20 @@ import Testing
         #expect(caught(.hideMember, seeds: 1..<20) == .agreement)
     }
 
-    @Test func `a server that starts behind its fence is not expected in the view`() throws {
+    @Test func `a server that starts behind its cordon is not expected in the view`() throws {
         var world = World(seed: 10)
         for index in 0..<4 { _ = world.addNode(founders: index < 3 ? 2 : 0) }
         for index in 0..<3 { world.start(index) }
         world.run(for: .seconds(15))
         let late = world.nodes[3].id
-        let request = FenceRequest(
+        let request = CordonRequest(
             view: try #require(world.viewCheck.latest).number, servers: [late])
-        world.sendToViews(0, .fence(request))
+        world.sendToViews(0, .cordon(request))
         world.run(for: .seconds(5))
         world.start(3)
         world.run(for: .seconds(15))
         let view = try #require(world.viewCheck.latest)
-        #expect(view.store?.fenced == [late] && view.servers.count == 3)
+        #expect(view.store?.cordoned == [late] && view.servers.count == 3)
         #expect(world.disagreement == nil && world.violation == nil)
     }
 

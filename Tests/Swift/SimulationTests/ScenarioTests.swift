@@ -63,7 +63,7 @@ import Testing
         let traffic = Traffic(nodes: 4, seconds: 30, seed: 9) { hokmd_allocations() }
         #expect(traffic.meter.calls.allSatisfy { $0 > 100 })
         // Unoptimised code has its closures on the heap, two or three a tick; `hokmd-simulate
-        // --scenario traffic` has the figure of the optimised code, which is 0.01.
+        // --scenario traffic` has the metric of the optimised code, which is 0.01.
         #expect(traffic.allocationsPerHundred(.advance) < 300)
     }
 }

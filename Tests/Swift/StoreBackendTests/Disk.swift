@@ -106,7 +106,7 @@ extension ReplicaStorage {
             keepsLog: keepsLog)
     }
 
-    func refill(_ rows: [StoreRow], at position: StorePosition) throws {
+    func resync(_ rows: [StoreRow], at position: StorePosition) throws {
         try writeDraft(rows, begins: true)
         try installDraft(at: position)
     }

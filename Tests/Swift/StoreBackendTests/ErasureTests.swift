@@ -30,7 +30,7 @@ import Testing
         }
     }
 
-    private let mark = StoreRow.revocation(.erasureMark)
+    private let erasure = StoreRow.revocation(.erasureRecord)
 
     /// With so many rows, SQLite leaves copies of some in the middle of pages.
     @Test(.tier(.check)) func `no page keeps a row that was moved before it was erased`() throws {
@@ -42,7 +42,7 @@ import Testing
         }
         try file.append(rows, keepsLog: false)
         let odd = numbers.filter { $0 % 2 == 1 }.shuffled(using: &random)
-        try file.append(odd.map { result($0, isErased: true) } + [mark], keepsLog: false)
+        try file.append(odd.map { result($0, isErased: true) } + [erasure], keepsLog: false)
         #expect(try traces() == [])
         file.close()
         #expect(try Database(path: disk.path).isIntact())
@@ -51,11 +51,11 @@ import Testing
     @Test func `an erasure leaves no earlier row, batch or file`() throws {
         let file = disk.open(sizeMax: 1 << 20)
         try file.append((0..<40).map { result($0) })
-        try file.refill((0..<40).map { result($0) }, at: .at(2))
+        try file.resync((0..<40).map { result($0) }, at: .at(2))
         try file.append((0..<40).map { result($0) })
         try file.append((0..<20).map { result(2 * $0 + 1, isErased: true) })
         #expect(try traces().contains("store.db.replaced") && file.logged(after: 2) == [3, 4])
-        try file.append([mark])
+        try file.append([erasure])
         #expect(try traces() == [] && disk.others == [])
         #expect(try file.logged(after: 3) == nil && file.logged(after: 4) == [5])
     }
@@ -63,16 +63,16 @@ import Testing
     @Test func `an erasure leaves no earlier record of a room as its base`() throws {
         let file = disk.open()
         try file.append([.room(1, bytes: 900)])
-        try file.append([.room(1, bytes: 800), mark])
+        try file.append([.room(1, bytes: 800), erasure])
         let lengths = try file.read("SELECT length(value) FROM bases", []) { $0.integer(0) }
         #expect(lengths.count == 1 && lengths[0] < 900)
         #expect(try file.all.contains(.room(1, bytes: 800)))
     }
 
-    @Test func `a refill keeps no file that lacks an erasure`() throws {
+    @Test func `a resync keeps no file that lacks an erasure`() throws {
         let file = disk.open()
         try file.append([result(1)])
-        try file.refill([mark, result(1, isErased: true)], at: .at(5))
+        try file.resync([erasure, result(1, isErased: true)], at: .at(5))
         #expect(try traces() == [] && disk.others == [])
     }
 
@@ -101,9 +101,9 @@ import Testing
 
     @Test func `a former replica deletes its file only if that lacks the erasure`() throws {
         let file = disk.open()
-        try file.append([result(1), mark])
+        try file.append([result(1), erasure])
         let later = Revocation(user: 0, time: 0, storedAt: 5)
-        try file.discard(ifBefore: .erasureMark, lineage: 1 << 63, view: 4)
+        try file.discard(ifBefore: .erasureRecord, lineage: 1 << 63, view: 4)
         try file.discard(ifBefore: later, lineage: 1 << 63, view: 3)
         try file.discard(ifBefore: later, lineage: .max, view: 4)
         #expect(try file.state().position == .at(1))

@@ -16,15 +16,15 @@ import Testing
             { try $0.write(batch) }, { try $0.confirm() }, { _ = try $0.entry("a") },
             { _ = try $0.roomCodes() }, { _ = try $0.schedule(limit: 1) },
             { _ = try $0.orders(after: "", limit: 1) }, { _ = try $0.revocation(of: 1) },
-            { _ = try $0.claim(for: DatabaseOwner(lineage: 1, view: 1), from: DatabaseOwner()) },
+            { _ = try $0.acquire(for: DatabaseOwner(lineage: 1, view: 1), from: DatabaseOwner()) },
         ]
         for attempt in attempts {
             let (former, present) = try (database.open(), database.open())
             let failure = #expect(throws: StoreFailure.self) { try attempt(former) }
-            #expect(failure?.reason.hasPrefix("another primary") == true && former.claimed == nil)
+            #expect(failure?.reason.hasPrefix("another primary") == true && former.owned == nil)
             try present.confirm()
         }
-        #expect(try database.open().claimed?.position == nil)
+        #expect(try database.open().owned?.position == nil)
     }
 
     @Test func `rooms are sealed, and follow a change of the key`() throws {
@@ -36,7 +36,7 @@ import Testing
         )
         #expect(try database.open(Disk.otherKey).unreadableRooms().count == 450)
         store.use(Keyring(primary: Disk.otherKey))
-        try store.claimAgain()
+        try store.acquireAgain()
         try store.reseal()
         let next = try database.open(Disk.otherKey)
         #expect(try next.unreadableRooms() == [] && next.usage().rooms == 450)
@@ -78,15 +78,15 @@ import Testing
         #expect(try subject.contents.schedule(limit: 9).count == 3)
     }
 
-    @Test func `the mark outlasts its process, and a damaged one counts as none`() throws {
+    @Test func `the watermark outlasts its process, and a damaged one counts as none`() throws {
         let disk = try Disk()
-        let file = MarkFile(in: disk.folder)
-        for mark in [StorePosition.at(1 << 40), .at(1, view: 4)] {
-            file.record(mark)
-            #expect(MarkFile(in: disk.folder).stored == mark)
+        let file = WatermarkFile(in: disk.folder)
+        for watermark in [StorePosition.at(1 << 40), .at(1, view: 4)] {
+            file.record(watermark)
+            #expect(WatermarkFile(in: disk.folder).stored == watermark)
         }
         try AtomicFile.put([UInt8](repeating: 20, count: 30), in: "\(disk.folder)/database-commit")
-        #expect(MarkFile(in: disk.folder).stored == nil)
+        #expect(WatermarkFile(in: disk.folder).stored == nil)
     }
 
     @Test(

@@ -81,7 +81,7 @@ import Testing
                         outcome: draw(2) == 0 ? .accepted : .refused(reason: "", retryAfter: nil))
                 }, hasWebhook: true)
             // A claim empties the cache.
-            if draw(5) == 0 { try postgres.claimAgain() }
+            if draw(5) == 0 { try postgres.acquireAgain() }
             last = try machines[0].prepare(proposal, now: now)
             let isEqual = try machines[1].prepare(proposal, now: now) == last
             try #require(isEqual, "SEED=\(seed)")

@@ -54,7 +54,7 @@ import Testing
         try expectSalvaged(file, StoreRow.sample)
     }
 
-    @Test func `the mark reveals a lost write-ahead log`() throws {
+    @Test func `the counter reveals a lost write-ahead log`() throws {
         try disk.open().append([.room(1)])
         unlink(disk.path + "-wal")
         try expectSalvaged(disk.open(), StoreRow.sample)
@@ -96,7 +96,7 @@ import Testing
     @Test func `a newer format stays as it is`() throws {
         try disk.edit("PRAGMA user_version = 4")
         let before = try disk.bytes()
-        #expect(throws: failure(.newer)) { try disk.open().refill([], at: .at(9)) }
+        #expect(throws: failure(.newer)) { try disk.open().resync([], at: .at(9)) }
         #expect(try disk.bytes() == before && disk.others.isEmpty)
     }
 
@@ -113,7 +113,7 @@ import Testing
             let file = disk.open()
             setrlimit(resource, &low)
             #expect(throws: failure(.full)) { try file.append([.room(1)]) }
-            #expect(throws: failure(.full)) { try file.refill([], at: .at(9)) }
+            #expect(throws: failure(.full)) { try file.resync([], at: .at(9)) }
             file.use(Keyring(primary: Disk.otherKey))
             #expect(try file.state() == DiskState(position: .at(2)))
             #expect(try file.all == StoreRow.sample)

@@ -84,7 +84,7 @@ import Testing
                 && keys(of: "late") == ["z", "o0", "o10"])
     }
 
-    @Test func `revocations are read in the order of their time, and go with a refill`() throws {
+    @Test func `revocations are read in the order of their time, and go with a resync`() throws {
         let file = disk.open()
         let stored = [
             Revocation(user: 9, time: 1, storedAt: 1), Revocation(user: 3, time: 2, storedAt: 2),
@@ -162,7 +162,7 @@ import Testing
         if isDamaged { try disk.edit("DELETE FROM summary") }
         let (before, file) = (try disk.bytes(), disk.open(Disk.otherKey))
         #expect(throws: failure(.otherKey)) { try file.append([]) }
-        #expect(throws: failure(.otherKey)) { try file.refill([], at: .at(9)) }
+        #expect(throws: failure(.otherKey)) { try file.resync([], at: .at(9)) }
         file.maintain()
         file.close()
         #expect(try disk.bytes() == before && disk.others.isEmpty)
@@ -198,7 +198,7 @@ import Testing
         var header = StoreHeader()
         (stored.entry.time, header.time) = (1 << 36, 600_000)
         let file = disk.open()
-        try file.refill([.header(header), .entry(key, stored)], at: .at(9))
+        try file.resync([.header(header), .entry(key, stored)], at: .at(9))
         #expect(try file.backlog()?.ageSeconds ?? 0 >= 600)
     }
 
@@ -214,11 +214,11 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func `the entries of another cluster are exported once`(
-        isRefilled: Bool
+        isResynced: Bool
     ) throws {
         let file = disk.open()
         #expect(try file.retire(unlessOf: 1 << 63) && disk.others.isEmpty)
-        if isRefilled { try file.refill([], at: .at(9, lineage: .max)) }
+        if isResynced { try file.resync([], at: .at(9, lineage: .max)) }
         #expect(try file.retire(unlessOf: .max))
         #expect(try file.all.count == 1 && file.loss != nil)
         #expect(try exportedKeys() == ["/e", "a", "b", "c", "d"])
@@ -231,24 +231,24 @@ import Testing
     ) throws {
         let (file, isForeign) = (disk.open(), lineage == .max)
         let start = StorePosition(lineage: lineage, view: 9, number: 0, stamp: 0)
-        try file.refill([], at: start)
+        try file.resync([], at: start)
         #expect(try file.all.dropFirst() == StoreRow.sample.suffix(isForeign ? 5 : 0))
         #expect(try (file.state().position != start) == isForeign)
     }
 
-    // MARK: Refills
+    // MARK: Resyncs
 
     @Test func `only the latest outdated file is kept, and no empty one`() throws {
         let empty = try Disk()
-        try empty.open().refill([], at: .at(1))
+        try empty.open().resync([], at: .at(1))
         #expect(empty.others.isEmpty)
-        for number: UInt64 in 3...5 { try disk.open().refill(StoreRow.sample, at: .at(number)) }
+        for number: UInt64 in 3...5 { try disk.open().resync(StoreRow.sample, at: .at(number)) }
         #expect(disk.others == ["store.db.replaced"])
     }
 
     @Test(arguments: [StorePosition.at(1), .at(9, view: 2), .at(9, lineage: 1 << 63 + 1)])
     func `a file that may have other commits is kept for good`(position: StorePosition) throws {
-        for _ in 1...3 { try disk.open().refill(StoreRow.sample.suffix(5), at: position) }
+        for _ in 1...3 { try disk.open().resync(StoreRow.sample.suffix(5), at: position) }
         let copy = try Disk()
         try copy.put(disk.bytes(".old"))
         #expect(try copy.open().all == StoreRow.sample)
@@ -258,7 +258,7 @@ import Testing
         steps: Int
     ) throws {
         let source = try Disk()
-        try source.open().refill([.room(5)], at: .at(9))
+        try source.open().resync([.room(5)], at: .at(9))
         try disk.put(source.bytes(), ".new")
         let renames = [
             (".new", ".ready"), ("", ".replaced"), ("-commit", ".replaced-commit"), (".ready", ""),

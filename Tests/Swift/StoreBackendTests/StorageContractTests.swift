@@ -149,7 +149,7 @@ import Testing
             let (rows, action) = ((0..<draw(8)).map { _ in row() }, draw(40))
             for storage: any ReplicaStorage in [file, memory] {
                 try action == 0
-                    ? storage.refill(rows, at: .at(number))
+                    ? storage.resync(rows, at: .at(number))
                     : storage.append(rows, keepsLog: action != 1)
             }
             if action == 2 { file.close() } else { file.maintain() }

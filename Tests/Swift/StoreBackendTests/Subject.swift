@@ -39,13 +39,13 @@ extension TestDatabase {
     func open(_ key: Key = Disk.key, sizeMax: Int = 1 << 30) throws -> PostgresStore {
         let session = PostgresSession(try PostgresURL(file: urlFile), timeLimit: .seconds(60))
         let store = PostgresStore(session, sizeMax: sizeMax, keyring: Keyring(primary: key))
-        try store.claimAgain()
+        try store.acquireAgain()
         return store
     }
 }
 
 extension PostgresStore {
-    func claimAgain() throws {
-        _ = try claim(for: DatabaseOwner(lineage: 1 << 63, view: 3), from: inspect().owner)
+    func acquireAgain() throws {
+        _ = try acquire(for: DatabaseOwner(lineage: 1 << 63, view: 3), from: inspect().owner)
     }
 }

@@ -111,7 +111,7 @@ import Testing
     }
 
     @Test func `only the disks that fail are blamed`() {
-        let waiting = StoreStall.Phase.committing(refilled: [])
+        let waiting = StoreStall.Phase.committing(resynced: [])
         #expect(
             advice(cluster(), waiting, awaited: "ab", failed: "a")?.summary
                 == "The store waits for a: slow or failing disk.")
@@ -120,14 +120,14 @@ import Testing
                 == "Let b reach the link ports of the servers.")
     }
 
-    @Test func `forget names all machines that keep the minimum up, unless a refill is under way`()
+    @Test func `forget names all machines that keep the minimum up, unless a resync is under way`()
     {
         let snapshot = cluster(nodes: "abcd", voters: "a", failed: "bd")
         #expect(
-            advice(snapshot, .committing(refilled: []), awaited: "b", failed: "c")?.todo
+            advice(snapshot, .committing(resynced: []), awaited: "b", failed: "c")?.todo
                 == "Bring back b, d. If they are off for good, run `hokmd forget b d`.")
         #expect(
-            advice(snapshot, .committing(refilled: ids("c")), awaited: "b")?.todo
+            advice(snapshot, .committing(resynced: ids("c")), awaited: "b")?.todo
                 == "Wait until the copy is complete.")
     }
 
@@ -142,14 +142,14 @@ import Testing
     }
 
     @Test func `other nodes and related alarms repeat the primary's advice`() throws {
-        let found = try #require(advice(cluster(), .committing(refilled: ids("c")), awaited: "b"))
-        var figures = NodeFigures(instance: 1, uptimeSeconds: 1)
-        figures.advice = found.report
+        let found = try #require(advice(cluster(), .committing(resynced: ids("c")), awaited: "b"))
+        var metrics = ReportedMetrics(instance: 1, uptimeSeconds: 1)
+        metrics.advice = found.report
         var writer = WireWriter()
-        figures.encode(to: &writer)
+        metrics.encode(to: &writer)
         let bytes = writer.bytes
         var reader = WireReader(bytes.span.bytes)
-        #expect(try NodeFigures(from: &reader).advice?.todo == found.todo)
+        #expect(try ReportedMetrics(from: &reader).advice?.todo == found.todo)
         let failed = found.applied(to: .advising(.nodeFailed, "1 node failed: b."))
         #expect(failed.alarm.text == "1 node failed: b. Wait until the copy is complete.")
         let other = AlarmCause.advising(.diskSlow, "Slow.")

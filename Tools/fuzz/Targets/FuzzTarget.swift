@@ -21,7 +21,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     /// The frames between servers and the store, and the rooms that an import collects.
     case store
     /// The reports of nodes, and the messages that scalers send to each other and to servers.
-    case figures
+    case metrics
     /// The state that a scaler gets when it takes over.
     case scalerState
     /// A day of the scaler's history.
@@ -45,7 +45,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .json: JSONFuzz.scan(bytes)
         case .snapshot: SnapshotFuzz.decode(bytes)
         case .store: StoreFuzz.decode(bytes)
-        case .figures: ReportFuzz.decode(bytes)
+        case .metrics: ReportFuzz.decode(bytes)
         case .scalerState: ScalerFuzz.takeOver(bytes)
         case .minutes: ScalerFuzz.history(bytes)
         case .trace: TraceFuzz.read(bytes)

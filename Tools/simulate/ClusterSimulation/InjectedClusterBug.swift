@@ -52,7 +52,7 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     /// A failed server still counts as ready.
     case deathUnseen
     /// An instance is ended although no view keeps it from getting rooms.
-    case fenceNotAwaited
+    case cordonNotAwaited
 
     // Bugs at tables of friends, which `FriendBugs` injects.
 
@@ -103,8 +103,8 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     case resultShownBeforeCommit
     /// The primary waits for no other replica.
     case primaryCommitsAlone
-    /// A refill leaves out the rooms.
-    case refillLosesRooms
+    /// A resync leaves out the rooms.
+    case resyncLosesRooms
     /// The store keeps only the first record of each room.
     case laterSavesIgnored
     /// An exact record is restored as a checkpoint.
@@ -130,7 +130,7 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
 
     var isOfStorage: Bool {
         [
-            .writeNotSynced, .refillLosesRooms, .laterSavesIgnored, .exactPassedAsCheckpoint,
+            .writeNotSynced, .resyncLosesRooms, .laterSavesIgnored, .exactPassedAsCheckpoint,
             .checkpointPassedAsExact,
             .fullDiskAgrees, .drainEndsAtOnce, .removalIgnored, .storeNotRead, .endForged,
             .leaseIgnored, .formerOwnerObeyed, .listedBeforeCatchingUp,

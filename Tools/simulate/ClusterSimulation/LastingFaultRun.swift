@@ -9,7 +9,7 @@ package struct LastingFaultRun {
     package enum Fault: String, CaseIterable, Sendable {
         /// A second and a third machine join the first, whose store is large.
         case growth
-        /// No disk has the space for a refill.
+        /// No disk has the space for a resync.
         case cramped
         /// One machine's disk hangs, is full or slow, or fails at times.
         case hung, full, slow, flaky
@@ -58,7 +58,7 @@ package struct LastingFaultRun {
         world.makeActors = { [NodeActor(on: $0, clients: clients)] }
         clients.store = StoreRun(clients, seed: seed, faults: [])
         clients.store.sizes = (log: StoreRun.plentyBytes, entries: StoreRun.plentyBytes)
-        clients.store.refillStepMax = .milliseconds(800)
+        clients.store.resyncStepMax = .milliseconds(800)
         clients.store.addBallast(steps: 12)
         modes = random.chance(0.3) ? .balancer : .all
         let nodesPerMachine = modes == .all ? 1 : 2
@@ -145,10 +145,10 @@ package struct LastingFaultRun {
 
     private mutating func drawHealthy() -> Int { healthy[random.pick(0...healthy.count - 1)] }
 
-    /// Stops the nodes one by one, and starts them again. That needs no refill.
+    /// Stops the nodes one by one, and starts them again. That needs no resync.
     private mutating func restart(_ nodes: [Int]) {
         let files = nodes.compactMap(store.file(of:)).filter { $0.actor?.status.isListed == true }
-        let steps = files.map(\.refillSteps)
+        let steps = files.map(\.resyncSteps)
         for index in nodes {
             // If two machines of three are missing, the third one waits.
             let others = healthy.filter { $0 != index && world.nodes[$0].isAlive }
@@ -164,8 +164,8 @@ package struct LastingFaultRun {
         if checkedFrom == .never { checkedFrom = world.now + Self.startTimeMax }
         pass(6_000...6_000)
         // When all stop, the store moves to a disk that was no replica, whose log begins only then.
-        if files.count == nodes.count, files.map(\.refillSteps) != steps {
-            world.fail((.progress, "a planned restart has needed a refill"))
+        if files.count == nodes.count, files.map(\.resyncSteps) != steps {
+            world.fail((.progress, "a planned restart has needed a resync"))
         }
     }
 

@@ -46,7 +46,7 @@ package struct SeedRun: FaultRun {
     package static let recoveryMax: Duration = .seconds(30)
     /// A server that has returned to the view may then get its weight in steps for this long.
     private static let rampMax: Duration = .seconds(20)
-    /// Both times begin anew with an operator's command, a refill or a replica's drain, but only for this long.
+    /// Both times begin anew with an operator's command, a resync or a replica's drain, but only for this long.
     private static let busyMax: Duration = .seconds(100)
     /// All nodes must then continue to agree for this time.
     package static let restAfter: Duration = .seconds(4)

@@ -93,7 +93,7 @@ package enum ActorEffect: Equatable, Sendable {
     case reportEnded(Set<NodeID>)
     /// The store's primary requests these replicas for the next view.
     case requestReplicas(ReplicaRequest)
-    case requestFences(FenceRequest)
+    case requestCordons(CordonRequest)
     case sendOutside(SocketID, [UInt8])
     case closeOutside(SocketID, code: UInt16)
 }

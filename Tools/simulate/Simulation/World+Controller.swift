@@ -63,10 +63,10 @@ extension World {
             (0..<8).map { UInt8(truncatingIfNeeded: word >> (8 * $0)) }
         }
         nodes[index].swim.announce([Self.drainKind] + words, now: local(index))
-        receiveDrainOrder([Self.drainKind] + words, at: index)
+        receiveDrainRequest([Self.drainKind] + words, at: index)
     }
 
-    mutating func receiveDrainOrder(_ bytes: [UInt8], at index: Int) {
+    mutating func receiveDrainRequest(_ bytes: [UInt8], at index: Int) {
         guard controller != nil, bytes.count == Self.drainBytes, bytes[0] == Self.drainKind else {
             return
         }

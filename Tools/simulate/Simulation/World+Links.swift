@@ -60,9 +60,9 @@ extension World {
             case .requestReplicas(let request):
                 hasActorChanges = true
                 sendToViews(index, .replicas(request))
-            case .requestFences(let request):
+            case .requestCordons(let request):
                 hasActorChanges = true
-                sendToViews(index, .fence(request))
+                sendToViews(index, .cordon(request))
             case .sendOutside(let socket, let bytes): sendOutside(bytes, on: socket)
             case .closeOutside(let socket, let code): closeOutside(socket, code: code)
             }

@@ -354,7 +354,7 @@ extension World {
     }
 
     /// Makes this node run a key operation, as if an operator had requested it.
-    package mutating func change(_ order: KeyOrder, at index: Int) -> Bool {
+    package mutating func change(_ order: KeyCommand, at index: Int) -> Bool {
         guard nodes[index].isUp else { return false }
         do throws(KeyRefusal) {
             try nodes[index].swim.change(order, now: local(index))

@@ -57,6 +57,6 @@ extension World {
         let departed = store.departed.map { name($0.node) }
         return " replicas=\(replicas) minimum=\(store.minimum) departed=\(departed)"
             + " floor=\(store.floor.view).\(store.floor.number) \(store.phase)"
-            + (store.fenced.isEmpty ? "" : " fenced=\(store.fenced.map(name))")
+            + (store.cordoned.isEmpty ? "" : " fenced=\(store.cordoned.map(name))")
     }
 }

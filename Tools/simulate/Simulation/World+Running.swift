@@ -132,7 +132,7 @@ extension World {
         case .keyring(let keyring):
             nodes[index].keyring = keyring
             sendToActors(index, .keyring(keyring))
-        case .announcement(let bytes, _): receiveDrainOrder(bytes, at: index)
+        case .announcement(let bytes, _): receiveDrainRequest(bytes, at: index)
         case .joined: sendToActors(index, .joined)
         case .nameTaken, .keyOperation: break
         }

@@ -27,8 +27,8 @@ public enum ViewEvent: Equatable, Sendable {
     case recover(lost: Set<NodeID>)
     /// This node's store, as the primary, requests these replicas for the next view.
     case replicas(ReplicaRequest)
-    /// This node's scaler requests these fences for the next view. It repeats the request itself.
-    case fence(FenceRequest)
+    /// This node's scaler requests these cordons for the next view. It repeats the request itself.
+    case cordon(CordonRequest)
     case message(ViewMessage, from: NodeID)
     /// The addresses of the nodes that this node is configured to join. `areAll` is false while
     /// some names are being looked up for the first time.

@@ -198,8 +198,8 @@ public struct ViewMachine: Sendable {
         case .replicas(let request):
             guard let node = standpoint(now: now) else { break }
             report(storeChanges.request(request, at: node))
-        case .fence(let request):
-            for id in electors { reply(.fence(request), id, now, &generator) }
+        case .cordon(let request):
+            for id in electors { reply(.cordon(request), id, now, &generator) }
         case .message(let message, let source):
             receive(message, from: source, now: now, using: &generator)
         case .seeds(let addresses, let areAll):
@@ -286,7 +286,7 @@ public struct ViewMachine: Sendable {
                 send(.have(writes.storedNumber), to: source)
             }
         case .prepare, .promise, .accept, .accepted, .outbid, .disagree, .recover, .recoveryAnswer,
-            .change, .prepareChange, .ended, .fence:
+            .change, .prepareChange, .ended, .cordon:
             guard message.lineage == lineage else { return }
             deliver(message.body, from: source, now: now, using: &generator)
         }
@@ -633,9 +633,9 @@ public struct ViewMachine: Sendable {
         case .ended(let servers):
             evidence.departed.recordEnded(servers)
             plan.isStale = true
-        case .fence(let request):
+        case .cordon(let request):
             guard request.view == number else { return }
-            evidence.fenceRequest = request
+            evidence.cordonRequest = request
             plan.isStale = true
         case .prepare(let ballot, let intended):
             guard mayVote(intended.number, from: source) else { return }

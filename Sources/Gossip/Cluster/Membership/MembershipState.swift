@@ -231,7 +231,7 @@ package struct MembershipState: Sendable {
         case .probe: packet.second = .record(own)
         case .table: packet.second = .table(table.entries.map(\.member))
         case .message(let bytes): packet.second = .message(bytes)
-        case .keyOrder(let order): packet.second = .keyOrder(token: request.token, order)
+        case .keyCommand(let command): packet.second = .keyCommand(token: request.token, command)
         }
         packet.cookie = cookie
         packet.request = request.id

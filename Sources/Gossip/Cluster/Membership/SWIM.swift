@@ -20,7 +20,7 @@ public struct SWIM: Sendable {
     private var packetWriter: PacketWriter
     private(set) var detector: FailureDetector
     private var relays = ProbeRelays()
-    private var claims = MemberClaims()
+    private var rumors = MemberRumors()
     private var tableSync: TableSync
     private(set) var nameConflict = NameConflict()
     private var keyManager = KeyManager()
@@ -86,7 +86,7 @@ public struct SWIM: Sendable {
         }
         detector.stepProbes(node: &node)
         if now >= detector.nextPeriod {
-            claims.refuter.continueRevival(node: &node)
+            rumors.refuter.continueRevival(node: &node)
             detector.startPeriod(node: &node)
         }
         detector.isolation.updateIsolation(node: &node)
@@ -224,7 +224,7 @@ public struct SWIM: Sendable {
         begin(now)
         defer { end() }
         guard let member = node.table[id]?.member, member.status == .failed else { return }
-        claims.applyLeft(id, member.incarnation, detector: &detector, node: &node)
+        rumors.applyLeft(id, member.incarnation, detector: &detector, node: &node)
     }
 
     /// Announces to every present member that this node leaves, and repeats it until each has
@@ -239,7 +239,7 @@ public struct SWIM: Sendable {
             entry.member.status = .left
         }
         detector.cancelProbes()
-        claims.refuter.cancelRevival()
+        rumors.refuter.cancelRevival()
         node.spread(.member(node.id))
         leaving = LeaveAnnouncement(now: now, node: &node)
         leaving?.step(node: &node)
@@ -253,10 +253,10 @@ public struct SWIM: Sendable {
     /// A rotation consists of install, use and remove. Each step must be complete before the next
     /// one starts: a key may be used once every member has it, and removed once no member has used
     /// it for a minute.
-    public mutating func change(_ order: KeyOrder, now: Instant) throws(KeyRefusal) {
+    public mutating func change(_ command: KeyCommand, now: Instant) throws(KeyRefusal) {
         begin(now)
         defer { end() }
-        try keyManager.startOperation(order, now: now, node: &node)
+        try keyManager.startOperation(command, now: now, node: &node)
     }
 
     /// The generation to put into a `use` order, so that every member changes to the same one.
@@ -389,18 +389,18 @@ public struct SWIM: Sendable {
         case .nack(let token):
             handleRelayed(token, isAck: false, from: source)
         case .record(let member):
-            claims.apply(member, from: source.id, detector: &detector, node: &node)
+            rumors.apply(member, from: source.id, detector: &detector, node: &node)
         case .suspect(let id, let incarnation, let accuser):
-            claims.applySuspect(
+            rumors.applySuspect(
                 id, incarnation, by: accuser, from: source.id, detector: &detector, node: &node)
         case .failed(let id, let incarnation, let accuser):
-            claims.applyFailed(id, incarnation, by: accuser, detector: &detector, node: &node)
+            rumors.applyFailed(id, incarnation, by: accuser, detector: &detector, node: &node)
         case .left(let id, let incarnation):
-            claims.applyLeft(id, incarnation, detector: &detector, node: &node)
+            rumors.applyLeft(id, incarnation, detector: &detector, node: &node)
         case .leave(let token, let incarnation):
             // Without a record, this node could learn of the member later, and have it fail.
             guard node.table[source.id] != nil else { return }
-            claims.applyLeft(source.id, incarnation, detector: &detector, node: &node)
+            rumors.applyLeft(source.id, incarnation, detector: &detector, node: &node)
             node.enqueue(
                 OutgoingPacket(
                     to: source.address, message: .leaveAck(token: token), keyID: source.keyID,
@@ -431,7 +431,7 @@ public struct SWIM: Sendable {
             if nameConflict.isNameLost(by: source, packet: opener.plain, node: &node) {
                 node.emit(.nameTaken(by: address))
             }
-        case .challenge, .proof, .table, .keyOrder, .keyAnswer:
+        case .challenge, .proof, .table, .keyCommand, .keyAnswer:
             break
         }
     }
@@ -481,7 +481,7 @@ public struct SWIM: Sendable {
     private mutating func recordAck(from id: NodeID) {
         detector.isolation.recordAck(node: &node)
         nameConflict.recordAck()
-        claims.refuter.countForRevival(id, node: &node)
+        rumors.refuter.countForRevival(id, node: &node)
     }
 
     /// Handles a challenge by a node that does not know this instance. This node answers only if it
@@ -572,23 +572,23 @@ public struct SWIM: Sendable {
         switch message {
         case .table(let members) where request.kind == .table:
             for member in members {
-                claims.apply(member, from: source.id, detector: &detector, node: &node)
+                rumors.apply(member, from: source.id, detector: &detector, node: &node)
             }
         case .keyAnswer(request.token, let answer):
             keyManager.handleAnswer(answer, from: source.id, node: &node)
         case .keys(let keys, let generation):
             keyManager.adopt(keys, generation: generation, node: &node)
         case .suspect(node.id, let incarnation, let accuser):
-            claims.applySuspect(
+            rumors.applySuspect(
                 node.id, incarnation, by: accuser, from: source.id, detector: &detector, node: &node
             )
         case .failed(node.id, let incarnation, let accuser):
-            claims.applyFailed(node.id, incarnation, by: accuser, detector: &detector, node: &node)
+            rumors.applyFailed(node.id, incarnation, by: accuser, detector: &detector, node: &node)
         case .table, .keyAnswer, .suspect, .failed:
             break  // The message belongs to another request, or is about another member.
         case .ping, .ack, .pingRequest, .relayedAck, .nack, .record, .left, .challenge, .proof,
             .leave, .leaveAck, .announcement, .message, .digest, .entries, .pull,
-            .tableExchangeNeeded, .keyOrder, .nameInUse:
+            .tableExchangeNeeded, .keyCommand, .nameInUse:
             break
         }
     }
@@ -598,7 +598,7 @@ public struct SWIM: Sendable {
         case .probe(let token):
             detector.concludeStreamProbe(token, isAlive: isAlive, isRefused: isRefused, node: &node)
         // These are repeated with the next regular retry.
-        case .table, .message, .keyOrder:
+        case .table, .message, .keyCommand:
             break
         }
     }
@@ -671,18 +671,18 @@ public struct SWIM: Sendable {
     private mutating func answer(to message: Message, _ source: PacketSource) -> Message? {
         switch message {
         case .record(let member):
-            claims.apply(member, from: source.id, detector: &detector, node: &node)
+            rumors.apply(member, from: source.id, detector: &detector, node: &node)
             return nil
         case .table(let members):
             for member in members {
-                claims.apply(member, from: source.id, detector: &detector, node: &node)
+                rumors.apply(member, from: source.id, detector: &detector, node: &node)
             }
             return .table(node.table.entries.map(\.member))
         case .message(let bytes):
             node.emit(.message(bytes, from: source.id))
             return nil
-        case .keyOrder(let token, let order):
-            return .keyAnswer(token: token, keyManager.carryOut(order, node: &node))
+        case .keyCommand(let token, let command):
+            return .keyAnswer(token: token, keyManager.carryOut(command, node: &node))
         case .ping, .ack, .pingRequest, .relayedAck, .nack, .suspect, .failed, .left, .challenge,
             .proof, .leave, .leaveAck, .announcement, .digest, .entries, .pull,
             .tableExchangeNeeded, .keys, .keyAnswer, .nameInUse:
@@ -706,11 +706,11 @@ extension SWIM {
     /// Lets a test reach a state at once that would take many packets.
     mutating func arrange(
         at time: Instant? = nil,
-        _ body: (inout MemberClaims, inout FailureDetector, inout MembershipState) -> Void
+        _ body: (inout MemberRumors, inout FailureDetector, inout MembershipState) -> Void
     ) {
         begin(time ?? now)
         defer { end() }
-        body(&claims, &detector, &node)
+        body(&rumors, &detector, &node)
     }
 
     package mutating func hasToSend() -> Bool { !node.outgoing.packets.isEmpty }

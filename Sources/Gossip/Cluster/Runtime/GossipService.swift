@@ -248,8 +248,8 @@ public final class GossipService: Sendable {
     }
 
     /// Passes a request of this node's scaler to the voters, once.
-    public func request(_ request: FenceRequest) {
-        run { driver in driver.input { _ in driver.viewInputs.append(.fence(request)) } }
+    public func request(_ request: CordonRequest) {
+        run { driver in driver.input { _ in driver.viewInputs.append(.cordon(request)) } }
     }
 
     /// Orders a node to give its rooms to other servers. An operator requested this. The node then

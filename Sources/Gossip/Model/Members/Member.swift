@@ -25,7 +25,7 @@ public struct Member: Equatable, Sendable {
     }
 }
 
-/// The status of a member as one node sees it. The order gives the precedence: of two claims about
+/// The status of a member as one node sees it. The order gives the precedence: of two rumors about
 /// the same incarnation, the greater one wins.
 public enum MemberStatus: UInt8, Sendable, Comparable, CaseIterable {
     case alive = 0

@@ -2,15 +2,15 @@ public import Core
 
 extension StoreView {
     /// The formats of views with a store. The second adds a list of disks that only release 0.4.0 used,
-    /// and the third also `fenced`. The reader drops that list (docs/decisions/releases.md#stored-views).
-    static let formats: ClosedRange<UInt8> = 4...fencedFormat
-    private static let fencedFormat: UInt8 = 6
+    /// and the third also `cordoned`. The reader drops that list (docs/decisions/releases.md#stored-views).
+    static let formats: ClosedRange<UInt8> = 4...cordonedFormat
+    private static let cordonedFormat: UInt8 = 6
     private static let droppedDisksMax = 12
     /// Release 0.4.0 has stored the phases 1 and 3 for a store in use.
     private static let storedPhases: [StorePhase] = [.inUse, .inUse, .importing, .inUse]
 
     /// The oldest format that can express this store.
-    public var format: UInt8 { fenced.isEmpty ? Self.formats.lowerBound : Self.fencedFormat }
+    public var format: UInt8 { cordoned.isEmpty ? Self.formats.lowerBound : Self.cordonedFormat }
 
     public func encode(into writer: inout WireWriter) {
         replicas.encode(into: &writer)
@@ -23,9 +23,9 @@ extension StoreView {
         writer.count(serverChanges.count)
         for number in serverChanges { writer.varint(number) }
         writer.nodes(stopping)
-        guard format == Self.fencedFormat else { return }
+        guard format == Self.cordonedFormat else { return }
         writer.nodes([])
-        writer.nodes(fenced)
+        writer.nodes(cordoned)
     }
 
     @_lifetime(reader: copy reader)
@@ -41,7 +41,7 @@ extension StoreView {
         }
         stopping = try reader.nodes(max: GossipLimits.serversMax)
         if format > Self.formats.lowerBound { _ = try reader.nodes(max: Self.droppedDisksMax) }
-        if format >= Self.fencedFormat { fenced = try reader.nodes(max: Self.fencedMax) }
+        if format >= Self.cordonedFormat { cordoned = try reader.nodes(max: Self.cordonedMax) }
         guard isWellFormed else { throw .badValue }
     }
 }

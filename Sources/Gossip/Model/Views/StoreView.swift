@@ -61,8 +61,8 @@ public struct StoreView: Equatable, Sendable {
     public static let departedMax = GossipLimits.serversMax
     /// Entries of `serverChanges`: a server that skips views needs only the latest ones.
     public static let serverChangesMax = 8
-    /// Fenced servers in a view, in 1 KB. A scaler that ends more of them waits for the earlier ones.
-    public static let fencedMax = 128
+    /// Cordoned servers in a view, in 1 KB. A scaler that ends more of them waits for the earlier ones.
+    public static let cordonedMax = 128
     /// The highest `minimum`.
     public static let minimumMax = 2
 
@@ -86,7 +86,7 @@ public struct StoreView: Equatable, Sendable {
     public var stopping: [NodeID] = []
     /// The launched servers that a scaler is ending, in ascending order. No instance of them becomes a server
     /// or voter of the next view.
-    public var fenced: [NodeID] = []
+    public var cordoned: [NodeID] = []
 
     public init(replicas: [Replica] = [], minimum: Int = 1, departed: [Departed] = []) {
         self.replicas = replicas
@@ -104,7 +104,8 @@ public struct StoreView: Equatable, Sendable {
             && zip(serverChanges, serverChanges.dropFirst()).allSatisfy(<)
             && stopping.count <= GossipLimits.serversMax
             && zip(stopping, stopping.dropFirst()).allSatisfy(<)
-            && fenced.count <= Self.fencedMax && zip(fenced, fenced.dropFirst()).allSatisfy(<)
+            && cordoned.count <= Self.cordonedMax
+            && zip(cordoned, cordoned.dropFirst()).allSatisfy(<)
     }
 
     /// Whether two views up to this one are known to have the same servers.

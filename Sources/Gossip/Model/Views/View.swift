@@ -88,7 +88,7 @@ public struct View: Equatable, Sendable {
         serversAndVoters.union(store?.replicas.map(\.node) ?? [])
     }
 
-    public func fences(_ id: NodeID) -> Bool { store?.fenced.contains(id) ?? false }
+    public func cordons(_ id: NodeID) -> Bool { store?.cordoned.contains(id) ?? false }
 
     public var serversAndVoters: Set<NodeID> {
         Set(servers.map(\.id)).union(voters.members.map(\.node))

@@ -2,7 +2,7 @@ internal import YAML
 
 /// Decides from all values of a column whether `1.200` and `1,200` are 1200 or a fraction.
 struct NumberEvidence {
-    private var marks = FormatEvidence<DecimalMark>()
+    private var marks = FormatEvidence<DecimalSeparator>()
     /// The first value whose mark may be a decimal mark or may separate thousands.
     private var ambiguous: (text: String, line: Int)?
     /// Whether such a value ends in 0, and whether a value has no mark. A program that writes
@@ -13,7 +13,7 @@ struct NumberEvidence {
     private var hasUngroupedThousands = false
 
     mutating func add(_ value: String, line: Int) throws(Trace.Fault) {
-        switch DecimalMark.evidence(of: value) {
+        switch DecimalSeparator.evidence(of: value) {
         case .none:
             guard let whole = UInt(value) else { return }
             hasWholeNumber = true
@@ -30,12 +30,14 @@ struct NumberEvidence {
     ///
     /// - Parameter hasSemicolons: whether semicolons separate the columns, as spreadsheets write
     ///   them in countries with a decimal comma.
-    func resolved(hasSemicolons: Bool) throws(Trace.Fault) -> (mark: DecimalMark, remark: String?) {
+    func resolved(hasSemicolons: Bool) throws(Trace.Fault) -> (
+        mark: DecimalSeparator, remark: String?
+    ) {
         if let mark = marks.certain { return (mark, nil) }
         guard let (text, line) = ambiguous else { return (.point, nil) }
         let advice = "export numbers without separators of thousands"
         let isGrouped = hasFinalZero && hasWholeNumber && !hasUngroupedThousands
-        let mark: DecimalMark
+        let mark: DecimalSeparator
         if text.contains(",") {
             guard isGrouped else {
                 throw Trace.Fault(

@@ -132,7 +132,7 @@ struct TraceColumns {
         let values = rows.map { $0[column] }.filter { !TraceTable.isGap($0) }
         return !values.isEmpty
             && values.allSatisfy {
-                DecimalMark.point.number($0) != nil || DecimalMark.comma.number($0) != nil
+                DecimalSeparator.point.number($0) != nil || DecimalSeparator.comma.number($0) != nil
             }
     }
 

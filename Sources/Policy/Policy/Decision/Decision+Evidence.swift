@@ -15,7 +15,7 @@ extension Decision {
 
     /// The known metrics: the highest value of all servers for shares and times, and the sum for
     /// others.
-    package var figures: [(name: String, value: Double)] {
+    package var metrics: [(name: String, value: Double)] {
         let metrics = input.metrics
         var list = [("instances", metrics.serving), ("starting", Double(metrics.starting))]
         for metric in Metric.allCases {

@@ -1,5 +1,5 @@
 extension Decision {
-    /// The decision and its figures for operators, followed by everything else that needs attention:
+    /// The decision and its metrics for operators, followed by everything else that needs attention:
     /// `servers 3 → 4: 104 players + 21 spare, 40 a server`. Each number of servers counts all of them.
     package var line: String {
         let covered = outcome.limits.last?.step.alert

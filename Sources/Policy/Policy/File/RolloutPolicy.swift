@@ -18,7 +18,7 @@ package struct RolloutPolicy: Equatable, Sendable {
         package var responseTime = Duration.milliseconds(100)
         /// A worse value is also more than this multiple of the old version's.
         package var factor = 2.0
-        /// How long a value must be worse. A single slow moment stays in the figures for 20 s.
+        /// How long a value must be worse. A single slow moment stays in the metrics for 20 s.
         package var duration = Duration.seconds(30)
         /// How many more servers of the new version may crash than of the old one.
         package var crashes = 0

@@ -17,7 +17,7 @@ package struct AdminNode: AdminSource {
     let journal: RoomJournal
     let metrics: ClusterMetricsPage
     let drains = DrainAction()
-    let revenue: RevenueDesk
+    let revenue: RevenueHandler
     /// The operator who has sent the present call to this node's admin port, if the name is known.
     private(set) var operatorName: String?
 
@@ -33,7 +33,7 @@ package struct AdminNode: AdminSource {
         self.journal = journal
         self.metrics = ClusterMetricsPage(metrics, queries: queries)
         courier = EventCourier(queries)
-        revenue = RevenueDesk(queries)
+        revenue = RevenueHandler(queries)
         metrics.collect { [self] in await StatusReader(node: self).families() }
         queries.answerHere { [self] call throws(AdminRefusal) in
             try await run(call) { try await $0.answer(on: self).reply }
@@ -115,7 +115,7 @@ package struct AdminNode: AdminSource {
     }
 
     /// Sends an operator's command to the acting scaler.
-    func orderScaler<Call: AdminCall>(_ call: Call) async throws(AdminRefusal) -> Call.Answer {
+    func commandScaler<Call: AdminCall>(_ call: Call) async throws(AdminRefusal) -> Call.Answer {
         guard gossip.snapshot.seesMajority else {
             throw .unavailable("too few voters are reachable: no scaler acts before they are back")
         }

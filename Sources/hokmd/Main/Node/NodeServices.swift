@@ -127,7 +127,7 @@ struct NodeServices: Sendable {
     func makeAdmin() -> AdminService {
         let settings = start.settings
         let gossip = start.gossip
-        let invitations = InvitationDesk(
+        let invitations = InvitationHandler(
             settings: settings, gossip: gossip, audit: audit, scaler: scaler, log: start.log)
         gossip.answerGuests { [options] in options.answer($0) ?? invitations.answer($0, from: $1) }
         let causes = NodeCauses(

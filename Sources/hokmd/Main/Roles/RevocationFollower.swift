@@ -59,7 +59,7 @@ final class RevocationFollower: Sendable {
     func receive(_ revocation: Revocation, hasUnsentFiles: Bool) async throws(AdminRefusal)
         -> UInt64?
     {
-        guard !revocation.isErasureMark else {
+        guard !revocation.isErasureRecord else {
             try await beginErasure(hasUnsentFiles: hasUnsentFiles)
             return nil
         }
@@ -78,9 +78,9 @@ final class RevocationFollower: Sendable {
         }
     }
 
-    private func discardFormerCopies(before mark: Revocation?) async throws {
+    private func discardFormerCopies(before erasure: Revocation?) async throws {
         try await NIOThreadPool.singleton.runIfActive {
-            try self.formerCopies.withLock { try $0?.discard(before: mark) }
+            try self.formerCopies.withLock { try $0?.discard(before: erasure) }
         }
     }
 
@@ -105,11 +105,11 @@ final class RevocationFollower: Sendable {
                     last.storedAt = Self.beforeAll
                 }
                 isComplete = await read(from: primary, after: &last)
-                let (store, mark) = state.withLock { ($0.store, $0.erasure) }
-                if isComplete, let mark {
+                let (store, erasure) = state.withLock { ($0.store, $0.erasure) }
+                if isComplete, let erasure {
                     // The next round repeats these after a failure.
-                    try? await discardFormerCopies(before: mark)
-                    try? await store?.discardSpareFile(before: mark, in: snapshot)
+                    try? await discardFormerCopies(before: erasure)
+                    try? await store?.discardSpareFile(before: erasure, in: snapshot)
                 }
             }
             let wasLoaded = state.withLock { $0.isLoaded }
@@ -134,8 +134,10 @@ final class RevocationFollower: Sendable {
                 let page = try? await queries.ask(
                     primary, ListRevocations(last), within: .seconds(1))
             else { return false }
-            if let mark = page.last(where: \.isErasureMark) { state.withLock { $0.erasure = mark } }
-            await add(page.filter { !$0.isErasureMark })
+            if let erasure = page.last(where: \.isErasureRecord) {
+                state.withLock { $0.erasure = erasure }
+            }
+            await add(page.filter { !$0.isErasureRecord })
             last = page.last ?? last
             if page.count < ListRevocations.pageSize { return true }
         }

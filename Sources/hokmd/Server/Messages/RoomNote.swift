@@ -36,7 +36,7 @@ public struct RoomNote: Equatable, Sendable {
         case awaitedStore, serverStoodStill, restored
     }
 
-    /// The figures of a session that has ended. Times are in seconds, which keeps a note small.
+    /// The metrics of a session that has ended. Times are in seconds, which keeps a note small.
     public struct Session: Equatable, Sendable {
         /// Nil for a spectator.
         public var seat: Seat?

@@ -28,7 +28,7 @@ package struct ReplicaCall: Equatable, Sendable {
 }
 
 package struct ReplicaProgress: Equatable, Sendable {
-    /// A refill has the rows up to `through`, as they were at `position`.
+    /// A resync has the rows up to `through`, as they were at `position`.
     package struct Draft: Equatable, Sendable {
         package var position: StorePosition
         package var through: StoreRow.Key?
@@ -53,7 +53,7 @@ package struct ReplicaUpdate: Equatable, Sendable {
     package enum Step: Equatable, Sendable {
         case append([StoreBatch])
         /// Writes the changes since the draft's position, and further rows.
-        case refill([StoreRow], to: ReplicaProgress.Draft, begins: Bool, isLast: Bool)
+        case resync([StoreRow], to: ReplicaProgress.Draft, begins: Bool, isLast: Bool)
     }
 
     /// A disk with any other progress ignores the step. So a late one undoes nothing.
@@ -70,15 +70,15 @@ package struct ReplicaUpdate: Equatable, Sendable {
 package struct DatabaseReport: Equatable, Sendable {
     package var instance: UInt64
     package var view: UInt64
-    /// See `DatabaseExpectation.mark`.
-    package var mark: StorePosition?
+    /// See `DatabaseExpectation.watermark`.
+    package var watermark: StorePosition?
     /// Whether the sender's latest job has succeeded, a moment ago.
     package var isUsable: Bool
 
-    package init(instance: UInt64, view: UInt64, mark: StorePosition?, isUsable: Bool) {
+    package init(instance: UInt64, view: UInt64, watermark: StorePosition?, isUsable: Bool) {
         self.instance = instance
         self.view = view
-        self.mark = mark
+        self.watermark = watermark
         self.isUsable = isUsable
     }
 }

@@ -10,7 +10,7 @@ package final class PostgresStore: SharedStorage {
     /// As it was last read or written.
     private(set) var record = StoreRecord()
     private(set) var seals = RoomSeals()
-    private var isClaimed = false
+    private var isOwner = false
     private var cache = RowCache()
     /// Whether a room may be sealed with another key than the primary one.
     private var needsReseal = true
@@ -30,13 +30,13 @@ package final class PostgresStore: SharedStorage {
 
     // MARK: The claim
 
-    package var claimed: DatabaseState? { isClaimed ? record.state : nil }
+    package var owned: DatabaseState? { isOwner ? record.state : nil }
     /// Whether a `store.db` had the same rows, and no node has committed since.
     package var isCopy: Bool { record.summary.isCopy }
 
     package func inspect() throws(StoreFailure) -> DatabaseState {
         guard try session.findSchema(mayCreate: false) else {
-            isClaimed = false
+            isOwner = false
             record = StoreRecord()
             return record.state
         }
@@ -46,7 +46,7 @@ package final class PostgresStore: SharedStorage {
             FROM hokmd.store WHERE id
             """)
         let found = try StoreRecord(rows)
-        isClaimed = isClaimed && found.token == record.token
+        isOwner = isOwner && found.token == record.token
         record = found
         bytes = Int(rows[0].integer(5))
         guard rows[0].text(6) == "off" else {
@@ -56,10 +56,10 @@ package final class PostgresStore: SharedStorage {
         return record.state
     }
 
-    package func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(StoreFailure)
+    package func acquire(for owner: DatabaseOwner, from former: DatabaseOwner) throws(StoreFailure)
         -> DatabaseState
     {
-        isClaimed = false
+        isOwner = false
         cache = RowCache()
         needsReseal = true
         _ = try session.findSchema(mayCreate: true)
@@ -70,7 +70,7 @@ package final class PostgresStore: SharedStorage {
             session.query(
                 "SELECT \(StoreRecord.columns) FROM hokmd.claim($1, $2, $3, $4, $5)",
                 numbers.map(PostgresValue.bits)))
-        isClaimed = true
+        isOwner = true
         return record.state
     }
 
@@ -81,15 +81,15 @@ package final class PostgresStore: SharedStorage {
     private func fenced(_ statement: String, _ values: [PostgresValue] = []) throws(StoreFailure)
         -> [PostgresRow]
     {
-        try requireClaim()
-        isClaimed = false
+        try requireOwnership()
+        isOwner = false
         let rows = try session.query(statement, [.integer(record.token)] + values)
-        isClaimed = true
+        isOwner = true
         return rows
     }
 
-    private func requireClaim() throws(StoreFailure) {
-        guard isClaimed else { throw StoreFailure("this node has not claimed it") }
+    private func requireOwnership() throws(StoreFailure) {
+        guard isOwner else { throw StoreFailure("this node has not claimed it") }
     }
 
     // MARK: Reading
@@ -103,7 +103,7 @@ package final class PostgresStore: SharedStorage {
     }
 
     package func prefetch(_ keys: [StoreRow.Key]) throws(StoreFailure) {
-        try requireClaim()
+        try requireOwnership()
         cache.trim()
         var codes = [Int64]()
         var texts = [String]()
@@ -130,7 +130,7 @@ package final class PostgresStore: SharedStorage {
     }
 
     private func value(_ key: StoreRow.Key) throws(StoreFailure) -> RowCache.Value? {
-        if isClaimed, let known = cache[key] { return known }
+        if isOwner, let known = cache[key] { return known }
         try prefetch([key])
         return cache[key]
     }
@@ -166,7 +166,7 @@ package final class PostgresStore: SharedStorage {
     }
 
     package func schedule(limit: Int) throws(StoreFailure) -> [(key: String, due: ScheduleTime)] {
-        if isClaimed, let known = cache.schedule, limit <= known.limit {
+        if isOwner, let known = cache.schedule, limit <= known.limit {
             return Array(known.items.prefix(limit))
         }
         let count = max(limit, Self.scheduleReadMin)
@@ -250,7 +250,7 @@ package final class PostgresStore: SharedStorage {
     package func replaceAll(by fill: () throws -> Void) throws {
         defer {
             session.close()
-            isClaimed = false
+            isOwner = false
         }
         try session.execute(
             """
@@ -280,7 +280,7 @@ package final class PostgresStore: SharedStorage {
 
     /// Seals all rooms with the primary key, if this node has the claim.
     package func reseal() throws(StoreFailure) {
-        guard needsReseal, isClaimed else { return }
+        guard needsReseal, isOwner else { return }
         var codes = try rooms(notSealedWith: Array(seals.prefixes.prefix(1)))[...]
         while case let page = codes.prefix(Self.roomsPerReseal), !page.isEmpty {
             try prefetch(page.map { .room($0.number) })

@@ -6,10 +6,10 @@ internal import StorePostgres
 internal import StoreReplication
 internal import Text
 
-/// Runs a node's store on PostgreSQL, and keeps its mark in the state directory.
+/// Runs a node's store on PostgreSQL, and keeps its watermark in the state directory.
 final class DatabaseBackend: StoreBackend {
     private let store: PostgresStore
-    private let mark: MarkFile
+    private let watermark: WatermarkFile
     private let meter: StoreMeter
     private var worker: DatabaseWorker
     private var measureAt = ContinuousClock.now
@@ -20,7 +20,7 @@ final class DatabaseBackend: StoreBackend {
     init(_ store: PostgresStore, events: Set<WebhookEvent>, cluster: String, meter: StoreMeter) {
         self.store = store
         self.meter = meter
-        mark = MarkFile(in: meter.totals.folder)
+        watermark = WatermarkFile(in: meter.totals.folder)
         worker = DatabaseWorker(store, events: events, cluster: cluster)
     }
 
@@ -33,13 +33,13 @@ final class DatabaseBackend: StoreBackend {
     func retireFile(unlessOf lineage: UInt64) -> Bool { true }
 
     func close() {
-        mark.sync()
+        watermark.sync()
         store.session.close()
     }
 
     func run(_ job: DiskJob, now: Instant) -> DiskResult {
         let result = worker.run(job, now: now)
-        mark.record(worker.mark)
+        watermark.record(worker.watermark)
         // After an objection too, the operator may correct the URL or bring another host back.
         if result.failure != nil, worker.failure != nil { store.session.close() }
         meter.update { $0.failure = worker.failure }
@@ -49,13 +49,13 @@ final class DatabaseBackend: StoreBackend {
     func maintain() {
         // A failure ends the claim, and the next claim repeats this.
         if worker.failure == nil { try? store.reseal() }
-        var figures = NodeFigures.Database(address: store.session.address)
-        figures.isUsable = store.session.isConnected
-        figures.hasTLS = store.session.hasTLS
-        meter.record(figures)
+        var metrics = ReportedMetrics.Database(address: store.session.address)
+        metrics.isUsable = store.session.isConnected
+        metrics.hasTLS = store.session.hasTLS
+        meter.record(metrics)
         guard measureAt <= .now else { return }
         measureAt = .now + Self.measureInterval
-        mark.sync()
+        watermark.sync()
         if worker.failure == nil { meter.measure(reader, bytes: store.bytes) }
     }
 

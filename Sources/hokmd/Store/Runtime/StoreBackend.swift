@@ -61,7 +61,7 @@ final class FileBackend: StoreBackend {
             meter.update { $0.failure = result.failure }
         }
         if job.isWrite, !hasWriteFailed, meter.hasLeftDatabase {
-            MarkFile(in: meter.totals.folder).remove()
+            WatermarkFile(in: meter.totals.folder).remove()
             meter.hasLeftDatabase = false
         }
         return result

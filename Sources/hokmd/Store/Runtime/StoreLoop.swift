@@ -42,7 +42,7 @@ final class StoreLoop: LocalStore {
         let own = gossip.snapshot.own
         node = StoreNode(
             ServerInstance(id: own.id, instance: own.instance), stamp: .random(in: 1 ... .max))
-        if disk.meter.database != nil { node.useDatabase(mark: disk.formerMark) }
+        if disk.meter.database != nil { node.useDatabase(watermark: disk.formerWatermark) }
         // Gossip gets no hints: the other links of this node and of the server give enough.
         hub.onEvent = { [unowned self] in handle($0) }
         hub.onFrame = { [unowned self] type, payload, link, _ in receive(type, payload, on: link) }

@@ -11,7 +11,7 @@ package final class StoreMeter: Sendable {
     private struct State {
         var status = StoreStatus()
         var results: StoreTotals
-        var database: NodeFigures.Database?
+        var database: ReportedMetrics.Database?
         var hasLeftDatabase = false
         var slowWrite: (time: Duration, at: ContinuousClock.Instant)?
         var failedRequests = LogThrottle<String>(interval: .seconds(60))
@@ -39,7 +39,7 @@ package final class StoreMeter: Sendable {
     var status: StoreStatus { state.withLock { $0.status } }
 
     /// Nil with the built-in store.
-    package var database: NodeFigures.Database? {
+    package var database: ReportedMetrics.Database? {
         state.withLock { state in
             var database = state.database
             if state.results.failure != nil { database?.isUsable = false }
@@ -102,7 +102,7 @@ package final class StoreMeter: Sendable {
         }
     }
 
-    func record(_ database: NodeFigures.Database) { state.withLock { $0.database = database } }
+    func record(_ database: ReportedMetrics.Database) { state.withLock { $0.database = database } }
 
     /// It blocks while it reads.
     func measure(_ store: any StoreReader, bytes: Int) {

@@ -93,7 +93,7 @@ package final class StoreService: StoreReading {
 
     /// Deletes the outdated `store.db` of a node that is no longer a replica, and so gets no erasure.
     /// The file stays while the store lacks a disk, because it may be needed then.
-    package func discardSpareFile(before mark: Revocation, in snapshot: ClusterSnapshot)
+    package func discardSpareFile(before erasure: Revocation, in snapshot: ClusterSnapshot)
         async throws
     {
         guard let view = snapshot.view, !snapshot.replicas.contains(snapshot.own.id),
@@ -101,7 +101,7 @@ package final class StoreService: StoreReading {
         else { return }
         try await perform { backend throws(StoreFailure) in
             guard let file = (backend as? FileBackend)?.file else { return }
-            try file.discard(ifBefore: mark, lineage: view.lineage, view: view.number)
+            try file.discard(ifBefore: erasure, lineage: view.lineage, view: view.number)
         }
     }
 

@@ -17,7 +17,7 @@ package final class StoreThread: Sendable {
     let site: SiteWebhook?
     package let meter: StoreMeter
     /// The latest commit in PostgreSQL that an earlier process has recorded.
-    let formerMark: StorePosition?
+    let formerWatermark: StorePosition?
     private let timeScale: TimeScale
     private let log: Logger
     private let queue = DispatchQueue(label: "store")
@@ -41,10 +41,10 @@ package final class StoreThread: Sendable {
             StoreTotals(folder: options.folder, bytesMax: options.bytesMax),
             hasWebhook: site != nil, log: log,
             observeWrite: observeWrite)
-        formerMark = StoredState(folder: options.folder).databaseMark
-        meter.hasLeftDatabase = options.database == nil && formerMark != nil
+        formerWatermark = StoredState(folder: options.folder).watermark
+        meter.hasLeftDatabase = options.database == nil && formerWatermark != nil
         if let database = options.database {
-            meter.record(NodeFigures.Database(address: database.description))
+            meter.record(ReportedMetrics.Database(address: database.description))
         }
         makeBackend = { [meter, events = site?.events ?? []] in
             guard let database = options.database else {

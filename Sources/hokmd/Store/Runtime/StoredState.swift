@@ -17,7 +17,7 @@ package struct StoredState: Sendable {
     private var storePath: String { "\(folder)/\(ReplicaFile.name)" }
     package var hasStoreFile: Bool { (try? File.exists(storePath)) == true }
 
-    /// The free space, and that of the files which a refill deletes first. Nil if it is unknown.
+    /// The free space, and that of the files which a resync deletes first. Nil if it is unknown.
     var spareBytes: Int? {
         Folder.freeBytes(at: folder).map { $0 + DatabaseFiles(path: storePath).disposableBytes }
     }
@@ -39,9 +39,9 @@ package struct StoredState: Sendable {
     package var view: View? { promises?.view }
 
     /// Nil unless the node has last used PostgreSQL in its present cluster.
-    package var databaseMark: StorePosition? {
-        guard let mark = MarkFile(in: folder).stored, let view else { return nil }
-        return mark.isRelated(to: view.lineage) ? mark : nil
+    package var watermark: StorePosition? {
+        guard let watermark = WatermarkFile(in: folder).stored, let view else { return nil }
+        return watermark.isRelated(to: view.lineage) ? watermark : nil
     }
 
     package func putStoreAside(log: Logger) {

@@ -48,7 +48,7 @@ import Testing
     @Test(arguments: [(4, 4), (5, 4), (6, 6)])
     func `a view with a store keeps its format`(stored: Int, written: Int) throws {
         var store = store
-        if stored == 6 { store.fenced = [NodeID(rawValue: 7)] }
+        if stored == 6 { store.cordoned = [NodeID(rawValue: 7)] }
         (store.serverChanges, store.stopping) = ([4, 8], [NodeID(rawValue: 3)])
         #expect(try decoded(golden(stored)) == withStore(store))
         #expect(try encoded(withStore(store)) == golden(written))
@@ -124,7 +124,7 @@ import Testing
             .recover(lineage: 1 << 40, after: 9, absent: view.servers.map(\.id)),
             .recoveryAnswer(lineage: 1 << 40, agrees: true),
             .chosen(withStore(store)), .ended(store.departed),
-            .fence(FenceRequest(view: 9, servers: view.servers.map(\.id))),
+            .cordon(CordonRequest(view: 9, servers: view.servers.map(\.id))),
             .change(.replicas(ReplicaRequest(view: 9, replicas: store.replicas, minimum: 2))),
             .prepareChange(ballot, withStore(store), .recovery(view: 8, lost: view.nodes)),
         ]

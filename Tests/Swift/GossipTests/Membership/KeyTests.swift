@@ -5,7 +5,7 @@ import Testing
 
 /// Tests of key changes, on virtual time.
 @Suite struct KeyTests {
-    private func change(_ network: inout Network, _ order: KeyOrder) throws -> KeyReport {
+    private func change(_ network: inout Network, _ order: KeyCommand) throws -> KeyReport {
         network.nodes[0].events = []
         try network.nodes[0].machine.change(order, now: network.now)
         network.run(for: .seconds(1))
@@ -22,7 +22,7 @@ import Testing
         let old = Network.key
         let new = try #require(Key(bytes: [UInt8](repeating: 9, count: 32)))
         for order in [
-            KeyOrder.install(new.bytes),
+            KeyCommand.install(new.bytes),
             .use(new.id, generation: network.nodes[0].machine.nextKeyGeneration),
         ] {
             let report = try change(&network, order)

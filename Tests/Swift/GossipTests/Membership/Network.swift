@@ -166,7 +166,7 @@ struct Network {
     }
 }
 
-/// Claims about members, as if they had come in a packet.
+/// Rumors about members, as if they had come in a packet.
 extension SWIM {
     mutating func apply(_ record: Member, from source: NodeID) {
         arrange { $0.apply(record, from: source, detector: &$1, node: &$2) }

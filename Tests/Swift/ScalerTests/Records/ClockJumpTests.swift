@@ -30,7 +30,7 @@ import Testing
         try store.perform(.daily(days: [["day": .string(monday.date), "cost": 0.02]], Timeline()))
         for minute in monday.minute..<monday.minute + 10 {
             try store.perform(
-                .minute(minute, minuteFigures(players: 1, servers: 2, policy: policy)))
+                .minute(minute, minuteMetrics(players: 1, servers: 2, policy: policy)))
         }
         let records = store.load(policy: policy, at: monday + .seconds(86_400)).records
         #expect(try #require(records.history.days.steps[monday.day]?[.cost]) > 0.19)
@@ -56,7 +56,7 @@ import Testing
     @Test func `a full series keeps its window when the clock jumps`() {
         var series = TimeSeries(stepSeconds: 1, stepsKept: 80)
         for minute: Int64 in Array(0..<90) + [500_000] {
-            series.add(PeriodFigures(), at: minute, now: minute)
+            series.add(PeriodMetrics(), at: minute, now: minute)
         }
         #expect(series.window(at: 89).allSatisfy { series.steps[$0] != nil })
     }

@@ -71,11 +71,11 @@ import Testing
     }
 
     @Test mutating func `servers that the scaler did not launch carry players for free`() throws {
-        var figures = minuteFigures(players: 350, servers: 3, policy: try pricedPolicy())
+        var metrics = minuteMetrics(players: 350, servers: 3, policy: try pricedPolicy())
         for minute in monday.minute - 600..<monday.minute {
             // The other server restarts in the last minute.
-            figures[.externalCapacity] = minute == monday.minute - 1 ? 0 : 1
-            fixture.records.history.add(figures, of: minute, now: minute)
+            metrics[.externalCapacity] = minute == monday.minute - 1 ? 0 : 1
+            fixture.records.history.add(metrics, of: minute, now: minute)
         }
         #expect(abs(try #require(comparison().deviation(of: "buffer:10"))) < 0.001)
     }

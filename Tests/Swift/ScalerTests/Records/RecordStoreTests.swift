@@ -86,11 +86,11 @@ import Testing
     @Test mutating func `the golden files of format 1 are read and written`() throws {
         try load("History/golden", at: "2027-03-01T00:01Z")
         let path = "\(Checkout.fixtures)/History/golden/history/figures-2027-03-01"
-        let figures = try #require(fixture.records.history.days.steps[monday.day])
-        #expect((figures[.players], figures[.seats], figures[.cost]) == (1, 3, 18))
-        #expect((figures.counts[.matchesCompleted], figures.counts[.returnedWithinWeek]) == (2, 17))
+        let metrics = try #require(fixture.records.history.days.steps[monday.day])
+        #expect((metrics[.players], metrics[.seats], metrics[.cost]) == (1, 3, 18))
+        #expect((metrics.counts[.matchesCompleted], metrics.counts[.returnedWithinWeek]) == (2, 17))
         #expect(
-            FigureSegment.layout.header + FigureSegment.encode(figures, of: monday.minute)
+            MetricSegment.layout.header + MetricSegment.encode(metrics, of: monday.minute)
                 == (try? File.read(path, bytesMax: 1_000)))
         #expect(try fixture.sentences() == ["3 → 4 servers: ready after 41 s", "Drained b2"])
         #expect(try fixture.ask(.costs(days: 400))["days"]?[0]?["cost"] == 21.5)
@@ -98,11 +98,11 @@ import Testing
 
     @Test mutating func `each counter that histories keep outlasts a restart`() throws {
         let store = RecordStore(folder: folder.path)
-        var figures = minuteFigures(players: 1, servers: 1, policy: fixture.scaler.machine.policy)
-        for counter in Counter.kept { figures.counts[counter] = counter.rawValue + 1 }
-        try store.perform(.minute(monday.minute, figures))
+        var metrics = minuteMetrics(players: 1, servers: 1, policy: fixture.scaler.machine.policy)
+        for counter in Counter.kept { metrics.counts[counter] = counter.rawValue + 1 }
+        try store.perform(.minute(monday.minute, metrics))
         let (records, faults) = store.load(policy: fixture.scaler.machine.policy, at: monday)
-        #expect(faults.isEmpty && records.history.days.steps[monday.day]?.counts == figures.counts)
+        #expect(faults.isEmpty && records.history.days.steps[monday.day]?.counts == metrics.counts)
     }
 
     @Test mutating func `a restart keeps the records, also after a torn line`() throws {
@@ -145,13 +145,13 @@ import Testing
 
     @Test func `a damaged record is refused, and a damaged event does no harm`() {
         var generator = SplitMix64(seed: testSeed)
-        let record = FigureSegment.encode(
-            minuteFigures(players: 9, servers: 2, policy: policy), of: 7)
+        let record = MetricSegment.encode(
+            minuteMetrics(players: 9, servers: 2, policy: policy), of: 7)
         for _ in 0..<300 {
             var (bytes, line) = (record, scaling(at: monday, text: "why").json.bytes)
             bytes[.random(in: bytes.indices, using: &generator)] ^= .random(
                 in: 1...255, using: &generator)
-            #expect(FigureSegment.record(bytes[...]) == nil, "SEED=\(testSeed)")
+            #expect(MetricSegment.record(bytes[...]) == nil, "SEED=\(testSeed)")
             line[.random(in: line.indices, using: &generator)] = .random(
                 in: 32...126, using: &generator)
             guard let event = (try? JSONValue.parse(line)).flatMap(TimelineEvent.init(json:)) else {
@@ -169,15 +169,15 @@ import Testing
 
     @Test(.tier(.check))
     mutating func `history and events stay within their sizes for more than 35 days`() throws {
-        let figures = minuteFigures(players: 150, servers: 2, policy: policy)
+        let metrics = minuteMetrics(players: 150, servers: 2, policy: policy)
         let start = monday.minute - 38 * 1_440
         var records = ClusterRecords()
         for minute in start...monday.minute {
             let now = Moment(minute: minute)
-            records.history.add(figures, of: minute, now: minute)
+            records.history.add(metrics, of: minute, now: minute)
             // Every minute of one day shows the size of a file, and a minute a day their number.
             if now.day == monday.day - 1 || minute % 1_440 == 0 {
-                try store.perform(.minute(minute, figures))
+                try store.perform(.minute(minute, metrics))
             }
             if minute % 5 == 0 { records.timeline.add(scaling(at: now, text: "")) }
             guard minute % 1_440 == 0 else { continue }

@@ -24,17 +24,17 @@ func pricedPolicy(active: String = "calm", currency: String = "EUR") throws -> S
     return try ScalingPolicy(Array(text.utf8).span, file: "p", zone: { _ in nil })
 }
 
-/// The figures of a minute in which two matches were completed.
-func minuteFigures(
+/// The period of a minute in which two matches were completed.
+func minuteMetrics(
     players: Double, waiting: Double = 0, servers: Int, policy: ScalingPolicy
-) -> PeriodFigures {
+) -> PeriodMetrics {
     var metrics = ClusterMetrics(ready: servers)
     (metrics[.players], metrics[.queueLength]) = (
         .even(players, servers: 1), .even(waiting, servers: 1)
     )
-    var figures = PeriodFigures(metrics, servers: servers, seconds: 60, policy: policy)
-    (figures[.pauseMax], figures.counts[.matchesCompleted]) = (0, 2)
-    return figures
+    var period = PeriodMetrics(metrics, servers: servers, seconds: 60, policy: policy)
+    (period[.pauseMax], period.counts[.matchesCompleted]) = (0, 2)
+    return period
 }
 
 /// A scaler with its records, as `ScalerLoop` connects them.
@@ -59,10 +59,10 @@ struct RecordsFixture {
     mutating func record(
         _ minutes: Range<Int64>, players: Double, waiting: Double = 0, servers: Int
     ) {
-        let figures = minuteFigures(
+        let period = minuteMetrics(
             players: players, waiting: waiting, servers: servers, policy: scaler.machine.policy)
         let now = scaler.now.minute
-        for minute in minutes { records.history.add(figures, of: now + minute, now: now) }
+        for minute in minutes { records.history.add(period, of: now + minute, now: now) }
     }
 
     enum Question {

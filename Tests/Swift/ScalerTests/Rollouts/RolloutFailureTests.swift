@@ -19,7 +19,7 @@ import Testing
         if fault == .errors { fixture.errors["2.0"] = 0.2 }
         if fault == .delay { fixture.responseTimes["2.0"] = 0.3 }
         fixture.scaler.becomesReady = fault != .start
-        fixture.order("start", strategy)
+        fixture.command("start", strategy)
         if fault == .crash { fixture.scaler.kill("auto-4") }
         try fixture.run(until: .rolledBack)
         #expect(fixture.status?.text.hasPrefix("2.0 was rolled back: \(fault.rawValue)") == true)
@@ -32,7 +32,7 @@ import Testing
     @Test func `servers that fail the synthetic match get no rooms`() throws {
         var fixture = try RolloutFixture()
         fixture.scaler.checkFailure = "no cards were dealt"
-        fixture.order("start", "blue-green")
+        fixture.command("start", "blue-green")
         try fixture.run(until: .rolledBack)
         #expect(fixture.status?.text.hasSuffix("failed: no cards were dealt.") == true)
         #expect(!fixture.scaler.all.contains(.rollout(.assign(.active, to: InstanceID("auto-4")))))
@@ -41,7 +41,7 @@ import Testing
     @Test func `a synthetic match that fails for a moment is repeated`() throws {
         var fixture = try RolloutFixture()
         fixture.scaler.checkFailure = "no link"
-        fixture.order("start", "blue-green")
+        fixture.command("start", "blue-green")
         fixture.run(2)
         fixture.scaler.checkFailure = nil
         try fixture.run(until: .completed)
@@ -49,7 +49,7 @@ import Testing
 
     @Test func `a restarted scaler that sees only the canary leaves its share alone`() throws {
         var fixture = try RolloutFixture()
-        fixture.order("start", "canary")
+        fixture.command("start", "canary")
         try fixture.restart()
         fixture.scaler.cluster.servers.removeAll { $0.version == "1.0" }
         fixture.run(5)
@@ -58,14 +58,14 @@ import Testing
 
     @Test func `a new rollout ends a rollback whose version does not start`() throws {
         var fixture = try RolloutFixture()
-        fixture.order("start")
+        fixture.command("start")
         try fixture.run(until: .completed)
         fixture.scaler.becomesReady = false
-        fixture.order("undo")
+        fixture.command("undo")
         fixture.run(60)
         #expect(fixture.servers == ["2.0 active": 3])
         fixture.scaler.becomesReady = true
-        #expect(fixture.order("start", version: "3.0") == nil)
+        #expect(fixture.command("start", version: "3.0") == nil)
         try fixture.run(until: .completed)
         #expect(fixture.servers == ["3.0 active": 3] && fixture.status?.from == "2.0")
     }
@@ -75,7 +75,7 @@ import Testing
         state: ClusterState.Server.State
     ) throws {
         var fixture = try RolloutFixture()
-        fixture.order("start", "canary")
+        fixture.command("start", "canary")
         fixture.scaler.change("auto-4") {
             ($0.state, $0.role, $0.isViewAtOdds) = (state, nil, true)
         }
@@ -87,7 +87,7 @@ import Testing
 
     @Test func `a version that slows the old servers down too is found`() throws {
         var fixture = try RolloutFixture()
-        fixture.order("start")
+        fixture.command("start")
         fixture.responseTimes = ["1.0": 0.3, "2.0": 0.3]
         try fixture.run(until: .rolledBack)
         #expect(fixture.status?.text.hasSuffix("against 2 ms before the rollout.") == true)
@@ -97,7 +97,7 @@ import Testing
         var fixture = try RolloutFixture()
         fixture.errors = ["1.0": 0.1, "2.0": 0.15]
         fixture.run(15)
-        fixture.order("start")
+        fixture.command("start")
         for name in ["auto-1", "auto-4"] { fixture.scaler.kill(name) }
         fixture.responseTimes["2.0"] = 5
         fixture.run(10)
@@ -111,7 +111,7 @@ import Testing
         if missing == "requests" { fixture.idle = ["2.0"] }
         if missing == "reports" { (fixture.idle, fixture.scaler.silent) = (["1.0"], ["auto-4"]) }
         if missing == "role" { (fixture.idle, fixture.scaler.followsRoles) = (["1.0"], false) }
-        fixture.order("start", "canary")
+        fixture.command("start", "canary")
         fixture.run(60)
         #expect(fixture.status?.step == 1)
         (fixture.idle, fixture.scaler.silent, fixture.scaler.followsRoles) = ([], [], true)
@@ -120,7 +120,7 @@ import Testing
 
     @Test func `rooms leave a bad version while the provisioner does not answer`() throws {
         var fixture = try RolloutFixture("observe: 5m")
-        fixture.order("start", "canary")
+        fixture.command("start", "canary")
         fixture.scaler.answersLists = false
         fixture.run(40)
         fixture.errors["2.0"] = 0.2
@@ -130,13 +130,13 @@ import Testing
 
     @Test func `a failure only pauses the rollout if the policy chooses that`() throws {
         var fixture = try RolloutFixture("observe: 10s, failure: {then: pause}")
-        fixture.order("start")
+        fixture.command("start")
         fixture.run(15)
         for name in ["auto-4", "auto-5"] { fixture.scaler.kill(name) }
         fixture.run(30)
         #expect(fixture.status?.isPaused == true && fixture.servers == ["1.0 active": 3])
         #expect(fixture.scaler.machine.report.alarms == [.scalerBadRelease])
-        fixture.order("resume")
+        fixture.command("resume")
         try fixture.run(until: .completed)
     }
 
@@ -144,7 +144,7 @@ import Testing
         var fixture = try RolloutFixture()
         fixture.scaler.change("auto-1") { $0.state = .failed }
         fixture.run(1)
-        fixture.order("start")
+        fixture.command("start")
         try fixture.run(until: .completed)
         fixture.scaler.serve("auto-1", rooms: 9)
         fixture.run(2)
@@ -158,7 +158,7 @@ import Testing
         fixture.run(50)
         #expect(fixture.scaler.machine.goal.isBad("2.0"))
         fixture.errors = [:]
-        fixture.order("start")
+        fixture.command("start")
         try fixture.run(until: .completed)
         fixture.run(30)
         #expect(fixture.servers == ["2.0 active": 3])

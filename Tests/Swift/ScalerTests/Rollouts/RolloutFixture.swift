@@ -65,7 +65,7 @@ struct RolloutFixture {
 
     /// - Returns: nil if the scaler accepted the command.
     @discardableResult
-    mutating func order(
+    mutating func command(
         _ action: String, _ strategy: String? = nil, version: String? = "2.0"
     ) -> AdminRefusal.Code? {
         let texts = ["action": action, "strategy": strategy, "version": version]

@@ -10,7 +10,7 @@ import Testing
 @Suite struct RolloutTests {
     @Test func `a rolling release starts each new server before it drains an old one`() throws {
         var fixture = try RolloutFixture()
-        fixture.order("start")
+        fixture.command("start")
         try fixture.run(until: .completed)
         let kinds = fixture.scaler.performed.map(\.id.kind).filter { $0 != .terminate }
         #expect(kinds == [.launch, .drain, .launch, .drain, .launch, .drain])
@@ -21,7 +21,7 @@ import Testing
 
     @Test func `the share of a canary grows in steps`() throws {
         var fixture = try RolloutFixture()
-        fixture.order("start", "canary")
+        fixture.command("start", "canary")
         fixture.run(5)
         #expect(fixture.servers == ["1.0 active": 3, "2.0 canary(percent: 10)": 1])
         fixture.run(10)
@@ -34,13 +34,13 @@ import Testing
 
     @Test func `blue-green checks each new server, and goes back without a launch`() throws {
         var fixture = try RolloutFixture()
-        fixture.order("start", "blue-green")
+        fixture.command("start", "blue-green")
         try fixture.run(until: .holding)
         #expect(fixture.servers == ["1.0 standby": 3, "2.0 active": 3])
         for name in ["auto-4", "auto-5", "auto-6"] {
             #expect(fixture.scaler.all.contains(.rollout(.check(InstanceID(name)))))
         }
-        fixture.order("undo")
+        fixture.command("undo")
         #expect(fixture.servers == ["1.0 active": 3])
         #expect(fixture.scaler.performed.count { $0.id.kind == .launch } == 3)
         #expect(fixture.scaler.machine.report.alarms == [])
@@ -48,9 +48,9 @@ import Testing
 
     @Test func `the next release need not wait for the old set of blue-green`() throws {
         var fixture = try RolloutFixture()
-        fixture.order("start", "blue-green")
+        fixture.command("start", "blue-green")
         try fixture.run(until: .holding)
-        #expect(fixture.order("start", version: "3.0") == nil)
+        #expect(fixture.command("start", version: "3.0") == nil)
         #expect(fixture.status?.from == "2.0")
         #expect(fixture.servers == ["2.0 active": 3, "3.0 active": 1])
     }
@@ -60,7 +60,7 @@ import Testing
         strategy: String
     ) throws {
         var fixture = try RolloutFixture()
-        fixture.order("start", strategy)
+        fixture.command("start", strategy)
         for _ in 0..<8 {
             try fixture.restart()
             fixture.run(18)
@@ -69,26 +69,26 @@ import Testing
         #expect(fixture.scaler.performed.count { $0.id.kind == .launch } == 3)
         fixture.scaler.players = 160
         fixture.run(10)
-        fixture.order("undo")
+        fixture.command("undo")
         try fixture.run(until: .rolledBack)
         #expect(fixture.servers == ["1.0 active": 4])
     }
 
     @Test func `a paused rollout keeps its step while the cluster scales`() throws {
         var fixture = try RolloutFixture()
-        fixture.order("start")
-        fixture.order("pause")
+        fixture.command("start")
+        fixture.command("pause")
         fixture.scaler.players = 1_000
         fixture.run(60)
         #expect(fixture.servers == ["1.0 active": 6, "2.0 active": 1])
-        fixture.order("resume")
+        fixture.command("resume")
         try fixture.run(until: .completed)
         #expect(fixture.servers == ["2.0 active": 6])
     }
 
     @Test func `players who are counted twice while rooms move cause no launch`() throws {
         var fixture = try RolloutFixture()
-        fixture.order("start")
+        fixture.command("start")
         fixture.scaler.players = 220
         fixture.run(2)
         fixture.scaler.players = 110
@@ -125,11 +125,11 @@ import Testing
         hasSection: Bool
     ) throws {
         var fixture = try RolloutFixture(hasSection ? "observe: 10s" : nil)
-        fixture.scaler.machine.orders.defaultVersion = "1.0"
-        fixture.order("start")
+        fixture.scaler.machine.commands.defaultVersion = "1.0"
+        fixture.command("start")
         try fixture.run(until: .completed)
         (fixture.scaler.version, fixture.scaler.players) = ("3.0", 160)
-        fixture.scaler.machine.orders.defaultVersion = "3.0"
+        fixture.scaler.machine.commands.defaultVersion = "3.0"
         fixture.run(80)
         let expected = hasSection ? ["3.0 active": 4] : ["2.0 active": 3, "3.0 active": 1]
         #expect(fixture.servers == expected)
@@ -139,7 +139,7 @@ import Testing
         var fixture = try RolloutFixture()
         try fixture.reload("version: 2.0", mode: "dry-run")
         fixture.run(10)
-        #expect(fixture.order("start") == .conflict)
+        #expect(fixture.command("start") == .conflict)
         #expect(fixture.scaler.all.count { $0 == .rollout(.skipped(version: "2.0")) } == 1)
         #expect(fixture.scaler.takeActions() == [])
         try fixture.reload("version: 2.0")
@@ -148,16 +148,16 @@ import Testing
 
     @Test func `commands that make no sense are refused`() throws {
         var fixture = try RolloutFixture()
-        for action in ["pause", "resume", "undo"] { #expect(fixture.order(action) == .conflict) }
+        for action in ["pause", "resume", "undo"] { #expect(fixture.command(action) == .conflict) }
         for version in [nil, "", "../x", "-f", "a b"] {
-            #expect(fixture.order("start", version: version) == .invalid)
+            #expect(fixture.command("start", version: version) == .invalid)
         }
-        #expect(fixture.order("stop") == .invalid)
-        #expect(fixture.order("start", "red") == .invalid)
-        #expect(fixture.order("start", version: "absent") == .unsupported)
-        #expect(fixture.order("start", version: "1.0") == .conflict)
-        #expect(fixture.order("start") == nil)
-        #expect(fixture.order("start", version: "3.0") == .conflict)
+        #expect(fixture.command("stop") == .invalid)
+        #expect(fixture.command("start", "red") == .invalid)
+        #expect(fixture.command("start", version: "absent") == .unsupported)
+        #expect(fixture.command("start", version: "1.0") == .conflict)
+        #expect(fixture.command("start") == nil)
+        #expect(fixture.command("start", version: "3.0") == .conflict)
     }
 
     @Test func `the stored form of a rollout does not change`() throws {

@@ -162,7 +162,7 @@ final class Stage {
             if !node.isCut, !chance(callFaults) { fakeCluster.servers[server.name]?.role = role }
         case .rollout(.check(let server)): send(.checked(server), to: index, within: 3)
         case .rollout(.changed(let status)): oracle.note(status, at: self)
-        case .weigh, .keep, .rollout, .alarm, .ended, .release, .forget, .fence, .publish,
+        case .weigh, .keep, .rollout, .alarm, .ended, .release, .forget, .cordon, .publish,
             .movePlayers:
             break
         }

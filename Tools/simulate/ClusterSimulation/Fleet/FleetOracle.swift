@@ -194,7 +194,7 @@ final class FleetOracle {
             let unnoticed = cloud.machines.count {
                 $0.state == .dead && now - $0.since <= FaultyCloud.delay * 2
             }
-            // The decision precedes the call by the time for a fence.
+            // The decision precedes the call by the time for a cordon.
             let wanted = seconds.suffix(4).compactMap(\.wanted).min() ?? wanted
             expect(
                 running + unnoticed > wanted

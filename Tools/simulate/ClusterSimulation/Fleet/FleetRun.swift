@@ -21,7 +21,7 @@ package struct FleetRun {
     private var nodes: [Node]
     private var cloud: FaultyCloud
     private let oracle: FleetOracle
-    private var fences = FenceRequest(view: 1, servers: [])
+    private var cordons = CordonRequest(view: 1, servers: [])
     private var random: Randomness
     private var now = Moment(seconds: 1_800_000_000)
     private let reader: ((String) -> Void)?
@@ -118,7 +118,7 @@ package struct FleetRun {
         let scalers = nodes.filter { $0.machine != nil || $0.own == own }.map(\.own)
         var cluster = ClusterState(
             own: own, seesMajority: true, scalers: scalers, servers: cloud.members(at: now))
-        cluster.fences = fences
+        cluster.cordons = cordons
         machine.update(cluster)
         for (server, values) in cloud.reports(at: now) {
             machine.receive(values, from: server.name, instance: server.instance, at: now)
@@ -169,8 +169,8 @@ package struct FleetRun {
         case .release(let id):
             oracle.expect(false, "\(id) is released, and would run for ever")
             return false
-        case .fence(let request):
-            fences = FenceRequest(view: fences.view + 1, servers: request.servers)
+        case .cordon(let request):
+            cordons = CordonRequest(view: cordons.view + 1, servers: request.servers)
             return false
         case .conclude, .weigh, .forget, .keep, .rollout, .ended, .publish, .movePlayers:
             return false

@@ -136,7 +136,7 @@ final class DiskEvidence {
             $0.actor?.status.isPrimary == true && $0.actor?.status.stall == nil
         }
         guard work, commits, Set(running.map(\.machine)).count >= 3, !hasLostCommits,
-            run.refilledAt + .seconds(1) < world.now, world.disagreement == nil
+            run.resyncedAt + .seconds(1) < world.now, world.disagreement == nil
         else {
             threeMachinesSince = .never
             return
@@ -170,7 +170,7 @@ final class DiskEvidence {
         run.trace(
             "fault: the disk of n\(file.node.index) goes from \(brief(file.contents.state)) to \(brief(contents.state))"
         )
-        file.mark = nil
+        file.watermark = nil
         wrecks.append(exchange(&file.contents, with: contents))
         // A restored backup may become the best disk, which matters for earlier wrecks too.
         for wreck in wrecks { recordLosses(of: wreck) }

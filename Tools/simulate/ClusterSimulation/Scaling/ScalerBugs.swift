@@ -5,7 +5,7 @@ extension InjectedClusterBug {
     package var isOfScalers: Bool {
         switch self {
         case .endedInsteadOfDrained, .emptinessAssumed, .everyScalerActs, .deathUnseen,
-            .fenceNotAwaited:
+            .cordonNotAwaited:
             true
         default: false
         }
@@ -14,9 +14,9 @@ extension InjectedClusterBug {
     func changed(_ cluster: ClusterState) -> ClusterState {
         var cluster = cluster
         switch self {
-        case .fenceNotAwaited: cluster.fences = nil
+        case .cordonNotAwaited: cluster.cordons = nil
         case .emptinessAssumed:
-            cluster.fences = nil
+            cluster.cordons = nil
             for index in cluster.servers.indices
             where [.draining, .failed].contains(cluster.servers[index].state) {
                 cluster.servers[index].rooms = 0

@@ -141,9 +141,9 @@ final class ScalingOracle {
             serving.count == wanted && present.count { !lost.contains($0) } == wanted,
             "of \(present.map { cloud.describe($0, in: world) }) serve \(serving), "
                 + "the roster has \(roster)")
-        let fenced = world.viewCheck.latest?.store?.fenced ?? []
+        let cordoned = world.viewCheck.latest?.store?.cordoned ?? []
         for node in world.nodes where node.isUp {
-            expect(!fenced.contains(node.id), "n\(node.index) is fenced, and still runs")
+            expect(!cordoned.contains(node.id), "n\(node.index) is fenced, and still runs")
         }
         expect(scaler.machine.report.alarms.isEmpty, "alarms \(scaler.machine.report.alarms)")
     }

@@ -93,7 +93,7 @@ final class SimulatedScaler {
         case .confirmEnded(let servers):
             // As `Provisioner.responsible`: a fault may have added a server of another provisioner.
             return [.reportEnded(servers.filter(cloud.hasLaunched))]
-        case .fence(let request): return [.requestFences(request)]
+        case .cordon(let request): return [.requestCordons(request)]
         case .launch(_, let action), .terminate(_, let action): callProvisioner(action)
         case .drain(_, let action) where cloud.bug == .endedInsteadOfDrained:
             callProvisioner(

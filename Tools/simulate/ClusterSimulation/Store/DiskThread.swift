@@ -56,7 +56,7 @@ final class DiskThread {
                 ? .milliseconds(400)...(.seconds(4)) : run.clients.storage.syncTime
             time += random.duration(in: file.node.disk.delay) + random.duration(in: sync)
         }
-        if job.isRefill { time += random.duration(in: run.refillStepMax / 2...run.refillStepMax) }
+        if job.isResync { time += random.duration(in: run.resyncStepMax / 2...run.resyncStepMax) }
         nextDeadline = now.advanced(by: time)
     }
 
@@ -82,16 +82,16 @@ final class DiskThread {
     private func perform(_ job: DiskJob, now: Instant) -> DiskResult {
         if let result = worker?.run(job, now: now.roundedToMilliseconds) {
             run.trace("the database for n\(file.node.index): \(brief(job)) -> \(brief(result))")
-            file.mark = worker?.mark ?? file.mark
+            file.watermark = worker?.watermark ?? file.watermark
             return result
         }
         let isFull = file.condition == .full || file.node.disk.isBroken
         let isDropped = isFull && run.clients.bug == .fullDiskAgrees
         storage.writeFailure = isFull && !isDropped ? StoreFailure("the disk is full") : nil
         storage.hasSpareSpace = file.condition != .cramped
-        if job.isRefill {
-            run.refilledAt = run.clients.now
-            file.refillSteps += 1
+        if job.isResync {
+            run.resyncedAt = run.clients.now
+            file.resyncSteps += 1
         }
         if file.condition == .flaky, random.chance(0.3) {
             if job.isWrite, random.chance(0.5) { _ = disk.run(job, now: now.roundedToMilliseconds) }
@@ -105,8 +105,8 @@ final class DiskThread {
     }
 
     private func recordWrite() {
-        let isRefill = file.contents.state.position == nil
-        if run.clients.bug == .refillLosesRooms && isRefill || skipsRooms && !isRefill {
+        let isResync = file.contents.state.position == nil
+        if run.clients.bug == .resyncLosesRooms && isResync || skipsRooms && !isResync {
             storage.restoreRooms(of: file.contents)
         }
         file.contents = storage.contents

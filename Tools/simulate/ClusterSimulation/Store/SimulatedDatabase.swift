@@ -39,7 +39,7 @@ final class SimulatedConnection: SharedStorage {
     private let database: SimulatedDatabase
     private unowned let file: SimulatedReplica
     private var random: Randomness
-    private var claim: (token: Int, state: DatabaseState)?
+    private var ownership: (token: Int, state: DatabaseState)?
 
     init(to database: SimulatedDatabase, of file: SimulatedReplica, seed: UInt64) {
         self.database = database
@@ -47,29 +47,29 @@ final class SimulatedConnection: SharedStorage {
         random = Randomness(seed: seed)
     }
 
-    var claimed: DatabaseState? { claim?.state }
+    var owned: DatabaseState? { ownership?.state }
 
     func inspect() throws(StoreFailure) -> DatabaseState {
         try transmit(lossChance: 0.2)
-        if claim?.token != database.token { claim = nil }
+        if ownership?.token != database.token { ownership = nil }
         return database.state
     }
 
-    func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(StoreFailure)
+    func acquire(for owner: DatabaseOwner, from former: DatabaseOwner) throws(StoreFailure)
         -> DatabaseState
     {
-        claim = nil
+        ownership = nil
         try transmit(lossChance: 0.1)
         guard database.owner == former else { throw .fenced }
         database.owner = owner
         database.token += 1
         try transmit(lossChance: 0.1)
-        claim = (database.token, database.state)
+        ownership = (database.token, database.state)
         return database.state
     }
 
     func write(_ batch: StoreBatch) throws(StoreFailure) {
-        guard let token = claim.take()?.token else { throw .fenced }
+        guard let token = ownership.take()?.token else { throw .fenced }
         guard file.condition != .full else { throw StoreFailure("the database is full") }
         do { try transmit(lossChance: 0.2) } catch {
             database.lateWrites.append((batch, token))
@@ -81,7 +81,7 @@ final class SimulatedConnection: SharedStorage {
             database.run.count("lost_answer")
             throw error
         }
-        claim = (database.token, database.state)
+        ownership = (database.token, database.state)
     }
 
     func confirm() throws(StoreFailure) { _ = try rows }
@@ -115,7 +115,7 @@ final class SimulatedConnection: SharedStorage {
     private var rows: MemoryStorage {
         get throws(StoreFailure) {
             try transmit(lossChance: 0.02)
-            guard claim?.token == database.token else {
+            guard ownership?.token == database.token else {
                 database.run.count("fenced")
                 throw .fenced
             }

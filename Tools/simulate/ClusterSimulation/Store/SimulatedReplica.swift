@@ -14,7 +14,7 @@ final class SimulatedReplica {
         case hung
         /// Some reads and writes fail. Such a write may have happened.
         case flaky
-        /// There is space for commits, but not for a refill.
+        /// There is space for commits, but not for a resync.
         case cramped
     }
 
@@ -26,7 +26,7 @@ final class SimulatedReplica {
     /// An earlier state, to which a fault may roll the file back.
     var backup = MemoryStorage.Contents()
     /// The latest commit of a database that the node has recorded.
-    var mark: StorePosition?
+    var watermark: StorePosition?
     /// The state directory that has the file.
     var directory: UInt64
     /// Whether the operator has thrown the disk away after its node's clean stop.
@@ -34,7 +34,7 @@ final class SimulatedReplica {
     /// Whether a fault has ended the node for good.
     var isDestroyed = false
     var openedAt = Instant.origin
-    var refillSteps = 0
+    var resyncSteps = 0
     /// The process that has the file open.
     var actor: StoreActor?
 

@@ -48,7 +48,7 @@ final class StoreActor {
         cluster = (own, nil, StoreRoster())
         thread = DiskThread(on: file, in: run)
         store = StoreNode(own, stamp: run.random.next())
-        if run.database != nil { store.useDatabase(mark: file.mark) }
+        if run.database != nil { store.useDatabase(watermark: file.watermark) }
     }
 
     var nextDeadline: Instant {

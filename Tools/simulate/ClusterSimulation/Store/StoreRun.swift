@@ -10,12 +10,12 @@ final class StoreRun {
     /// The players own this object.
     unowned let clients: SimulatedPlayers
     var random: Randomness
-    /// In bytes. A small log causes refills, and little space for entries causes pruning.
+    /// In bytes. A small log causes resyncs, and little space for entries causes pruning.
     var sizes: (log: Int, entries: Int)
-    /// The longest time for one step of a refill.
-    var refillStepMax: Duration
+    /// The longest time for one step of a resync.
+    var resyncStepMax: Duration
     /// When a disk last took such a step.
-    var refilledAt = Instant.longAgo
+    var resyncedAt = Instant.longAgo
     /// When a node with a disk last ended as planned.
     private var drainedAt = Instant.longAgo
     /// Nil for the built-in store. With a database, the files stay empty.
@@ -49,9 +49,9 @@ final class StoreRun {
             [1, 4_000, Self.plentyBytes][random.pick(0...2)],
             random.chance(0.3) ? random.pick(4_000...30_000) : Self.plentyBytes
         )
-        // A refill needs a log that outlasts one of its steps, as the product's 16 MiB do.
+        // A resync needs a log that outlasts one of its steps, as the product's 16 MiB do.
         let stepMax = Duration.milliseconds([100, 700][random.pick(0...1)])
-        refillStepMax = sizes.log == Self.plentyBytes ? stepMax : .milliseconds(1)
+        resyncStepMax = sizes.log == Self.plentyBytes ? stepMax : .milliseconds(1)
         let hasBallast = random.chance(0.1)
         self.clients = clients
         self.seed = seed
@@ -61,7 +61,7 @@ final class StoreRun {
         if hasBallast { addBallast(steps: 3) }
     }
 
-    /// Stores so much that a refill takes this many steps.
+    /// Stores so much that a resync takes this many steps.
     func addBallast(steps: Int) { commands = (0..<3 * steps).map { .post(Self.ballast($0)) } }
 
     /// An order without a room is neither delivered nor pruned.
@@ -164,10 +164,10 @@ final class StoreRun {
     func committed() { admin.committedAt = clients.now }
     var committedAt: Instant { admin.committedAt }
 
-    /// When the operator last stepped in, a refill went on, or a replica's drain waited for another disk.
+    /// When the operator last stepped in, a resync went on, or a replica's drain waited for another disk.
     var busyAt: Instant {
         let isDraining = files.contains { $0.actor != nil && $0.node.lifecycle != .staying }
-        return isDraining ? clients.now : max(admin.actedAt, refilledAt, drainedAt)
+        return isDraining ? clients.now : max(admin.actedAt, resyncedAt, drainedAt)
     }
 
     func remainingProblem(in world: World) -> String? { admin.remainingProblem(in: world) }

@@ -57,7 +57,7 @@ extension World {
             if !node.views.seesMajority { return "\(node.name) sees no majority" }
         }
         // The scalers are paused during this check. `ScalingOracle` then requires that they end these servers.
-        let live = members.filter { latest.store?.fenced.contains($0.id) != true }
+        let live = members.filter { latest.store?.cordoned.contains($0.id) != true }
         let servers = live.filter { $0.modes.contains(.server) }.sorted { $0.id < $1.id }
         guard latest.servers.map(\.id) == servers.map(\.id) else {
             let broken = members.flatMap { node in
@@ -84,7 +84,7 @@ extension World {
             let spare = live.filter { !latest.voters.contains($0.id) }
             let isSpread = nodes.contains { !$0.zone.isEmpty || !machineOfNode($0.index).isEmpty }
             let isReplaceable = missing.contains { voter in
-                voter.isAlive && voter.lifecycle == .staying && !latest.fences(voter.id)
+                voter.isAlive && voter.lifecycle == .staying && !latest.cordons(voter.id)
                     || !isSpread && spare.contains { $0.lifetime <= voter.lifetime }
             }
             return isReplaceable ? "a voter of view \(latest.number) is gone" : nil

@@ -15,7 +15,7 @@ extension ViewMessage {
         case change = 10
         case prepareChange = 11
         case ended = 12
-        case fence = 13
+        case cordon = 13
     }
 
     public func encode() -> [UInt8] {
@@ -72,8 +72,8 @@ extension ViewMessage {
         case .ended(let servers):
             writer.byte(Kind.ended.rawValue)
             servers.encode(into: &writer)
-        case .fence(let request):
-            writer.byte(Kind.fence.rawValue)
+        case .cordon(let request):
+            writer.byte(Kind.cordon.rawValue)
             writer.varint(request.view)
             writer.nodes(request.servers)
         }
@@ -126,12 +126,12 @@ extension ViewMessage {
             let proposal = try Accepted(from: &reader)
             body = .prepareChange(proposal.ballot, proposal.view, try StoreChange(from: &reader))
         case .ended: body = .ended(try [StoreView.Departed](from: &reader))
-        case .fence:
+        case .cordon:
             let view = try reader.varint()
-            let servers = try reader.nodes(max: StoreView.fencedMax)
-            let request = FenceRequest(view: view, servers: servers)
+            let servers = try reader.nodes(max: StoreView.cordonedMax)
+            let request = CordonRequest(view: view, servers: servers)
             guard request.servers == servers else { throw .badValue }
-            body = .fence(request)
+            body = .cordon(request)
         }
         try reader.finish()
     }

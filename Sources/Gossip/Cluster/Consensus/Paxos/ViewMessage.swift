@@ -41,6 +41,6 @@ public struct ViewMessage: Equatable, Sendable {
         case prepareChange(Ballot, View, StoreChange)
         /// Reports departed servers that have certainly ended to a voter.
         case ended([StoreView.Departed])
-        case fence(FenceRequest)
+        case cordon(CordonRequest)
     }
 }

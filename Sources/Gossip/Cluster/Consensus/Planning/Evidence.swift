@@ -45,7 +45,7 @@ struct Evidence: Sendable {
     private var foundersLeft: Int
     private var foundingEnd = Instant.never
     var departed = DepartedServers()
-    var fenceRequest: FenceRequest?
+    var cordonRequest: CordonRequest?
     /// When a `WeightRamp` may take its next step.
     var nextRampStep = Instant.origin
     /// When the voters may change again for a better choice alone.

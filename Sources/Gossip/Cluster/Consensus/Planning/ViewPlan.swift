@@ -54,9 +54,9 @@ struct ViewPlan {
                 && (view.store?.stopping.contains(server.id) == true
                     || evidence.member(server.id)?.metadata.state == .draining)
         }.map(\.id)
-        store.fenced = view.store?.fenced ?? []
-        if let request = evidence.fenceRequest, request.view == view.number {
-            store.fenced = request.granted(among: servers, store)
+        store.cordoned = view.store?.cordoned ?? []
+        if let request = evidence.cordonRequest, request.view == view.number {
+            store.cordoned = request.granted(among: servers, store)
         }
         return store
     }
@@ -121,7 +121,7 @@ struct ViewPlan {
             staying = staying.drop { $0.id < member.id }
             guard staying.first?.id != member.id, servers.count < GossipLimits.serversMax,
                 member.status == .alive, evidence.mayTakePart(member, in: view),
-                !excluded.contains(member.id), !view.fences(member.id),
+                !excluded.contains(member.id), !view.cordons(member.id),
                 // A server opens no room before each listed server has offered its copies.
                 isEmpty || !member.metadata.isUnlinkedServer
             else { continue }

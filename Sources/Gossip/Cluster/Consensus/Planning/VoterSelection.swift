@@ -77,7 +77,7 @@ struct VoterSelection {
         let newcomers = present.filter { member in
             guard member.status == .alive, member.metadata.diskPace != .hung,
                 evidence.mayTakePart(member, in: view),
-                !view.fences(member.id)
+                !view.cordons(member.id)
             else { return false }
             // A voter that is back with another disk replaces its former self at once.
             return view.voters.contains(member.id)

@@ -1,6 +1,6 @@
 internal import Core
 
-/// Answers claims that this node is a suspect, has failed or has left, by raising its incarnation.
+/// Answers rumors that this node is a suspect, has failed or has left, by raising its incarnation.
 struct Refuter: Sendable {
     /// The state of a node that has learned that other members consider it failed.
     ///
@@ -30,7 +30,7 @@ struct Refuter: Sendable {
         }
     }
 
-    /// Refutes a claim by raising this node's incarnation. It does so at once if this node is
+    /// Refutes a rumor by raising this node's incarnation. It does so at once if this node is
     /// suspected, and after a revival if it is considered failed.
     mutating func refute(_ incarnation: Incarnation, isFailure: Bool, node: inout MembershipState) {
         guard !node.isLeaving, incarnation.instance == node.table.ownIncarnation.instance,

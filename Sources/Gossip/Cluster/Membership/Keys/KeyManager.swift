@@ -24,14 +24,14 @@ struct KeyManager: Sendable {
     // MARK: Orders
 
     /// Carries out the order here and sends it to every present member; see `SWIM.change`.
-    mutating func startOperation(_ order: KeyOrder, now: Instant, node: inout MembershipState)
+    mutating func startOperation(_ command: KeyCommand, now: Instant, node: inout MembershipState)
         throws(KeyRefusal)
     {
         guard keyOperation == nil else { throw .busy }
-        let answer = carryOut(order, node: &node)
+        let answer = carryOut(command, node: &node)
         guard answer.outcome.isDone else { throw .refused(answer.outcome) }
         keyOperation = KeyOperation(
-            order: order,
+            command: command,
             missing: node.table.entries.dropFirst().filter { $0.member.status.isPresent }
                 .map(\.member.id),
             answers: [node.id: answer], next: now,
@@ -48,19 +48,20 @@ struct KeyManager: Sendable {
             node.emit(
                 .keyOperation(
                     KeyReport(
-                        order: operation.order, answers: operation.answers,
+                        command: operation.command, answers: operation.answers,
                         missing: operation.missing)))
             return
         }
         operation.next = node.now.advanced(by: Self.keyRetry)
         keyOperation = operation
         // At most twelve requests at a time. Each answer makes room for the next request.
-        let open = node.outgoing.requests.count { isKeyOrder($0.kind) }
+        let open = node.outgoing.requests.count { isKeyCommand($0.kind) }
         for id in operation.missing.prefix(max(0, 12 - open)) {
             guard let address = node.table[id]?.member.address,
-                !node.outgoing.requests.contains(where: { $0.target == id && isKeyOrder($0.kind) })
+                !node.outgoing.requests.contains(where: { $0.target == id && isKeyCommand($0.kind) }
+                )
             else { continue }
-            node.request(address, target: id, .keyOrder(operation.order))
+            node.request(address, target: id, .keyCommand(operation.command))
         }
     }
 
@@ -73,11 +74,11 @@ struct KeyManager: Sendable {
     }
 
     /// Carries out an order on this node's own keyring.
-    func carryOut(_ order: KeyOrder, node: inout MembershipState) -> KeyAnswer {
+    func carryOut(_ command: KeyCommand, node: inout MembershipState) -> KeyAnswer {
         let before = node.keyring
         var outcome = KeyAnswer.Outcome.done
         do throws(Keyring.Refusal) {
-            switch order {
+            switch command {
             case .list:
                 break
             case .install(let bytes):
@@ -111,12 +112,12 @@ struct KeyManager: Sendable {
             outcome = .keyFileStale
         }
         var answer = KeyAnswer(outcome: outcome, keyIDs: node.keyring.keys.map(\.id))
-        if case .remove(let id) = order, node.keyring.isRetired(id) { answer.keyIDs.append(id) }
+        if case .remove(let id) = command, node.keyring.isRetired(id) { answer.keyIDs.append(id) }
         return answer
     }
 
-    private func isKeyOrder(_ kind: StreamRequest.Kind) -> Bool {
-        if case .keyOrder = kind { true } else { false }
+    private func isKeyCommand(_ kind: StreamRequest.Kind) -> Bool {
+        if case .keyCommand = kind { true } else { false }
     }
 
     mutating func changeRetired(
@@ -213,7 +214,7 @@ struct KeyManager: Sendable {
 /// The state of a change of keys in the whole cluster. The node that received the operator's
 /// request runs it.
 struct KeyOperation: Sendable {
-    let order: KeyOrder
+    let command: KeyCommand
     var missing: [NodeID]
     var answers: [NodeID: KeyAnswer] = [:]
     var next: Instant

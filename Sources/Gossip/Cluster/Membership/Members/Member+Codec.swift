@@ -43,7 +43,7 @@ extension Member {
     }
 }
 
-extension KeyOrder {
+extension KeyCommand {
     func encode(into writer: inout WireWriter) {
         switch self {
         case .list:

@@ -9,7 +9,7 @@ extension Message {
         case ack, pingRequest, relayedAck, nack, record, suspect, failed, left, challenge, proof
         case leave, leaveAck, announcement, message, digest, entries, pull, tableExchangeNeeded,
             table
-        case keys, keyOrder, keyAnswer, nameInUse
+        case keys, keyCommand, keyAnswer, nameInUse
     }
 
     private var kind: Kind {
@@ -35,7 +35,7 @@ extension Message {
         case .tableExchangeNeeded: .tableExchangeNeeded
         case .table: .table
         case .keys: .keys
-        case .keyOrder: .keyOrder
+        case .keyCommand: .keyCommand
         case .keyAnswer: .keyAnswer
         case .nameInUse: .nameInUse
         }
@@ -98,9 +98,9 @@ extension Message {
             writer.varint(UInt64(generation))
             writer.count(keys.count)
             for key in keys { writer.raw(key) }
-        case .keyOrder(let token, let order):
+        case .keyCommand(let token, let command):
             writer.fixed(token)
-            order.encode(into: &writer)
+            command.encode(into: &writer)
         case .keyAnswer(let token, let answer):
             writer.fixed(token)
             answer.encode(into: &writer)
@@ -168,8 +168,8 @@ extension Message {
             self = .table(members)
         case .keys:
             self = try Self.readKeys(from: &reader)
-        case .keyOrder:
-            self = .keyOrder(token: try reader.fixed(), try KeyOrder(from: &reader))
+        case .keyCommand:
+            self = .keyCommand(token: try reader.fixed(), try KeyCommand(from: &reader))
         case .keyAnswer:
             self = .keyAnswer(token: try reader.fixed(), try KeyAnswer(from: &reader))
         case .nameInUse:

@@ -44,7 +44,7 @@ public enum Message: Equatable, Sendable {
     case table([Member])
     /// The sender's keyring, for a member that was absent when the keys changed.
     case keys([[UInt8]], generation: UInt32)
-    case keyOrder(token: UInt64, KeyOrder)
+    case keyCommand(token: UInt64, KeyCommand)
     case keyAnswer(token: UInt64, KeyAnswer)
     /// A live member with the receiver's name has this other address.
     case nameInUse(at: Address)

@@ -57,7 +57,7 @@ struct StreamRequest: Sendable {
         case probe(UInt64)
         case table
         case message([UInt8])
-        case keyOrder(KeyOrder)
+        case keyCommand(KeyCommand)
     }
 
     let id: UInt32

@@ -102,7 +102,7 @@ struct PacketOpener: Sendable {
         node: inout MembershipState
     ) -> OpenedPacket? {
         let first: Message
-        var claimed: Address? = source.address
+        var stated: Address? = source.address
         var pingToken: UInt64?
         do {
             let plain = self.plain
@@ -111,7 +111,7 @@ struct PacketOpener: Sendable {
             // A stream has a port of its own, so the address on which the sender listens is read
             // from the sender's record.
             if case .proof = first, source.isStream {
-                claimed = try Self.address(of: source.id, in: &reader)
+                stated = try Self.address(of: source.id, in: &reader)
             } else if case .proof = first, reader.remaining > 0,
                 case .ping(let token, _, _, _) = try Message(from: &reader)
             {
@@ -125,7 +125,7 @@ struct PacketOpener: Sendable {
         case .challenge:
             return nil
         case .proof(let cookie)
-        where (source.instance >= known || node.holder(of: source, at: claimed) != nil)
+        where (source.instance >= known || node.holder(of: source, at: stated) != nil)
             && challenge.accepts(
                 cookie, from: source.id, instance: source.instance, at: source.address,
                 now: node.now):
@@ -133,7 +133,7 @@ struct PacketOpener: Sendable {
                 sendNameInUse(source, holder: node.own.address, pingToken: pingToken, node: &node)
                 return .dropped
             }
-            if let position = node.holder(of: source, at: claimed) {
+            if let position = node.holder(of: source, at: stated) {
                 sendNameInUse(
                     source, holder: node.table.entries[position].member.address,
                     pingToken: pingToken, node: &node)
@@ -147,18 +147,18 @@ struct PacketOpener: Sendable {
         case .ack(let token, _)
         where source.instance >= known && source.id != node.id
             && isExpected(token, from: source, node: &node)
-            && node.holder(of: source, at: claimed) == nil:
+            && node.holder(of: source, at: stated) == nil:
             admit(source, proven: source.address, node: &node)
             source.isProven = true
             return nil
         default:
-            return makeChallenge(for: source, known: known, claimed: claimed, node: &node)
+            return makeChallenge(for: source, known: known, stated: stated, node: &node)
         }
     }
 
     /// Asks the sender of a packet to prove its instance, if the budget allows that.
     private mutating func makeChallenge(
-        for source: PacketSource, known: UInt64, claimed: Address?, node: inout MembershipState
+        for source: PacketSource, known: UInt64, stated: Address?, node: inout MembershipState
     ) -> OpenedPacket {
         if source.instance < known { node.counters[.packetsFormerInstance] += 1 }
         node.counters[.packetsUnproven] += 1
@@ -171,7 +171,7 @@ struct PacketOpener: Sendable {
             for: source.id, instance: source.instance, at: source.address, now: node.now)
         // The sender must not choose a later instance if another live member has its name. It
         // will be notified of that member instead.
-        let isBehind = source.instance < known && node.holder(of: source, at: claimed) == nil
+        let isBehind = source.instance < known && node.holder(of: source, at: stated) == nil
         return .unproven(
             source,
             .challenge(

@@ -19,7 +19,7 @@ final class KeyService {
 
     func change(_ change: KeyChange, promise: EventLoopPromise<KeyReport>, driver: GossipDriver) {
         guard pendingChange == nil else { return promise.fail(KeyRefusal.busy) }
-        let order: KeyOrder =
+        let command: KeyCommand =
             switch change {
             case .list: .list
             case .add(let key): .install(key.bytes)
@@ -30,7 +30,7 @@ final class KeyService {
         driver.input { now in
             if case .revoke(let id) = change { revoke(id, now: now, driver: driver) }
             do throws(KeyRefusal) {
-                try driver.swim.change(order, now: now)
+                try driver.swim.change(command, now: now)
             } catch {
                 pendingChange = nil
                 promise.fail(error)

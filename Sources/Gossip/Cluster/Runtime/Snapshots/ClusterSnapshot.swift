@@ -47,7 +47,7 @@ public struct ClusterSnapshot: Sendable, Equatable {
 
     /// A server that a scaler has drained and is ending has not failed, even if it could not announce its end.
     package func hasFailed(_ member: ClusterMember) -> Bool {
-        member.status == .failed && !(member.state == .draining && view?.fences(member.id) == true)
+        member.status == .failed && !(member.state == .draining && view?.cordons(member.id) == true)
     }
 
     public func member(named name: String) -> ClusterMember? {

@@ -6,7 +6,7 @@ package import Gossip
 /// That is a warning only if the cluster has a node elsewhere. Otherwise it is the operator's choice.
 package struct ServerSpread {
     let snapshot: ClusterSnapshot
-    /// Returns a node's `NodeFigures.machine`, for nodes that announce no machine.
+    /// Returns a node's `ReportedMetrics.machine`, for nodes that announce no machine.
     let machine: (NodeID) -> UInt64?
 
     package init(snapshot: ClusterSnapshot, machine: @escaping (NodeID) -> UInt64?) {

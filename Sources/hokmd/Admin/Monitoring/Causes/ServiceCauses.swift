@@ -1,7 +1,7 @@
 internal import Core
 package import Link
 
-/// Finds the alarms that follow from the figures in the nodes' reports.
+/// Finds the alarms that follow from the metrics in the nodes' reports.
 ///
 /// Each node detects them itself, so no report contains them.
 package struct ServiceCauses {
@@ -9,13 +9,13 @@ package struct ServiceCauses {
     var resumes: (done: Int, failed: Int)
     var lastMinute: Counts
     var slowest: (node: String, seconds: Double)?
-    var override: ClusterFigures.Override?
+    var override: ScalerMetrics.Override?
     /// In milliseconds since 1970.
     var now: Int64
 
     package init(
         resumes: (done: Int, failed: Int) = (0, 0), lastMinute: Counts = Counts(),
-        slowest: (node: String, seconds: Double)? = nil, override: ClusterFigures.Override? = nil,
+        slowest: (node: String, seconds: Double)? = nil, override: ScalerMetrics.Override? = nil,
         now: Int64
     ) {
         self.resumes = resumes

@@ -23,21 +23,21 @@ package struct ClusterReading {
         capacities = ready.map { [load] in load.capacities[$0.id] }
     }
 
-    package var figures: [NodeFigures] { statuses.compactMap(\.status.figures) }
-    /// The figures of the active scaler.
-    package var scaling: ClusterFigures? { statuses.compactMap(\.status.cluster).first }
+    package var metrics: [ReportedMetrics] { statuses.compactMap(\.status.metrics) }
+    /// The metrics of the active scaler.
+    package var scaling: ScalerMetrics? { statuses.compactMap(\.status.cluster).first }
 
     /// The players' connections that all balancers together accept; nil until one has reported.
     package var connectionsMax: Int? {
         let balancers = statuses.filter { $0.member.modes.contains(.balancer) }
-        let total = balancers.reduce(0) { $0 + ($1.status.figures?.connectionsMax ?? 0) }
+        let total = balancers.reduce(0) { $0 + ($1.status.metrics?.connectionsMax ?? 0) }
         return total > 0 ? total : nil
     }
 
     /// The server with the longest answer time, and that time.
     package var slowest: (node: String, seconds: Double)? {
         statuses.compactMap { member, status in
-            status.figures?.commitP99Seconds.map { (node: member.name, seconds: $0) }
+            status.metrics?.commitP99Seconds.map { (node: member.name, seconds: $0) }
         }.max { $0.seconds < $1.seconds }
     }
 
@@ -49,17 +49,17 @@ package struct ClusterReading {
         return capacities.reduce(0) { $0 + ([$1, planned].compactMap { $0 }.min() ?? 0) }
     }
 
-    /// The figures of all nodes together. Only the CPU of servers counts.
-    func sample(seatsPerServer: Int?) -> PeriodFigures {
-        var sample = PeriodFigures()
+    /// The metrics of all nodes together. Only the CPU of servers counts.
+    func sample(seatsPerServer: Int?) -> PeriodMetrics {
+        var sample = PeriodMetrics()
         for (member, status) in statuses {
-            var node = PeriodFigures(status)
+            var node = PeriodMetrics(status)
             if !member.modes.contains(.server) { node[.cpu] = nil }
             node[.cpuMax] = node[.cpu]
             sample.add(node: node)
         }
-        for figure in [Figure.players, .playersMax] { sample[figure] = Double(load.players) }
-        for figure in [Figure.waiting, .waitingMax] { sample[figure] = Double(load.queue) }
+        for metric in [HistoryMetric.players, .playersMax] { sample[metric] = Double(load.players) }
+        for metric in [HistoryMetric.waiting, .waitingMax] { sample[metric] = Double(load.queue) }
         sample[.rooms] = Double(load.rooms)
         sample[.servers] = Double(readyServers)
         sample[.seats] = Double(seats(perServer: seatsPerServer))
@@ -67,16 +67,16 @@ package struct ClusterReading {
     }
 }
 
-extension PeriodFigures {
-    /// The figures in a node's status.
+extension PeriodMetrics {
+    /// The metrics in a node's status.
     init(_ status: NodeReport.Status?) {
         self.init()
         self[.connections] = Double(status?.connections ?? 0)
         self[.cpu] = status?.cpuPermille.map { Double($0) / 1_000 }
         self[.memoryBytes] = status.map { Double($0.memoryBytes) }
-        self[.commitP99] = status?.figures?.commitP99Seconds
-        self[.pauseMax] = status?.figures?.longestPauseSeconds ?? 0
-        self[.networkIn] = status?.figures?.network.map { Double($0.read) }
-        self[.networkOut] = status?.figures?.network.map { Double($0.written) }
+        self[.commitP99] = status?.metrics?.commitP99Seconds
+        self[.pauseMax] = status?.metrics?.longestPauseSeconds ?? 0
+        self[.networkIn] = status?.metrics?.network.map { Double($0.read) }
+        self[.networkOut] = status?.metrics?.network.map { Double($0.written) }
     }
 }

@@ -14,7 +14,7 @@ struct LiveHistory: Sendable {
     private var now: Int64 = 0
 
     /// - Parameter isGap: whether only the totals get the sample.
-    mutating func add(_ sample: PeriodFigures, isGap: Bool = false, uptime: Duration) {
+    mutating func add(_ sample: PeriodMetrics, isGap: Bool = false, uptime: Duration) {
         now = uptime.components.seconds + offset
         minutes.add(sample, at: now, now: now)
         guard !isGap else { return }
@@ -29,7 +29,8 @@ struct LiveHistory: Sendable {
     /// - Parameter startedAt: the node's start in seconds since 1970.
     func json(source: String, startedAt: Int64) -> JSONValue {
         series.json(
-            Figure.ofCluster, range: .live, source: source, now: now, origin: startedAt - offset
+            HistoryMetric.ofCluster, range: .live, source: source, now: now,
+            origin: startedAt - offset
         ).adding([("totals", minutes.total(at: now).totals)])
     }
 }
@@ -40,12 +41,13 @@ extension LiveHistory {
     func encode(to writer: inout WireWriter, uptime: Duration) {
         let now = uptime.components.seconds + offset
         let steps = series.recorded(at: now)
-        for number in [Int(now), Figure.ofCluster.count, Int(steps.lowerBound), steps.count] {
+        for number in [Int(now), HistoryMetric.ofCluster.count, Int(steps.lowerBound), steps.count]
+        {
             writer.count(number)
         }
         for step in steps {
-            for figure in Figure.ofCluster {
-                writer.fixed(Float(series.steps[step]?[figure] ?? .nan).bitPattern)
+            for metric in HistoryMetric.ofCluster {
+                writer.fixed(Float(series.steps[step]?[metric] ?? .nan).bitPattern)
             }
         }
         let kept = minutes.steps.filter { minutes.window(at: now).contains($0.key) }
@@ -63,18 +65,18 @@ extension LiveHistory {
     init(from reader: inout WireReader, ageSeconds: Int) throws(WireError) {
         offset = Int64(try reader.count(max: Self.timeMax) + ageSeconds)
         now = offset
-        guard try reader.count(max: .max) == Figure.ofCluster.count else { throw .badValue }
+        guard try reader.count(max: .max) == HistoryMetric.ofCluster.count else { throw .badValue }
         let first = try reader.count(max: Self.timeMax)
         for step in first..<first + (try reader.count(max: Int(series.stepsKept))) {
-            var point = PeriodFigures()
-            for figure in Figure.ofCluster {
-                point[figure] = Double(Float(bitPattern: try reader.fixed()))
+            var point = PeriodMetrics()
+            for metric in HistoryMetric.ofCluster {
+                point[metric] = Double(Float(bitPattern: try reader.fixed()))
             }
             series.steps[Int64(step)] = point
         }
         for _ in 0..<(try reader.count(max: Int(minutes.stepsKept))) {
             let number = try reader.count(max: Self.timeMax)
-            var minute = PeriodFigures()
+            var minute = PeriodMetrics()
             minute.counts = try Counts(from: &reader)
             minute[.pauseMax] = Double(bitPattern: try reader.fixed())
             minute[.shortSeconds] = Double(bitPattern: try reader.fixed())

@@ -4,7 +4,7 @@ package import Link
 /// What a node has found in the cluster's reports since its previous sample.
 package struct ClusterSample: Sendable {
     /// Their counts do not include the outage.
-    package var figures = PeriodFigures()
+    package var metrics = PeriodMetrics()
     /// The rooms among these counts that ended with their servers, and that no server has counted.
     package var roomsFoundLost = 0
     package var outage: Outage?
@@ -49,32 +49,32 @@ package struct LocalHistory {
         recordOwn(reports.own?.status, reports.load(of: snapshot.own.id), uptime: uptime)
         let reading = ClusterReading(snapshot, reports)
         seatsPerServer = reading.scaling?.seatsPerServer ?? seatsPerServer
-        var figures = reading.sample(seatsPerServer: seatsPerServer)
-        figures.setLength(seconds: (uptime - lastUptime) / .seconds(1))
-        figures.counts = increase(snapshot, reports, at: steadyTime)
-        for node in reading.figures { losses.receive(node.store, at: steadyTime) }
+        var metrics = reading.sample(seatsPerServer: seatsPerServer)
+        metrics.setLength(seconds: (uptime - lastUptime) / .seconds(1))
+        metrics.counts = increase(snapshot, reports, at: steadyTime)
+        for node in reading.metrics { losses.receive(node.store, at: steadyTime) }
         let present = snapshot.seesMajority ? Set(snapshot.present.map(\.id)) : nil
-        let lost = losses.settle(&figures.counts, present: present, at: steadyTime)
+        let lost = losses.settle(&metrics.counts, present: present, at: steadyTime)
         let outage = findOutage(snapshot, reading, uptime: uptime, at: seconds)
-        let sample = ClusterSample(figures: figures, roomsFoundLost: lost, outage: outage)
-        figures[.pauseMax] = max(figures[.pauseMax] ?? 0, outage?.pauseSeconds ?? 0)
-        figures.counts[.secondsDown] = min(outage?.seconds ?? 0, seconds % 86_400 + 1)
-        activity.add(figures.counts, uptime: uptime, at: seconds)
-        figures.counts[.secondsDown] = min(outage?.seconds ?? 0, 3_600)
+        let sample = ClusterSample(metrics: metrics, roomsFoundLost: lost, outage: outage)
+        metrics[.pauseMax] = max(metrics[.pauseMax] ?? 0, outage?.pauseSeconds ?? 0)
+        metrics.counts[.secondsDown] = min(outage?.seconds ?? 0, seconds % 86_400 + 1)
+        activity.add(metrics.counts, uptime: uptime, at: seconds)
+        metrics.counts[.secondsDown] = min(outage?.seconds ?? 0, 3_600)
         // A node that receives no reports leaves a gap, because zero would be wrong.
-        live.add(figures, isGap: snapshot.view == nil || reading.load.capacity == 0, uptime: uptime)
+        live.add(metrics, isGap: snapshot.view == nil || reading.load.capacity == 0, uptime: uptime)
         return sample
     }
 
     mutating func recordOwn(
         _ status: NodeReport.Status?, _ load: NodeReport.Load?, uptime: Duration
     ) {
-        var figures = PeriodFigures(status)
-        figures[.players] = Double(load?.players ?? 0)
-        figures[.rooms] = Double(load?.rooms ?? 0)
+        var metrics = PeriodMetrics(status)
+        metrics[.players] = Double(load?.players ?? 0)
+        metrics[.rooms] = Double(load?.rooms ?? 0)
         let now = uptime.components.seconds
-        ownHour.add(figures, at: now, now: now)
-        ownDay.add(figures, at: now, now: now)
+        ownHour.add(metrics, at: now, now: now)
+        ownDay.add(metrics, at: now, now: now)
     }
 
     /// What the nodes have counted since the previous call.
@@ -86,11 +86,11 @@ package struct LocalHistory {
         for member in snapshot.members {
             let isOwn = member.id == snapshot.own.id
             let status = isOwn ? reports.own?.status : reports.status(of: member.id)
-            guard let figures = status?.figures else { continue }
-            counts += meter.increase(figures, of: member.id, at: time)
+            guard let metrics = status?.metrics else { continue }
+            counts += meter.increase(metrics, of: member.id, at: time)
             // The report of a member that is gone would be accounted for again and again.
             guard member.status.isPresent, let load = reports.load(of: member.id) else { continue }
-            losses.receive(figures, rooms: load.rooms, of: member.id, at: time)
+            losses.receive(metrics, rooms: load.rooms, of: member.id, at: time)
         }
         return counts
     }
@@ -103,11 +103,11 @@ package struct LocalHistory {
         if serves == true { hasPlayers = reading.load.players > 0 }
         func runs() -> [OutageMeter.Run]? {
             let runs = reading.statuses.compactMap { member, status in
-                status.figures.map { figures in
-                    let start = now - figures.uptimeSeconds
+                status.metrics.map { metrics in
+                    let start = now - metrics.uptimeSeconds
                     return OutageMeter.Run(
                         modes: member.modes, start: start,
-                        formerEnd: figures.downSeconds.map { start - $0 })
+                        formerEnd: metrics.downSeconds.map { start - $0 })
                 }
             }
             let isComplete = runs.count == snapshot.participants.count

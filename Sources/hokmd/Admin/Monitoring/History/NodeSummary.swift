@@ -70,17 +70,17 @@ extension NodeSummary {
         let modes: [(Metadata.Modes, String)] = [
             (.server, "server"), (.balancer, "balancer"), (.scaler, "scaler"),
         ]
-        let figures = status?.figures
+        let metrics = status?.metrics
         self.init(
             node: member.name, status: ReportedStatus(member.status), state: state,
             modes: modes.filter { member.modes.contains($0.0) }.map(\.1), zone: member.zone,
             version: member.version, rooms: load?.rooms ?? 0, players: load?.players ?? 0,
             connections: status?.connections ?? 0,
             cpu: status?.cpuPermille.map { Double($0) / 1_000 }, memoryBytes: status?.memoryBytes,
-            uptimeSeconds: figures?.uptimeSeconds, commitP99Seconds: figures?.commitP99Seconds,
-            networkIn: figures?.network?.read, networkOut: figures?.network?.written,
-            diskRead: figures?.disk?.read, diskWrite: figures?.disk?.written,
-            connectionsMax: figures?.connectionsMax,
+            uptimeSeconds: metrics?.uptimeSeconds, commitP99Seconds: metrics?.commitP99Seconds,
+            networkIn: metrics?.network?.read, networkOut: metrics?.network?.written,
+            diskRead: metrics?.disk?.read, diskWrite: metrics?.disk?.written,
+            connectionsMax: metrics?.connectionsMax,
             machine: FailureDomain.machine.name(of: member.metadata))
     }
 }

@@ -7,7 +7,7 @@ internal import Synchronization
 /// The file `recent` in a state directory, which carries the cluster's last hour over a restart.
 ///
 /// Its time of change is the node's last sign of life. The node sets that time every two seconds, and
-/// writes the content only twice a minute. A file that is missing or unreadable costs only figures.
+/// writes the content only twice a minute. A file that is missing or unreadable costs only metrics.
 package final class RecentFile: Sendable {
     package static let name = "recent"
 

@@ -68,31 +68,31 @@ struct RoomLossMeter: Equatable, Sendable {
     ///
     /// - Parameter now: the time since any fixed moment.
     mutating func receive(
-        _ figures: NodeFigures, rooms: Int, of node: NodeID, at now: Duration
+        _ metrics: ReportedMetrics, rooms: Int, of node: NodeID, at now: Duration
     ) {
         let total =
-            figures.totals[.roomsTakenOver] + figures.totals[.roomsRestored]
-            + figures.totals[.roomsLost]
+            metrics.totals[.roomsTakenOver] + metrics.totals[.roomsRestored]
+            + metrics.totals[.roomsLost]
         var before = 0
         if let last = current[node] {
-            let isSame = figures.instance == last.instance
-            if isSame, figures.uptimeSeconds <= last.uptimeSeconds { return }
-            if figures.instance < last.instance, last.uptimeSeconds >= 0 { return }
+            let isSame = metrics.instance == last.instance
+            if isSame, metrics.uptimeSeconds <= last.uptimeSeconds { return }
+            if metrics.instance < last.instance, last.uptimeSeconds >= 0 { return }
             // A node can adopt another instance number without a restart.
             let isYounger =
-                figures.uptimeSeconds < last.uptimeSeconds
-                || .seconds(figures.uptimeSeconds) <= now - last.reportedAt
+                metrics.uptimeSeconds < last.uptimeSeconds
+                || .seconds(metrics.uptimeSeconds) <= now - last.reportedAt
             if !isSame, isYounger { ended.append(last) } else { before = last.inherited }
         }
         if total > before { inherited.append(Amount(rooms: total - before, at: now)) }
         var holding = Holding(
-            node: node, instance: figures.instance, rooms: rooms, inherited: total, reportedAt: now)
-        holding.uptimeSeconds = figures.uptimeSeconds
+            node: node, instance: metrics.instance, rooms: rooms, inherited: total, reportedAt: now)
+        holding.uptimeSeconds = metrics.uptimeSeconds
         current[node] = holding
     }
 
     /// Handles the report of any node. No room counts as lost while it may come back from a disk.
-    mutating func receive(_ store: NodeFigures.Store?, at now: Duration) {
+    mutating func receive(_ store: ReportedMetrics.Store?, at now: Duration) {
         if let store, store.orphans > 0 { orphansSeenAt = now }
     }
 

@@ -39,7 +39,7 @@ package final class SharedHistory: Sendable {
     package func ofNode(_ range: HistoryRange) -> [UInt8] {
         let (series, time) = read { (range == .live ? $0.ownHour : $0.ownDay, $0.lastUptime) }
         return series.json(
-            Figure.ofNode, range: range, source: node, now: time.components.seconds,
+            HistoryMetric.ofNode, range: range, source: node, now: time.components.seconds,
             origin: startedAt
         ).bytes
     }

@@ -1,6 +1,6 @@
 /// The players that a server can carry by its CPU and memory, for `capacity: auto` (docs/decisions/scaler.md#capacity).
 ///
-/// The figure for the CPU is high on purpose. It can't be right for every processor and pace, and both the scaler
+/// The metric for the CPU is high on purpose. It can't be right for every processor and pace, and both the scaler
 /// and the overload limit find a lower limit by measuring.
 package struct MachineCapacity {
     package enum Resource: String {

@@ -5,7 +5,7 @@ import Synchronization
 
 /// Carries out `hokmd drain`, and explains a refusal to the operator.
 final class DrainAction: Sendable {
-    private let drains = Mutex(DrainOrders())
+    private let drains = Mutex(DrainRequests())
 
     /// Drains all of the servers, or none if one of them is refused.
     func drain(_ ids: [NodeID], in gossip: GossipService) throws(AdminRefusal) -> String {
@@ -22,9 +22,9 @@ final class DrainAction: Sendable {
             return member
         }
         try drains.withLock { drains throws(AdminRefusal) in
-            var orders = drains
-            for server in servers { try order(server, in: snapshot, to: &orders) }
-            drains = orders
+            var requests = drains
+            for server in servers { try request(server, in: snapshot, to: &requests) }
+            drains = requests
         }
         for server in servers { gossip.drain(server.id) }
         return servers.map {
@@ -34,11 +34,11 @@ final class DrainAction: Sendable {
         }.joined(separator: "; ")
     }
 
-    private func order(
-        _ server: ClusterMember, in snapshot: ClusterSnapshot, to orders: inout DrainOrders
+    private func request(
+        _ server: ClusterMember, in snapshot: ClusterSnapshot, to requests: inout DrainRequests
     ) throws(AdminRefusal) {
-        switch orders.order(server, in: snapshot, now: .now) {
-        case .ordered: break
+        switch requests.request(server, in: snapshot, now: .now) {
+        case .accepted: break
         case .noMajority:
             throw AdminRefusal(
                 .unavailable, "too few voters are reachable: no room can move before they are back")

@@ -68,7 +68,7 @@ struct RoomLoss {
 
     private func takenOver(by id: NodeID) -> Int {
         let status = id == before.own.id ? reports.own?.status : reports.status(of: id)
-        guard let totals = status?.figures?.totals else { return 0 }
+        guard let totals = status?.metrics?.totals else { return 0 }
         // After a recovery the store returns its rooms at once.
         return totals[.roomsTakenOver] + totals[.roomsRestored]
     }

@@ -50,8 +50,8 @@ package enum Collectors {
     }
 
     /// Metrics of the active scaler. An amount that the policy does not configure has none.
-    package static func scaler(_ figures: ClusterFigures) -> [MetricFamily] {
-        let cost = figures.cost
+    package static func scaler(_ metrics: ScalerMetrics) -> [MetricFamily] {
+        let cost = metrics.cost
         let amounts: [(String, String, Double?)] = [
             ("cost_today", "The cost of servers since midnight UTC.", cost?.today),
             ("cost_forecast", "The expected cost of servers for the whole day.", cost?.forecast),
@@ -60,7 +60,7 @@ package enum Collectors {
         ]
         let short = MetricFamily(
             "hokmd_scaler_short_seconds_total", .counter, "Time with more players than seats.",
-            Double(figures.shortSeconds))
+            Double(metrics.shortSeconds))
         return [short]
             + amounts.compactMap { name, help, amount in
                 guard let cost, let amount else { return nil }

@@ -26,7 +26,7 @@ package struct GetRollout: RoutedCall, NodeCall {
 /// The four commands about a rollout, which differ only in their action.
 package protocol RolloutCall: RoutedCall where Answer == ActionReport {
     static var action: ChangeRollout.Action { get }
-    var order: ChangeRollout { get set }
+    var command: ChangeRollout { get set }
 }
 
 extension RolloutCall {
@@ -36,52 +36,52 @@ extension RolloutCall {
 
     package static var fields: [CallField<Self>] {
         let version = CallField<Self>.line(
-            "version", \.order.version, bytesMax: AdminLimits.versionBytesMax)
+            "version", \.command.version, bytesMax: AdminLimits.versionBytesMax)
         return [
             (action == .start ? version.required : version).audited(.subject),
-            .line("strategy", \.order.strategy).audited(.named),
+            .line("strategy", \.command.strategy).audited(.named),
         ]
     }
 
     /// An undo must not seem to go back to a chosen version.
     package func validate() throws(AdminRefusal) {
-        guard Self.action == .start || order.version == nil && order.strategy == nil else {
+        guard Self.action == .start || command.version == nil && command.strategy == nil else {
             throw .invalid("only start takes \"version\" and \"strategy\"")
         }
     }
 
     func answer(on node: AdminNode) async throws -> ActionReport {
-        var order = order
-        order.action = Self.action
-        order.by = node.operatorName
-        return try await node.orderScaler(order)
+        var command = command
+        command.action = Self.action
+        command.by = node.operatorName
+        return try await node.commandScaler(command)
     }
 }
 
 package struct StartRollout: RolloutCall, NodeCall {
     package static let action = ChangeRollout.Action.start
-    package var order = ChangeRollout()
+    package var command = ChangeRollout()
 
     package init() {}
 }
 
 package struct PauseRollout: RolloutCall, NodeCall {
     package static let action = ChangeRollout.Action.pause
-    package var order = ChangeRollout()
+    package var command = ChangeRollout()
 
     package init() {}
 }
 
 package struct ResumeRollout: RolloutCall, NodeCall {
     package static let action = ChangeRollout.Action.resume
-    package var order = ChangeRollout()
+    package var command = ChangeRollout()
 
     package init() {}
 }
 
 package struct UndoRollout: RolloutCall, NodeCall {
     package static let action = ChangeRollout.Action.undo
-    package var order = ChangeRollout()
+    package var command = ChangeRollout()
 
     package init() {}
 }

@@ -109,13 +109,13 @@ extension PolicySummary {
 extension DecisionReport {
     init(_ decision: Policy.Decision, at now: Moment) {
         self.init(
-            ScalerDigest.Decision(decision), at: now, figures: Figures(values: decision.figures))
+            ScalerDigest.Decision(decision), at: now, figures: Metrics(values: decision.metrics))
         let others = decision.others
         from = decision.current + others
         to = decision.target + others
     }
 
-    init(_ decision: ScalerDigest.Decision, at now: Moment, figures: Figures = Figures()) {
+    init(_ decision: ScalerDigest.Decision, at now: Moment, figures: Metrics = Metrics()) {
         let change = decision.change
         let time = Moment(milliseconds: decision.milliseconds)
         self.init(
@@ -131,7 +131,7 @@ extension DecisionReport {
             ScalerDigest.Decision(
                 milliseconds: event.at.milliseconds, change: change.to - change.from,
                 rule: change.rule, reason: event.text), at: now,
-            figures: Figures(values: change.figures.map { ($0.key, $0.value.double ?? 0) }))
+            figures: Metrics(values: change.metrics.map { ($0.key, $0.value.double ?? 0) }))
         from = change.from + change.others
         to = change.to + change.others
         result = event.result(at: now)

@@ -147,12 +147,12 @@ package struct SwitchPolicy: RoutedCall, NodeCall {
 
     func answer(on node: AdminNode) async throws -> ActionReport {
         if let until, until <= .now { throw AdminRefusal.invalid("\(until.text) is in the past") }
-        let order = SelectPolicy {
+        let command = SelectPolicy {
             $0.policy = policy
             $0.untilMilliseconds = until?.milliseconds
             $0.by = node.operatorName
         }
-        return try await node.orderScaler(order)
+        return try await node.commandScaler(command)
     }
 }
 

@@ -74,7 +74,7 @@ package struct DecisionReport: Codable, Sendable {
     }
 
     /// The metrics that a decision was based on: a JSON object with their names as keys.
-    package struct Figures: Sendable {
+    package struct Metrics: Sendable {
         package var values: [(name: String, value: Double)] = []
 
         package subscript(name: String) -> Double? { values.first { $0.name == name }?.value }
@@ -87,7 +87,7 @@ package struct DecisionReport: Codable, Sendable {
     package var count: Int
     package var rule: String?
     package var reason: String
-    package var figures = Figures()
+    package var figures = Metrics()
     /// The number of all servers before and after the decision; nil if unknown.
     package var from: Int?
     package var to: Int?
@@ -110,11 +110,11 @@ package struct DecisionReport: Codable, Sendable {
     }
 }
 
-extension DecisionReport.Figures: Codable {
+extension DecisionReport.Metrics: Codable {
     package init(from decoder: any Decoder) throws {
         // The decoder leaves keys unchanged only in a dictionary that it decodes itself.
-        let figures = try decoder.singleValueContainer().decode([String: Double?].self)
-        values = figures.compactMap { name, value in value.map { (name, $0) } }
+        let metrics = try decoder.singleValueContainer().decode([String: Double?].self)
+        values = metrics.compactMap { name, value in value.map { (name, $0) } }
     }
 
     package func encode(to encoder: any Encoder) throws {

@@ -34,7 +34,7 @@ package struct BalancerDemand: Codable, Sendable {
         self.init(
             reading.statuses.compactMap { member, status -> Usage? in
                 guard member.modes.contains(.balancer), member.state != .draining,
-                    let limit = status.figures?.connectionsMax, limit > 0
+                    let limit = status.metrics?.connectionsMax, limit > 0
                 else { return nil }
                 // Rooms and bots may use the CPU of a node of mode `all`, and a few players cause no load.
                 let hasOwnCPU =

@@ -12,7 +12,7 @@ extension NodeReport.Status {
     ///   - alarms: alarms about this node, which the others can't detect themselves.
     package init(
         listener: PlayerListener?, scaler: ScalerStatus?, cpu: Double?,
-        process: ProcessMetrics = .current, alarms: [Alarm] = [], figures: NodeFigures?
+        process: ProcessMetrics = .current, alarms: [Alarm] = [], metrics: ReportedMetrics?
     ) {
         self.init(
             connections: listener?.connections ?? 0,
@@ -22,7 +22,7 @@ extension NodeReport.Status {
                 AlarmDigest(
                     name: $0.name, isCritical: $0.severity == .critical, text: $0.text,
                     ageSeconds: $0.ageSeconds)
-            }, figures: figures, cluster: scaler?.figures)
+            }, metrics: metrics, cluster: scaler?.metrics)
         policyFile = scaler?.edition == nil ? nil : scaler?.file
     }
 }

@@ -45,7 +45,7 @@ struct StatusReader {
             now: RFC3339.text(nanoseconds: now))
         let (seats, today) = history.read { $0.overview(reading) }
         status.addOverview(reading, seats: seats, today: today)
-        let newest = reading.figures.compactMap(\.policy).max()
+        let newest = reading.metrics.compactMap(\.policy).max()
         status.scaler?.otherFiles = reading.statuses.filter { _, status in
             guard let newest, let file = status.policyFile else { return false }
             return file.digest != newest.digest
@@ -69,7 +69,7 @@ struct StatusReader {
         var families = await status().families(roomsLostToday: today[.roomsLost])
         families += gossip.counters.families(of: .gossip)
         families += scaler?.status?.families ?? []
-        families += scaler?.status?.figures.map(Collectors.scaler) ?? []
+        families += scaler?.status?.metrics.map(Collectors.scaler) ?? []
         families += TrafficTotals.current.families
         if let listener = parts.listener {
             families += Collectors.gateway(
@@ -125,7 +125,7 @@ struct StatusReader {
         }
         var reportedStatus = NodeReport.Status(
             listener: parts.listener, scaler: scaler?.status,
-            cpu: nil, figures: reports.own?.status.figures)
+            cpu: nil, metrics: reports.own?.status.metrics)
         reportedStatus.cpuPermille = reports.own?.status.cpuPermille
         return reportedStatus
     }

@@ -26,7 +26,7 @@ package struct StatusReport: CallAnswer, Codable {
         package var paused: Int
     }
 
-    /// The rooms on disks. Every replica has all rooms, so the figures are maxima and no sums.
+    /// The rooms on disks. Every replica has all rooms, so the metrics are maxima and no sums.
     package struct Storage: Codable, Sendable {
         package var rooms: Int
         package var keepers: [String]
@@ -50,14 +50,14 @@ package struct StatusReport: CallAnswer, Codable {
 
         init?(_ reading: ClusterReading) {
             let all = reading.statuses.compactMap { node in
-                node.status.figures?.database.map { (name: node.member.name, figures: $0) }
+                node.status.metrics?.database.map { (name: node.member.name, metrics: $0) }
             }
-            let usable = all.filter(\.figures.isUsable)
-            guard let first = (usable.first ?? all.first)?.figures else { return nil }
+            let usable = all.filter(\.metrics.isUsable)
+            guard let first = (usable.first ?? all.first)?.metrics else { return nil }
             address = first.address
-            tls = first.hasTLS && usable.allSatisfy(\.figures.hasTLS)
+            tls = first.hasTLS && usable.allSatisfy(\.metrics.hasTLS)
             connected = usable.map(\.name)
-            failing = all.filter { !$0.figures.isUsable }.map(\.name)
+            failing = all.filter { !$0.metrics.isUsable }.map(\.name)
         }
     }
 
@@ -77,7 +77,7 @@ package struct StatusReport: CallAnswer, Codable {
         package var starting: Int?
         package var min: Int?
         package var max: Int?
-        package var booting: [ClusterFigures.Booting]?
+        package var booting: [ScalerMetrics.Booting]?
         package var lastError: String?
     }
 
@@ -164,8 +164,8 @@ package struct StatusReport: CallAnswer, Codable {
         let ready = reading.readyServers
         self.seats = min(seats, reading.connectionsMax ?? seats)
         seatsPerServer = ready > 0 ? seats / ready : scaling?.seatsPerServer
-        spectators = reading.figures.reduce(0) { $0 + $1.spectators }
-        playersPaused = reading.figures.reduce(0) { $0 + $1.pausedPlayers }
+        spectators = reading.metrics.reduce(0) { $0 + $1.spectators }
+        playersPaused = reading.metrics.reduce(0) { $0 + $1.pausedPlayers }
         commitP99Seconds = reading.slowest?.seconds
         servers = Servers(
             ready: ready, wanted: scaling?.wanted, starting: scaling?.starting, min: scaling?.min,
@@ -187,8 +187,8 @@ package struct StatusReport: CallAnswer, Codable {
                 currency: $0.currency.isEmpty ? nil : $0.currency, today: $0.today,
                 forecast: $0.forecast, budget: $0.budget)
         }
-        let replicas = reading.statuses.filter { $0.status.figures?.store != nil }
-        let stores = reading.figures.compactMap(\.store)
+        let replicas = reading.statuses.filter { $0.status.metrics?.store != nil }
+        let stores = reading.metrics.compactMap(\.store)
         guard !stores.isEmpty else { return }
         storage = Storage(
             rooms: stores.map(\.rooms).max() ?? 0, keepers: replicas.map(\.member.name),

@@ -37,7 +37,7 @@ package struct RemoveUser: RoutedCall, NodeCall {
     package init() {}
 
     func answer(on node: AdminNode) async throws -> ActionReport {
-        ActionReport(try await UserOrders(queries: node.queries).remove(user))
+        ActionReport(try await UserActions(queries: node.queries).remove(user))
     }
 }
 
@@ -54,7 +54,7 @@ package struct EraseUser: RoutedCall, NodeCall {
     package init() {}
 
     func answer(on node: AdminNode) async throws -> ActionReport {
-        ActionReport(try await UserOrders(queries: node.queries).erase(user))
+        ActionReport(try await UserActions(queries: node.queries).erase(user))
     }
 }
 
@@ -158,7 +158,7 @@ struct EraseEvents: NodeCall {
 
     func answer(on node: AdminNode) async throws -> Answer {
         let store = try node.store()
-        // That disk would get the erasure only after the answer, and its refill would begin anew.
+        // That disk would get the erasure only after the answer, and its resync would begin anew.
         guard store.status.learners.isEmpty else {
             throw StoreFailure("a disk is catching up with the store; repeat this")
         }
@@ -180,7 +180,9 @@ struct EraseEvents: NodeCall {
             count += try await store.submit(Array(batch)).count { $0 == .done }
         }
         let last = events.count == Self.eventsPerStep ? events.last : nil
-        if last == nil, count == commands.count { try await store.submit([.revoke(.erasureMark)]) }
+        if last == nil, count == commands.count {
+            try await store.submit([.revoke(.erasureRecord)])
+        }
         return Answer(
             count: count, undelivered: commands.count - count, time: last?.time, key: last?.key)
     }

@@ -28,7 +28,7 @@ public enum SessionEffect: Equatable, Sendable {
     case measure(RequestStep)
 }
 
-/// A step of a player's request that counts in the figures.
+/// A step of a player's request that counts in the metrics.
 public enum RequestStep: Equatable, Sendable {
     /// A request for a place in a room begins. `countAnswer` or `queued` ends it.
     case placeAsked

@@ -15,9 +15,11 @@ struct DatabaseCheck {
         guard let url, let folder = settings.stateDirectory?.text else {
             return [finding(.ok, "not needed: this node has no state-dir, or is a launched server")]
         }
-        // A running node's mark would overtake a state that was read before it.
+        // A running node's watermark would overtake a state that was read before it.
         let stored = StoredState(folder: folder)
-        let expectation = stored.view.map { DatabaseExpectation(in: $0, mark: stored.databaseMark) }
+        let expectation = stored.view.map {
+            DatabaseExpectation(in: $0, watermark: stored.watermark)
+        }
         let trial: PostgresTrial
         do { trial = try PostgresTrial(url) } catch {
             return [finding(.error, "PostgreSQL at \(url): \(error.reason)")]

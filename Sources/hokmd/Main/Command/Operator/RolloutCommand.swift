@@ -16,7 +16,7 @@ struct RolloutCommand: ParsableCommand {
         var wait = false
         @OptionGroup var options: OperatorOptions
 
-        func order(_ call: some RolloutCall) async throws {
+        func send(_ call: some RolloutCall) async throws {
             try options.perform(call)
             if wait {
                 try await RolloutWaiter(options: options).wait(
@@ -41,9 +41,9 @@ struct RolloutCommand: ParsableCommand {
 
         func run() async throws {
             var call = StartRollout()
-            call.order.version = version
-            call.order.strategy = strategy
-            try await waiting.order(call)
+            call.command.version = version
+            call.command.strategy = strategy
+            try await waiting.send(call)
         }
     }
 
@@ -78,7 +78,7 @@ struct RolloutCommand: ParsableCommand {
 
         @OptionGroup var waiting: Waiting
 
-        func run() async throws { try await waiting.order(ResumeRollout()) }
+        func run() async throws { try await waiting.send(ResumeRollout()) }
     }
 
     struct Undo: AsyncParsableCommand {
@@ -88,6 +88,6 @@ struct RolloutCommand: ParsableCommand {
 
         @OptionGroup var waiting: Waiting
 
-        func run() async throws { try await waiting.order(UndoRollout()) }
+        func run() async throws { try await waiting.send(UndoRollout()) }
     }
 }

@@ -21,7 +21,7 @@ struct StatusCommand: ParsableCommand {
     func run() throws {
         guard !ready else { return try checkReadiness() }
         let detail: StatusScreen.Detail =
-            verbose ? .reasons : isatty(STDOUT_FILENO) == 1 ? .brief : .figures
+            verbose ? .reasons : isatty(STDOUT_FILENO) == 1 ? .brief : .metrics
         try options.show(GetStatus()) { StatusScreen(status: $0, style: $1, detail: detail).lines }
     }
 

@@ -11,8 +11,8 @@ struct StatusScreen {
     /// How much is shown. A line that needs attention is always shown.
     enum Detail: Comparable {
         case brief
-        /// Also the lines with plain figures, which scripts read from a pipe.
-        case figures
+        /// Also the lines with plain metrics, which scripts read from a pipe.
+        case metrics
         /// Also the sentences that explain them.
         case reasons
     }
@@ -30,21 +30,21 @@ struct StatusScreen {
             "quorum": quorum,
             "survives": shown(survived, from: hasSeveralMachines ? .brief : .reasons),
             "needs": shown(needed, from: hasSeveralMachines ? .brief : .reasons),
-            "view": shown(view.map(plain), from: .figures), "rooms": rooms,
-            "stored": shown(stored, from: status.storage?.lostToday == 0 ? .figures : .brief),
+            "view": shown(view.map(plain), from: .metrics), "rooms": rooms,
+            "stored": shown(stored, from: status.storage?.lostToday == 0 ? .metrics : .brief),
             "database": database, "backup": backup,
             "format": status.migration.map { style.text($0.text, .warning) },
             "players": plain(players), "seats": shown(seats.map(plain), from: .reasons),
             "limit": status.balancers?.text.map { style.text($0, .warning) },
-            "queue": shown(plain(queue), from: status.queue == 0 ? .figures : .brief),
-            "answers": shown(availability.map(plain), from: .figures),
+            "queue": shown(plain(queue), from: status.queue == 0 ? .metrics : .brief),
+            "answers": shown(availability.map(plain), from: .metrics),
             "scaler": plain(scaler), "servers": servers.map(plain),
             "error": status.servers.lastError.map { style.text($0, .warning) },
             "policy": policyFile.map(plain), "unused": unusedFiles.map(plain),
             "fallback": shown(fallback.map(plain), from: .reasons),
             "decided": shown(decision.map(plain), from: .reasons),
             "changed": shown(change.map(plain), from: .reasons),
-            "listens": shown(plain(addresses), from: .figures),
+            "listens": shown(plain(addresses), from: .metrics),
         ]
         return table.compactMap { key, value in
             let gap = String(repeating: " ", count: Self.keyWidth - key.count)
@@ -223,7 +223,7 @@ struct StatusScreen {
         var table = TextTable(
             MemberCells.columns, numbers: ["ROOMS", "PLAYERS", "CONNECTIONS", "CPU", "MEMORY"])
         for node in status.nodes {
-            let figures: [String?] = [
+            let metrics: [String?] = [
                 "\(node.rooms)", "\(node.players)", "\(node.connections)",
                 node.cpu.map { "\(Int(($0 * 100).rounded()))%" },
                 node.memoryBytes.map(Quantities.bytes),
@@ -231,7 +231,7 @@ struct StatusScreen {
             let first = MemberCells.cells(
                 node.node, node.status, state: node.state, modes: node.modes, zone: node.zone,
                 version: node.version)
-            table.rows.append(first + figures.map { .init($0 ?? "-") })
+            table.rows.append(first + metrics.map { .init($0 ?? "-") })
         }
         return table.lines(style)
     }

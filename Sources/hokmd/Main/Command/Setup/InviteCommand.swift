@@ -17,13 +17,13 @@ struct InviteCommand: ParsableCommand {
             """)
 
     @Option(help: ArgumentHelp("How long the invitation is valid, up to 24h.", valueName: "TIME"))
-    var expires = InvitationDesk.defaultLifetime
+    var expires = InvitationHandler.defaultLifetime
 
     @OptionGroup var options: OperatorOptions
 
     func run() throws {
         do throws(AdminRefusal) {
-            _ = try InvitationDesk.lifetime(expires)
+            _ = try InvitationHandler.lifetime(expires)
         } catch { throw Failure(.badUsage, "--expires: \(error.reason)") }
         if !options.selectsNode, PackageService.isActive,
             try ConfigurationFile(PackageService.configuration).settings.keyFile == nil

@@ -60,7 +60,7 @@ struct StoreMove {
     }
 
     private var expectation: DatabaseExpectation {
-        DatabaseExpectation(in: view, mark: stored.databaseMark)
+        DatabaseExpectation(in: view, watermark: stored.watermark)
     }
 
     /// - Returns: the report for the operator.
@@ -80,7 +80,7 @@ struct StoreMove {
                     "store.db is damaged or lacks commits; start the cluster without store-url-file first"
                 )
             }
-            try claim { try requireReplaceable($0.position, by: position) }
+            try acquire { try requireReplaceable($0.position, by: position) }
             let copy = try StoreCopy(of: file)
             try database.replaceAll {
                 try copy.write { try database.write($0, at: position, isCopy: true) }
@@ -96,12 +96,12 @@ struct StoreMove {
         let file = settings.replicaFile(in: stored.folder, keyring: keyring)
         let compared = try reporting("from") {
             defer { file.close() }
-            try claim { state in
+            try acquire { state in
                 guard let objection = expectation.objection(to: state) else { return }
                 throw StoreFailure(
                     objection.rawValue + (objection == .superseded ? "; \(Self.lastNode)" : ""))
             }
-            guard let position = database.claimed?.position else {
+            guard let position = database.owned?.position else {
                 throw StoreFailure("it is empty")
             }
             if stored.hasStoreFile, try file.state().position?.isNewer(than: position) == true {
@@ -140,10 +140,10 @@ struct StoreMove {
     }
 
     /// Checks before the claim, so that a refusal disturbs no node, and again after it.
-    private func claim(if check: (DatabaseState) throws -> Void) throws {
+    private func acquire(if check: (DatabaseState) throws -> Void) throws {
         let state = try database.inspect()
         try check(state)
-        try check(database.claim(for: expectation.owner, from: state.owner))
+        try check(database.acquire(for: expectation.owner, from: state.owner))
     }
 
     private func requireReplaceable(_ present: StorePosition?, by position: StorePosition) throws {

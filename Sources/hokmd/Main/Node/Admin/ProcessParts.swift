@@ -19,7 +19,7 @@ final class ProcessParts: NodeParts {
     private let scalerRuntime: ScalerRuntime?
     private let history: SharedHistory
     private let watch: AlarmWatch
-    private let invitations: InvitationDesk
+    private let invitations: InvitationHandler
     private let revocations: RevocationFollower
     private let trail: AuditTrail
     private let output: LogOutput
@@ -32,7 +32,7 @@ final class ProcessParts: NodeParts {
     init(
         _ start: NodeServices.Start, game: RunningGame, scaler: ScalerRuntime?,
         history: SharedHistory,
-        alarms: AlarmWatch, invitations: InvitationDesk, revocations: RevocationFollower,
+        alarms: AlarmWatch, invitations: InvitationHandler, revocations: RevocationFollower,
         audit: AuditTrail
     ) {
         settings = start.settings

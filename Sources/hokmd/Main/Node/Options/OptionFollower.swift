@@ -36,7 +36,7 @@ final class OptionFollower: Service {
         copy = Mutex(OptionCopy(settings, log: log))
     }
 
-    /// See `NodeFigures.settings`. They are empty until the files have been read.
+    /// See `ReportedMetrics.settings`. They are empty until the files have been read.
     var digests: [UInt32] { latest.withLock { $0.digests } }
 
     /// The settings in force, whenever an option has changed since `settingsForStart`. A gateway notices by

@@ -53,9 +53,9 @@ struct DatabaseStart {
         guard moved?.isRelated(to: view.lineage) == true, !position.isNewer(than: moved) else {
             throw refusal("store.db has data that PostgreSQL at \(url) lacks; \(Self.notMoved)")
         }
-        let mark = MarkFile(in: folder)
-        if position.isNewer(than: mark.stored) { mark.record(position) }
-        mark.sync()
+        let watermark = WatermarkFile(in: folder)
+        if position.isNewer(than: watermark.stored) { watermark.record(position) }
+        watermark.sync()
         stored.putStoreAside(log: log)
     }
 
@@ -69,7 +69,7 @@ struct DatabaseStart {
 
     /// With further replicas, another one may have the exported file. If none has, the store waits.
     private func requireExport(_ stored: StoredState, in view: View?) throws(Failure) {
-        guard stored.databaseMark != nil, !stored.hasStoreFile,
+        guard stored.watermark != nil, !stored.hasStoreFile,
             view?.store?.replicas.map(\.node) == [NodeID(name: settings.nodeName)]
         else { return }
         throw refusal(

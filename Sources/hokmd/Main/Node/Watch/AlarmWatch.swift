@@ -101,9 +101,9 @@ final class AlarmWatch: Sendable {
             founders: settings.bootstrapExpect, replaced: replacedServers(snapshot, reading),
             hasStore: !snapshot.replicas.isEmpty,
             hadBalancer: hadBalancer.load(ordering: .relaxed), diagnosis: advice?.cause)
-        let digests = reading.statuses.map { ($0.member.name, $0.status.figures?.settings ?? []) }
+        let digests = reading.statuses.map { ($0.member.name, $0.status.metrics?.settings ?? []) }
         let spread = ServerSpread(snapshot: snapshot) { id in
-            reading.statuses.first { $0.member.id == id }?.status.figures?.machine
+            reading.statuses.first { $0.member.id == id }?.status.metrics?.machine
         }
         let activity = history.read(\.activity)
         let service = ServiceCauses(
@@ -131,7 +131,7 @@ final class AlarmWatch: Sendable {
             ResultCauses(
                 name: name, store: game.store?.meter.totals,
                 waitedFor: totals?.storage.resultsWaitedFor ?? .zero,
-                copyBytes: reading.figures.compactMap(\.store?.bytes).max() ?? 0
+                copyBytes: reading.metrics.compactMap(\.store?.bytes).max() ?? 0
             ).all
         // Gossip and the store may find the same fault of the disk.
         for cause in ofStore where !causes.contains(where: { $0.alarm.name == cause.alarm.name }) {

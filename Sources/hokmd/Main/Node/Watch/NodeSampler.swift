@@ -27,7 +27,7 @@ final class NodeSampler {
 
     private let needs: Needs
     private let groups = ControlGroups()
-    private var window = FiguresWindow()
+    private var window = MetricsWindow()
     /// The samples with an outage or a loss, until this node's scaler runs.
     private var earlySamples: [ClusterSample] = []
     private var latency: LatencyWindow
@@ -83,7 +83,7 @@ final class NodeSampler {
         if let rooms { measure(rooms, into: &values) }
         let snapshot = needs.gossip.snapshot
         let own = snapshot.own
-        let figures = figures(of: own, rooms, traffic, commitP99: values[.responseTime])
+        let metrics = metrics(of: own, rooms, traffic, commitP99: values[.responseTime])
         needs.reports.storeOwn(
             NodeReport(
                 node: own.name, instance: own.instance,
@@ -92,7 +92,7 @@ final class NodeSampler {
                 status: NodeReport.Status(
                     listener: needs.game.listener, scaler: needs.scaler?.status,
                     cpu: values[.cpu], process: process, alarms: needs.alarms.update(rooms).ofNode,
-                    figures: figures)))
+                    metrics: metrics)))
         needs.reports.removeAll(olderThan: .seconds(60), except: Set(snapshot.members.map(\.id)))
         let sample = needs.history.record(snapshot, needs.reports)
         if let scaler = needs.scaler?.service {
@@ -103,37 +103,37 @@ final class NodeSampler {
     }
 
     /// - Parameter commitP99: in seconds; 0 if there was no commit.
-    private func figures(
+    private func metrics(
         of own: ClusterMember, _ rooms: RoomsTotals?, _ traffic: TrafficTotals, commitP99: Double?
-    ) -> NodeFigures {
+    ) -> ReportedMetrics {
         let listener = needs.game.listener
-        var figures = NodeFigures(
+        var metrics = ReportedMetrics(
             instance: own.instance, uptimeSeconds: Int(needs.history.uptime / .seconds(1)),
             totals: ((rooms?.counters ?? Counts()) + (listener?.counts ?? Counts())).kept)
-        figures.commitP99Seconds = commitP99 == 0 ? nil : commitP99
-        figures.machine = MachineMetrics.bootID
-        figures.downSeconds = needs.history.read { $0.formerRun?.downSeconds }
-        figures.policy = needs.scaler?.status?.edition
-        figures.settings = needs.options.digests
-        figures.database = needs.game.store?.meter.database
-        figures.advice = needs.alarms.advice?.report
-        figures.spectators = rooms?.spectators ?? 0
-        figures.pausedPlayers = rooms?.pausedPlayers ?? 0
-        figures.connectionsMax = needs.game.parts?.players?.connectionsMax ?? 0
-        figures.awaitedServers = rooms?.storage.awaitedServers ?? []
+        metrics.commitP99Seconds = commitP99 == 0 ? nil : commitP99
+        metrics.machine = MachineMetrics.bootID
+        metrics.downSeconds = needs.history.read { $0.formerRun?.downSeconds }
+        metrics.policy = needs.scaler?.status?.edition
+        metrics.settings = needs.options.digests
+        metrics.database = needs.game.store?.meter.database
+        metrics.advice = needs.alarms.advice?.report
+        metrics.spectators = rooms?.spectators ?? 0
+        metrics.pausedPlayers = rooms?.pausedPlayers ?? 0
+        metrics.connectionsMax = needs.game.parts?.players?.connectionsMax ?? 0
+        metrics.awaitedServers = rooms?.storage.awaitedServers ?? []
         let writeP99 = writeTimes.add(needs.counted.storeWrites.counts)
         if let store = needs.game.store?.meter.totals, store.isListed {
             // The store does not record which rooms run. In these cases any may wait to be restored.
             let view = needs.gossip.snapshot.view
             let mayWait = view?.servers.isEmpty == true || view?.store?.departed.isEmpty == false
-            figures.store = NodeFigures.Store(
+            metrics.store = ReportedMetrics.Store(
                 rooms: store.rooms, orphans: mayWait ? store.rooms : 0, bytes: store.bytes,
                 writeP99Seconds: writeP99 == 0 ? nil : writeP99)
         }
         window.add(
             traffic, pause: needs.counted.takeLongestPause(), uptime: needs.history.uptime,
-            to: &figures)
-        return figures
+            to: &metrics)
+        return metrics
     }
 
     /// Calculates the CPU metric: the used share of all cores, or the share of one core that the
@@ -174,27 +174,28 @@ final class NodeSampler {
     }
 }
 
-/// Calculates the figures of a node that cover its last ten seconds.
-struct FiguresWindow {
+/// Calculates the metrics of a node that cover its last ten seconds.
+struct MetricsWindow {
     private var samples: [(uptime: Duration, traffic: TrafficTotals, pause: Duration)] = []
 
-    /// Adds a sample, and sets the rates and the longest pause of `figures`.
+    /// Adds a sample, and sets the rates and the longest pause of `metrics`.
     ///
     /// - Parameter pause: the longest pause of a room that ended since the previous sample.
     mutating func add(
-        _ traffic: TrafficTotals, pause: Duration, uptime: Duration, to figures: inout NodeFigures
+        _ traffic: TrafficTotals, pause: Duration, uptime: Duration,
+        to metrics: inout ReportedMetrics
     ) {
         samples = samples.suffix(LatencyWindow.samplesMax) + [(uptime, traffic, pause)]
-        figures.longestPauseSeconds = samples.reduce(pause) { max($0, $1.pause) } / .seconds(1)
+        metrics.longestPauseSeconds = samples.reduce(pause) { max($0, $1.pause) } / .seconds(1)
         let old = samples[0].traffic
         let seconds = (uptime - samples[0].uptime) / .seconds(1)
         guard seconds > 0.1 else { return }
-        func rates(_ read: Double, _ written: Double) -> NodeFigures.Traffic {
-            NodeFigures.Traffic(read: Int(read / seconds), written: Int(written / seconds))
+        func rates(_ read: Double, _ written: Double) -> ReportedMetrics.Traffic {
+            ReportedMetrics.Traffic(read: Int(read / seconds), written: Int(written / seconds))
         }
-        figures.network = rates(traffic.received - old.received, traffic.sent - old.sent)
+        metrics.network = rates(traffic.received - old.received, traffic.sent - old.sent)
         if let new = traffic.disk, let old = old.disk {
-            figures.disk = rates(new.read - old.read, new.written - old.written)
+            metrics.disk = rates(new.read - old.read, new.written - old.written)
         }
     }
 }

@@ -41,7 +41,7 @@ struct UnusedPolicyWatch: Service {
             let scalers = gossip.snapshot.participants.filter { $0.metadata.scalerRank != nil }
                 .compactMap { reports.status(of: $0.id) }
             if !scalers.isEmpty {
-                let newest = scalers.compactMap(\.figures?.policy).max()?.digest ?? 0
+                let newest = scalers.compactMap(\.metrics?.policy).max()?.digest ?? 0
                 if (exchange(&cluster, with: newest) ?? newest) != newest { isOutdated = true }
             }
             let isKnown = policy.map { $0.digest == cluster || DefaultPolicy.isShipped($0) }

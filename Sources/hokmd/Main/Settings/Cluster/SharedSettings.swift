@@ -14,7 +14,7 @@ struct SharedSettings: Sendable {
 
     let settings: Settings
 
-    /// The positions are part of `NodeFigures.settings`. Add new options at the end.
+    /// The positions are part of `ReportedMetrics.settings`. Add new options at the end.
     private static let compared: [(setting: Setting, users: Users)] = [
         (row(\.rooms.replicas), .servers), (row(\.rooms.durability), .servers),
         (row(\.rooms.botStrength), .servers),
@@ -72,7 +72,7 @@ struct SharedSettings: Sendable {
         }
     }
 
-    /// See `NodeFigures.settings`. Files count by their content, without white space. This blocks.
+    /// See `ReportedMetrics.settings`. Files count by their content, without white space. This blocks.
     var digests: [UInt32] {
         var digests = Self.compared.map { setting, users -> UInt32 in
             guard isAmong(users) else { return 0 }

@@ -26,27 +26,27 @@ public struct ActivityMeter: Equatable, Sendable {
     ///
     /// - Parameter now: the time since any fixed moment.
     public mutating func increase(
-        _ figures: NodeFigures, of node: NodeID, at now: Duration
+        _ metrics: ReportedMetrics, of node: NodeID, at now: Duration
     ) -> Counts {
         let began = began ?? now
         self.began = began
         var reading = Reading(
-            instance: figures.instance, uptimeSeconds: figures.uptimeSeconds,
-            totals: figures.totals, at: now)
+            instance: metrics.instance, uptimeSeconds: metrics.uptimeSeconds,
+            totals: metrics.totals, at: now)
         guard let last = readings[node] else {
             readings = readings.filter { now - $0.value.at < Self.keptFor }
             readings[node] = reading
-            let isNew = .seconds(figures.uptimeSeconds) <= min(now - began, Self.keptFor)
-            return isNew ? figures.totals : Counts()
+            let isNew = .seconds(metrics.uptimeSeconds) <= min(now - began, Self.keptFor)
+            return isNew ? metrics.totals : Counts()
         }
-        guard figures.instance >= last.instance else { return Counts() }
+        guard metrics.instance >= last.instance else { return Counts() }
         // A node can adopt a newer instance number without a restart, and keeps its totals then.
         let hasRestarted =
-            figures.instance > last.instance
-            && (figures.uptimeSeconds < last.uptimeSeconds
-                || last.totals - figures.totals != Counts())
+            metrics.instance > last.instance
+            && (metrics.uptimeSeconds < last.uptimeSeconds
+                || last.totals - metrics.totals != Counts())
         let counted = hasRestarted ? Counts() : last.totals
-        let increase = figures.totals - counted
+        let increase = metrics.totals - counted
         reading.totals = counted + increase
         readings[node] = reading
         return increase

@@ -15,9 +15,9 @@ extension NodeReport {
         /// The current problems of the node.
         public var alarms: [AlarmDigest]
         /// Nil before the first measurement.
-        public var figures: NodeFigures?
+        public var metrics: ReportedMetrics?
         /// Nil unless the node has the active scaler.
-        public var cluster: ClusterFigures?
+        public var cluster: ScalerMetrics?
         /// Nil unless the node has a scaler that knows an edition of the policy.
         public var policyFile: PolicyFileReport?
 
@@ -26,9 +26,10 @@ extension NodeReport {
         public init(
             connections: Int, cpuPermille: Int? = nil, memoryBytes: Int,
             scaler: ScalerDigest? = nil,
-            alarms: [AlarmDigest] = [], figures: NodeFigures? = nil, cluster: ClusterFigures? = nil
+            alarms: [AlarmDigest] = [], metrics: ReportedMetrics? = nil,
+            cluster: ScalerMetrics? = nil
         ) {
-            self.figures = figures
+            self.metrics = metrics
             self.cluster = cluster
             self.connections = connections
             self.cpuPermille = cpuPermille
@@ -82,7 +83,7 @@ extension NodeReport.Status {
             writer.byte(scaler?.policy == nil ? 0 : 1)
             scaler?.policy?.encode(to: &writer)
             // Each has its own length, so that it can get more fields. An absent one is empty.
-            writer.run { figures?.encode(to: &$0) }
+            writer.run { metrics?.encode(to: &$0) }
             writer.run { cluster?.encode(to: &$0) }
             guard scaler?.policy?.node != nil || policyFile != nil else { return }
             writer.digestText(scaler?.policy?.node ?? "")
@@ -108,10 +109,10 @@ extension NodeReport.Status {
         }
         let ofNode = try fields.bytes(max: Self.supplementBytesMax)
         var nodeFields = WireReader(ofNode.span.bytes)
-        if !ofNode.isEmpty { figures = try NodeFigures(from: &nodeFields) }
+        if !ofNode.isEmpty { metrics = try ReportedMetrics(from: &nodeFields) }
         let ofCluster = try fields.bytes(max: Self.supplementBytesMax)
         var clusterFields = WireReader(ofCluster.span.bytes)
-        if !ofCluster.isEmpty { cluster = try ClusterFigures(from: &clusterFields) }
+        if !ofCluster.isEmpty { cluster = try ScalerMetrics(from: &clusterFields) }
         guard fields.remaining > 0 else { return }
         let node = try fields.digestText()
         scaler?.policy?.node = node.isEmpty ? nil : node

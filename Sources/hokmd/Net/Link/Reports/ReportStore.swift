@@ -75,7 +75,7 @@ public final class ReportStore: Sendable {
         let statuses = snapshot.participants.map {
             $0.id == snapshot.own.id ? own?.status : status(of: $0.id)
         }
-        return Set(statuses.flatMap { $0?.figures?.awaitedServers ?? [] })
+        return Set(statuses.flatMap { $0?.metrics?.awaitedServers ?? [] })
             .subtracting(snapshot.present.map(\.id))
     }
 

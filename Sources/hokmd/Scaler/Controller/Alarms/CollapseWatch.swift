@@ -27,8 +27,8 @@ struct CollapseWatch: Sendable {
     private static let explainedShareMin = 0.8
 
     mutating func receive(_ report: NodeReport, at now: Moment) {
-        guard let figures = report.status.figures else { return }
-        let count = meter.increase(figures, of: report.id, at: .milliseconds(now.milliseconds))[
+        guard let metrics = report.status.metrics else { return }
+        let count = meter.increase(metrics, of: report.id, at: .milliseconds(now.milliseconds))[
             .seatsLeft]
         guard count > 0 else { return }
         leaves.removeAll { now - $0.at > Self.leavesKeptFor || $0.at > now }

@@ -193,7 +193,7 @@ struct ScalerAlarmWatch: Sendable {
             rollout.phase.isActive || now - rollout.since < ScalerLimits.rollBackFor
         {
             let fate = rollout.isPaused ? "is paused in its rollout" : "was rolled back"
-            bad.append("Version \(rollout.order.version) \(fate): \(failure).")
+            bad.append("Version \(rollout.spec.version) \(fate): \(failure).")
         }
         return bad.isEmpty ? nil : bad.joined(separator: " ")
     }

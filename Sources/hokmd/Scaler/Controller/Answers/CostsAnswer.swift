@@ -74,7 +74,7 @@ package struct ResultTotals: CallAnswer, Codable, Equatable {
 struct CostsAnswer {
     let snapshot: RecordsSnapshot
 
-    private var history: FigureHistory { snapshot.records.history }
+    private var history: MetricHistory { snapshot.records.history }
 
     func report(days: Int64) -> CostsReport {
         let now = snapshot.now
@@ -104,12 +104,12 @@ struct CostsAnswer {
     }
 
     private func day(_ number: Int64) -> CostsReport.Day? {
-        guard let figures = history.days.steps[number] else { return nil }
-        let counts = figures.counts
+        guard let metrics = history.days.steps[number] else { return nil }
+        let counts = metrics.counts
         return CostsReport.Day(
             day: Moment(seconds: number * history.days.stepSeconds).date,
-            cost: rounded(figures[.cost]),
-            playerHours: rounded(figures[.playerHours], digits: 2),
+            cost: rounded(metrics[.cost]),
+            playerHours: rounded(metrics[.playerHours], digits: 2),
             matchesStarted: counts[.matchesStarted], matchesCompleted: counts[.matchesCompleted],
             matchesAbandoned: counts[.matchesAbandoned], visitors: counts[.visitors],
             returned1d: counts[.returnedWithinDay], returned7d: counts[.returnedWithinWeek],

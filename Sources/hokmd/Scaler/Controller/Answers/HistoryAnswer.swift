@@ -8,7 +8,7 @@ internal import Policy
 struct HistoryAnswer {
     let snapshot: RecordsSnapshot
 
-    private var history: FigureHistory { snapshot.records.history }
+    private var history: MetricHistory { snapshot.records.history }
     private var now: Int64 { snapshot.now.minute }
 
     private static let forecastMinutes: Int64 = 120
@@ -20,11 +20,13 @@ struct HistoryAnswer {
         let weekAgo = series.recorded(at: time).map {
             history.demand.slice(from: $0 * length - DemandHistory.minutesPerWeek, count: length)
         }
-        return series.json(Figure.ofCluster, range: range, source: snapshot.source, now: time)
-            .adding([
-                ("totals", totals(of: series)), ("forecast", forecast(stepMinutes: length)),
-                ("week_ago", .array(weekAgo.map { .figure($0.meanPlayers, digits: 1) })),
-            ])
+        return series.json(
+            HistoryMetric.ofCluster, range: range, source: snapshot.source, now: time
+        )
+        .adding([
+            ("totals", totals(of: series)), ("forecast", forecast(stepMinutes: length)),
+            ("week_ago", .array(weekAgo.map { .rounded($0.meanPlayers, digits: 1) })),
+        ])
     }
 
     private func forecast(stepMinutes: Int64) -> JSONValue {
@@ -32,7 +34,7 @@ struct HistoryAnswer {
         guard let estimate = SeasonalEstimate(history.demand, now: now, behind: 60, ahead: ahead)
         else { return .null }
         let players = stride(from: now, through: now + ahead, by: Int(stepMinutes)).map {
-            JSONValue.figure(estimate.players(from: $0, count: stepMinutes), digits: 1)
+            JSONValue.rounded(estimate.players(from: $0, count: stepMinutes), digits: 1)
         }
         return [
             "start": .time(Moment(minute: now)), "step_seconds": .int(stepMinutes * 60),
@@ -50,7 +52,7 @@ struct HistoryAnswer {
         return series.total(at: time).totals.adding([
             ("last_short_at", .time(history.lastShortMinute.map(Moment.init(minute:)))),
             ("scalings", .count(changes.count)), ("launches_failed", .count(failures)),
-            ("ready_seconds", .figure(starts.isEmpty ? nil : starts[starts.count / 2], digits: 1)),
+            ("ready_seconds", .rounded(starts.isEmpty ? nil : starts[starts.count / 2], digits: 1)),
         ])
     }
 }

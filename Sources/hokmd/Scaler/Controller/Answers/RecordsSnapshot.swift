@@ -35,5 +35,5 @@ package struct RecordsSnapshot: Sendable {
 
 /// A number as the scaler's answers show it. The default is for amounts of money.
 func rounded(_ value: Double?, digits: Int = 6) -> Double? {
-    JSONValue.figure(value, digits: digits).double
+    JSONValue.rounded(value, digits: digits).double
 }

@@ -2,7 +2,7 @@ internal import Calls
 
 /// The answer to `/v1/rollout`.
 package struct RolloutReport: CallAnswer, Codable {
-    /// The figures of the old or the new version.
+    /// The metrics of the old or the new version.
     package struct Side: Codable, Equatable, Sendable {
         package var servers: Int
         package var starting: Int

@@ -61,7 +61,7 @@ struct BalancerFleet: Sendable {
     }
 
     mutating func receive(_ report: NodeReport, at now: Moment) {
-        guard isInUse, let limit = report.status.figures?.connectionsMax, limit > 0 else { return }
+        guard isInUse, let limit = report.status.metrics?.connectionsMax, limit > 0 else { return }
         let connections = report.status.connections
         loads[report.node] = (connections, limit, now)
         var values = [Metric.players: Double(connections)]

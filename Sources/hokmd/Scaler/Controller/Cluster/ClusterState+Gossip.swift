@@ -23,7 +23,7 @@ extension ClusterState {
             missing: view?.nodes ?? [])
         joinAddresses = [own.address]
         if let view, let store = view.store {
-            fences = FenceRequest(view: view.number, servers: store.fenced)
+            cordons = CordonRequest(view: view.number, servers: store.cordoned)
         }
         let shares = MachineShares(members) { latestLoad($0)?.capacity }
         for member in members where !isOfOtherCluster(member) {

@@ -94,8 +94,8 @@ package struct ClusterState: Equatable, Sendable {
     var scalerAddresses: [Address] = []
     /// The ranks that scalers have announced, also those that have failed.
     package var ranks: [NodeID: ScalerRank] = [:]
-    /// The view's number and its fenced servers; nil if it has the format of release 0.3.0.
-    package var fences: FenceRequest?
+    /// The view's number and its cordoned servers; nil if it has the format of release 0.3.0.
+    package var cordons: CordonRequest?
 
     package init(
         own: Scaler, seesMajority: Bool, scalers: [Scaler], servers: [Server],

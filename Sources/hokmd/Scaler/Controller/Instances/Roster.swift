@@ -28,7 +28,7 @@ struct Roster: Sendable {
     var versions = VersionHistory()
     var inventory: Inventory
     var actions = ActionTracker()
-    var fences = Fences()
+    var cordons = Cordons()
     /// Reasons for the next launches: one for each instance that has to be replaced.
     private var replacements: [String] = []
     /// The weight that was last sent to each node; 1 if none was sent.
@@ -69,7 +69,7 @@ struct Roster: Sendable {
     mutating func nextID(_ context: ScalerContext) -> InstanceID {
         serial += 1
         let id = InstanceID(serial: serial, prefix: context.settings.namePrefix)
-        return fences.contains(id) ? nextID(context) : id
+        return cordons.contains(id) ? nextID(context) : id
     }
 
     mutating func insert(_ instance: Instance, _ context: inout ScalerContext) {
@@ -356,7 +356,7 @@ struct Roster: Sendable {
     ) {
         let unwanted = unconfirmed.suffix(max(surplus, 0))
         actions.countRunningCalls()
-        fences.update(for: instances, &context)
+        cordons.update(for: instances, &context)
         for (index, instance) in instances.enumerated() {
             let name = instance.id.name
             let member = members[instance.id.name]
@@ -374,7 +374,7 @@ struct Roster: Sendable {
                 actions.advance(
                     ScalerAction.ID(.terminate, name), reason: instance.reason,
                     repeats: context.settings.outcomeWithin,
-                    maySend: fences.allowEnd(of: instance, at: context.now)
+                    maySend: cordons.allowEnd(of: instance, at: context.now)
                         && member?.isSafeToEnd ?? true,
                     evidence, &context)
             }
@@ -434,7 +434,7 @@ struct Roster: Sendable {
     mutating func stopActing(_ context: inout ScalerContext) {
         actions.concludeAll(evidence, &context)
         inventory.reset()
-        fences.stopActing()
+        cordons.stopActing()
         weights.removeAll()
     }
 }

@@ -26,19 +26,19 @@ struct PolicySelection: Sendable {
     }
 
     /// Carries out an operator's command. It takes effect with the next call of `update`.
-    mutating func select(_ order: SelectPolicy, _ context: inout ScalerContext)
+    mutating func select(_ command: SelectPolicy, _ context: inout ScalerContext)
         throws(AdminRefusal) -> ActionReport
     {
-        let name = order.policy ?? file.active
+        let name = command.policy ?? file.active
         let now = context.now
         do { try file.requireUsable(name) } catch { throw AdminRefusal(.invalid, "\(error)") }
         guard file.choosing(name) != nil else {
             let choices = file.choices.joined(separator: ", ")
             throw AdminRefusal(.notFound, "no policy '\(name)'; there are: \(choices)")
         }
-        let until = Moment(json: order.untilMilliseconds.map(JSONValue.int))
+        let until = Moment(json: command.untilMilliseconds.map(JSONValue.int))
         let endsLater = until.map { $0 > now } ?? false
-        guard order.untilMilliseconds == nil || endsLater else {
+        guard command.untilMilliseconds == nil || endsLater else {
             throw AdminRefusal(.invalid, "until must be a time in the future")
         }
         var done = "\(name) decides, as the policy file selects"
@@ -46,7 +46,7 @@ struct PolicySelection: Sendable {
         if name != file.active {
             override = PolicyOverride(
                 policy: name, replaces: file.active, since: now, until: until,
-                by: order.by.map(Instance.bounded))
+                by: command.by.map(Instance.bounded))
             done = "\(name) decides until \(until?.text ?? "the policy file changes")"
         }
         context.mustShare = true

@@ -30,14 +30,14 @@ struct Reconciler {
     /// Launches and drains the servers of both versions of a rollout.
     func follow(_ step: RolloutStep, _ roster: inout Roster, _ context: inout ScalerContext) {
         guard goal.desired != nil else { return }
-        let order = step.rollout.order
+        let spec = step.rollout.spec
         let reason =
-            "\(step.rollout.phase.movesForward ? "rollout" : "rollback") of \(order.version)"
+            "\(step.rollout.phase.movesForward ? "rollout" : "rollback") of \(spec.version)"
         roster.dropReplacements()
         launch(step.wantedOld - step.old.planned.count, reason: reason, &roster, &context)
         let missing = min(
             step.wantedNew - step.new.planned.count, goal.policy.limits.maxUp - step.new.starting)
-        launch(missing, reason: reason, for: order, &roster, &context)
+        launch(missing, reason: reason, for: spec, &roster, &context)
         for (set, wanted) in [(step.old, step.wantedOld), (step.new, step.wantedNew)] {
             let starting = set.planned.filter { $0.phase == .launching }
             for instance in starting.suffix(max(set.planned.count - wanted, 0)) {
@@ -72,8 +72,8 @@ struct Reconciler {
     private func cancelSurplusLaunches(
         above desired: Int, _ roster: inout Roster, _ context: inout ScalerContext
     ) {
-        // Only a fence keeps rooms from a server that joins while the provisioner ends it.
-        guard roster.fences.present != nil else { return }
+        // Only a cordon keeps rooms from a server that joins while the provisioner ends it.
+        guard roster.cordons.present != nil else { return }
         let count = goal.count(roster)
         // A launch without an outcome may come to nothing, and the call to end its server could overtake it.
         let surplus = max(count.serving + count.starting - roster.unconfirmed.count - desired, 0)
@@ -87,7 +87,7 @@ struct Reconciler {
 
     /// - Parameter rollout: the rollout whose new version to launch.
     private func launch(
-        _ missing: Int, reason: String? = nil, for rollout: Rollout.Order? = nil,
+        _ missing: Int, reason: String? = nil, for rollout: Rollout.Spec? = nil,
         _ roster: inout Roster, _ context: inout ScalerContext
     ) {
         if rollout == nil, let until = roster.backoff.retryAt, until > context.now { return }

@@ -35,8 +35,8 @@ package enum ScalerEffect: Equatable, Sendable {
     case alarm(AlarmKind, isRaised: Bool)
     /// Reports to gossip that these servers no longer run.
     case ended(Set<NodeID>)
-    /// Goes to the voters. It is repeated until a view has these fences.
-    case fence(FenceRequest)
+    /// Goes to the voters. It is repeated until a view has these cordons.
+    case cordon(CordonRequest)
     /// Calls the operator's command with the balancers' addresses. The caller MUST answer with `handlePublication`.
     case publish([String], DNSPlan, isNews: Bool)
     /// Has a balancer ask so many of its players to move.

@@ -24,7 +24,7 @@ package struct ScalerMachine: Sendable {
     var roster: Roster
     var balancers: BalancerFleet
     private(set) var rollouts = RolloutDriver()
-    var orders = RolloutOrders()
+    var commands = RolloutCommands()
     var alarms = ScalerAlarmWatch()
     private var failedServers = FailedServers()
     /// The state as it was last shared or received.
@@ -100,7 +100,7 @@ package struct ScalerMachine: Sendable {
         let cluster = rollouts.allowingForRoleChanges(cluster, roster)
         self.cluster = cluster
         roster.setMembers(cluster.servers)
-        roster.fences.present = cluster.fences
+        roster.cordons.present = cluster.cordons
         if !cluster.seesMajority { roster.assumeLaunchedHaveServed() }
         planner.collector.keep(Set(cluster.servers.filter(\.state.isPresent).map(\.name)))
     }
@@ -168,19 +168,19 @@ package struct ScalerMachine: Sendable {
     }
 
     /// See `PolicySelection.select`.
-    mutating func switchPolicy(_ order: SelectPolicy) throws(AdminRefusal) -> ActionReport {
+    mutating func switchPolicy(_ command: SelectPolicy) throws(AdminRefusal) -> ActionReport {
         guard isActing else { throw Self.notActing }
-        return try selection.select(order, &context)
+        return try selection.select(command, &context)
     }
 
     var rolloutReport: RolloutReport { rollouts.report(goal, roster, context) }
 
-    /// See `RolloutOrders.carryOut`.
-    mutating func changeRollout(_ order: ChangeRollout, refusal: (String) -> String?)
+    /// See `RolloutCommands.carryOut`.
+    mutating func changeRollout(_ command: ChangeRollout, refusal: (String) -> String?)
         throws(AdminRefusal) -> ActionReport
     {
         guard isActing else { throw Self.notActing }
-        return try orders.carryOut(order, refusal: refusal, &rollouts, goal, &roster, &context)
+        return try commands.carryOut(command, refusal: refusal, &rollouts, goal, &roster, &context)
     }
 
     // MARK: Steps
@@ -199,7 +199,7 @@ package struct ScalerMachine: Sendable {
         if now >= nextDeadline, let cluster { decide(in: cluster) }
         if isActing {
             if rollouts.active == nil { ReleaseGuard.evaluate(planner, &roster, &context) }
-            orders.followNamedVersion(&rollouts, goal, &roster, &context)
+            commands.followNamedVersion(&rollouts, goal, &roster, &context)
         }
         if isActing, policy.mode == .act {
             // Needs no provisioner, so rooms leave a bad version even while it does not answer.

@@ -23,7 +23,7 @@ extension ScalerNode {
         case confirmAlive(NodeID)
         /// Reports to gossip that these servers no longer run.
         case confirmEnded(Set<NodeID>)
-        case fence(FenceRequest)
+        case cordon(CordonRequest)
         /// Broadcasts the order to drain.
         case drain(NodeID, ScalerAction)
         /// Removes a failed member from the cluster, as `hokmd forget` does.

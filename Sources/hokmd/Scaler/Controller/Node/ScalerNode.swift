@@ -114,7 +114,7 @@ package struct ScalerNode {
                 $0.balancers.handlePublication(failure: failure, at: now)
             }
         case .listed(let instances, let request, let defaultVersion):
-            machine.orders.defaultVersion = defaultVersion
+            machine.commands.defaultVersion = defaultVersion
             advance(to: now, in: cluster()) { $0.handleList(instances, request: request) }
         case .listFailed(let reason, let request):
             effects.append(.log(.listFailed(reason)))
@@ -134,13 +134,13 @@ package struct ScalerNode {
     mutating func setDryRun(_ isDryRun: Bool) { machine.setDryRun(isDryRun) }
 
     /// Handles an operator's switch of the policy. It takes effect with the next event.
-    mutating func switchPolicy(_ order: SelectPolicy) throws(AdminRefusal) -> ActionReport {
-        try machine.switchPolicy(order)
+    mutating func switchPolicy(_ command: SelectPolicy) throws(AdminRefusal) -> ActionReport {
+        try machine.switchPolicy(command)
     }
 
     /// Handles an operator's command about rollouts. It takes effect with the next event.
-    mutating func changeRollout(_ order: ChangeRollout) throws(AdminRefusal) -> ActionReport {
-        try machine.changeRollout(order, refusal: plan.refusal(ofVersion:))
+    mutating func changeRollout(_ command: ChangeRollout) throws(AdminRefusal) -> ActionReport {
+        try machine.changeRollout(command, refusal: plan.refusal(ofVersion:))
     }
 
     mutating func redeem(_ ticket: LaunchTicket) -> Bool { machine.redeem(ticket) }
@@ -247,7 +247,7 @@ package struct ScalerNode {
         case .rollout(.check(let server)): effects.append(.check(server))
         case .keep(let minute): effects.append(.storeMinute(minute))
         case .ended(let servers): effects.append(.confirmEnded(servers))
-        case .fence(let request): effects.append(.fence(request))
+        case .cordon(let request): effects.append(.cordon(request))
         case .publish(let hosts, let plan, let isNews):
             effects.append(.publish(hosts, plan, isNews: isNews))
         case .movePlayers(let count, let node, let delay):
@@ -308,7 +308,7 @@ package struct ScalerStatus: Sendable {
     package var storeFault: String?
     package var override: PolicyOverride?
     /// Nil unless this scaler is the active one.
-    package var figures: ClusterFigures?
+    package var metrics: ScalerMetrics?
     /// The edition of the policy that this scaler offers to the others.
     package var edition: PolicyStamp?
     package var file: PolicyFileReport?

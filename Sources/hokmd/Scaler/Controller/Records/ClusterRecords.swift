@@ -5,13 +5,13 @@ internal import Link
 internal import Monitoring
 internal import Policy
 
-/// What a scaler records about the cluster for operators: figures, costs and events.
+/// What a scaler records about the cluster for operators: metrics, costs and events.
 ///
 /// It only observes the `ScalerMachine`, so no decision depends on it, and the simulator does not
 /// run it. It does no I/O: `RecordStore` carries out the writes that it returns.
 struct ClusterRecords: Sendable {
     enum Write: Sendable {
-        case minute(Int64, PeriodFigures)
+        case minute(Int64, PeriodMetrics)
         /// Appends events. The timeline replaces the file if that would become too large.
         case events([TimelineEvent], of: Timeline)
         /// Replaces the files of days and events, which removes their expired lines.
@@ -19,16 +19,16 @@ struct ClusterRecords: Sendable {
         case versions(JSONValue)
     }
 
-    var history = FigureHistory()
+    var history = MetricHistory()
     var timeline = Timeline()
-    var meter = FigureMeter()
+    var meter = MetricMeter()
     var deploys = DeployWatch()
     /// The earliest time that it may be; nil if the scaler's time is certain.
     var earliest: Moment?
     private var scalings = ScalingWatch()
     /// The rooms that were found lost with their servers since the last measurement.
     private var roomsFoundLost = 0
-    private var open: (minute: Int64, figures: PeriodFigures)?
+    private var open: (minute: Int64, metrics: PeriodMetrics)?
     /// What the policy has counted against the budget, as of the last measurement.
     private var budgetUse: (day: Int64, spent: Double) = (0, 0)
     /// The estimated cost of a minute from now until midnight; nil without comparable records.
@@ -44,7 +44,7 @@ struct ClusterRecords: Sendable {
                 writes = beginMinute(at: now)
                 if let ended = machine.means.latestMinute { history.demand.add(ended) }
             }
-            open?.figures.fold(second)
+            open?.metrics.fold(second)
             budgetUse = (machine.engine.state.day, machine.engine.state.spent)
             history.demand.serverLimit = machine.planner.sizer.limit
             recordLostRooms(machine)
@@ -75,7 +75,7 @@ struct ClusterRecords: Sendable {
     }
 
     mutating func add(_ sample: ClusterSample, at now: Moment) -> [Write] {
-        meter.receive(sample.figures)
+        meter.receive(sample.metrics)
         roomsFoundLost += sample.roomsFoundLost
         return sample.outage.map { add($0, at: now) } ?? []
     }
@@ -88,17 +88,17 @@ struct ClusterRecords: Sendable {
         for day in start.day...end.day {
             let first = max(start, Moment(minute: day * DemandHistory.minutesPerDay))
             let midnight = Moment(minute: (day + 1) * DemandHistory.minutesPerDay)
-            var figures = PeriodFigures()
-            figures.counts[.secondsDown] = Int((min(end, midnight) - first).inSeconds)
+            var metrics = PeriodMetrics()
+            metrics.counts[.secondsDown] = Int((min(end, midnight) - first).inSeconds)
             if day < now.day {
-                history.add(figures, of: midnight.minute - 1, now: now.minute)
+                history.add(metrics, of: midnight.minute - 1, now: now.minute)
                 writes += [
-                    .minute(midnight.minute - 1, figures),
+                    .minute(midnight.minute - 1, metrics),
                     .daily(days: history.lines(of: [day]), timeline),
                 ]
             } else {
-                figures[.pauseMax] = outage.pauseSeconds
-                open?.figures.fold(figures)
+                metrics[.pauseMax] = outage.pauseSeconds
+                open?.metrics.fold(metrics)
             }
         }
         return writes
@@ -116,17 +116,17 @@ struct ClusterRecords: Sendable {
     }
 
     private mutating func endMinute(at now: Moment) -> [Write] {
-        guard let (minute, figures) = open else { return [] }
+        guard let (minute, metrics) = open else { return [] }
         open = nil
-        history.add(figures, of: minute, now: max(now.minute, minute))
+        history.add(metrics, of: minute, now: max(now.minute, minute))
         history.include(spent: budgetUse.spent, on: budgetUse.day)
-        return [.minute(minute, figures)]
+        return [.minute(minute, metrics)]
     }
 
     private mutating func beginMinute(at now: Moment) -> [Write] {
         let isNewDay = open.map { Moment(minute: $0.minute).day } != now.day
         var writes = endMinute(at: now)
-        open = (now.minute, PeriodFigures())
+        open = (now.minute, PeriodMetrics())
         let passed = now.minute - now.day * DemandHistory.minutesPerDay
         let left = DemandHistory.minutesPerDay - passed
         expectedMinuteCost = SeasonalEstimate(
@@ -142,52 +142,52 @@ struct ClusterRecords: Sendable {
 
     // MARK: Today
 
-    /// The figures that the active scaler sends to all nodes.
-    func summary(of machine: ScalerMachine) -> ClusterFigures {
+    /// The metrics that the active scaler sends to all nodes.
+    func summary(of machine: ScalerMachine) -> ScalerMetrics {
         let policy = machine.policy
         let now = machine.now
-        let metrics = machine.means.latestSecond?.metrics ?? ClusterMetrics(ready: 0)
-        var today = history.days.steps[now.day] ?? PeriodFigures()
-        if let open, Moment(minute: open.minute).day == now.day { today.fold(open.figures) }
-        var figures = ClusterFigures(seatsPerServer: Int(machine.seatsPerServer))
-        let range = policy.limits.launched(beside: metrics.external)
-        let others = metrics.external.count
-        figures.wanted = (machine.planner.decisions.latest?.target ?? metrics.ready) + others
-        figures.min = range.lowerBound + others
-        figures.max = range.upperBound + others
-        figures.starting = machine.servers.starting
-        figures.booting = machine.instances.filter { $0.phase == .launching }.map {
+        let latest = machine.means.latestSecond?.metrics ?? ClusterMetrics(ready: 0)
+        var today = history.days.steps[now.day] ?? PeriodMetrics()
+        if let open, Moment(minute: open.minute).day == now.day { today.fold(open.metrics) }
+        var metrics = ScalerMetrics(seatsPerServer: Int(machine.seatsPerServer))
+        let range = policy.limits.launched(beside: latest.external)
+        let others = latest.external.count
+        metrics.wanted = (machine.planner.decisions.latest?.target ?? latest.ready) + others
+        metrics.min = range.lowerBound + others
+        metrics.max = range.upperBound + others
+        metrics.starting = machine.servers.starting
+        metrics.booting = machine.instances.filter { $0.phase == .launching }.map {
             .init(name: $0.id.name, seconds: Int((now - $0.launchedAt).inSeconds))
         }
-        figures.lastError =
+        metrics.lastError =
             machine.roster.inventory.failure ?? machine.roster.backoff.reason
             ?? machine.balancers.roster.backoff.reason
-        figures.balancersWanted = machine.balancers.wanted ?? 0
-        figures.shortSeconds = Int(meter.shortSeconds)
-        figures.today = today.counts
-        figures.override = machine.selection.override.map {
-            ClusterFigures.Override(
+        metrics.balancersWanted = machine.balancers.wanted ?? 0
+        metrics.shortSeconds = Int(meter.shortSeconds)
+        metrics.today = today.counts
+        metrics.override = machine.selection.override.map {
+            ScalerMetrics.Override(
                 policy: $0.policy, by: $0.by, since: $0.since.milliseconds,
                 until: $0.until?.milliseconds)
         }
-        figures.steering = ClusterFigures.Steering(
+        metrics.steering = ScalerMetrics.Steering(
             mode: policy.mode.rawValue,
             fallback: machine.planner.decisions.latest?.fallback(in: policy).map {
                 .init(policy: $0.name, reason: $0.reason)
             })
-        figures.steering.seatsReason = machine.planner.sizer.reason
-        guard let cost = policy.cost else { return figures }
+        metrics.steering.seatsReason = machine.planner.sizer.reason
+        guard let cost = policy.cost else { return metrics }
         let spent = max(today[.cost] ?? 0, budgetUse.day == now.day ? budgetUse.spent : 0)
         let price = cost.blendedPrice / 60
-        let expected = expectedMinuteCost ?? Double(metrics.paid) * price
+        let expected = expectedMinuteCost ?? Double(latest.paid) * price
         let least = policy.mode == .act ? range.lowerBound : 0
-        let most = policy.mode == .act ? range.upperBound : metrics.paid
+        let most = policy.mode == .act ? range.upperBound : latest.paid
         let rate = min(max(expected, Double(least) * price), Double(most) * price)
         let left = Moment(minute: (now.day + 1) * DemandHistory.minutesPerDay) - now
-        figures.cost = ClusterFigures.Cost(
+        metrics.cost = ScalerMetrics.Cost(
             currency: cost.currency ?? "", today: spent,
             forecast: spent + rate * left.inSeconds / 60, budget: cost.budgetPerDay,
             revenuePerMatch: cost.revenuePerMatch)
-        return figures
+        return metrics
     }
 }

@@ -35,15 +35,15 @@ package struct DemandHistory: Equatable, Sendable {
 
     package init() {}
 
-    mutating func add(_ figures: PeriodFigures, of number: Int64) {
-        guard let players = figures[.players] else { return }
+    mutating func add(_ metrics: PeriodMetrics, of number: Int64) {
+        guard let players = metrics[.players] else { return }
         let span = Double(min(Int64(minutes.count) + 1, Self.minutesPerWeek / 2))
-        externalCapacity += ((figures[.externalCapacity] ?? 0) - externalCapacity) / span
+        externalCapacity += ((metrics[.externalCapacity] ?? 0) - externalCapacity) / span
         externalWithinLimits +=
-            ((figures[.externalWithinLimits] ?? 0) - externalWithinLimits) / span
+            ((metrics[.externalWithinLimits] ?? 0) - externalWithinLimits) / span
         let minute = Minute(
-            number: number, players: Float(players), waiting: Float(figures[.waiting] ?? 0),
-            cost: figures[.cost] ?? 0)
+            number: number, players: Float(players), waiting: Float(metrics[.waiting] ?? 0),
+            cost: metrics[.cost] ?? 0)
         let place = index(of: number)
         if place < minutes.count, minutes[place].number == number {
             // The scaler restarted within this minute, or the clock was set back.
@@ -119,13 +119,13 @@ package struct DemandHistory: Equatable, Sendable {
         let page = minutes[..<index(of: end.minute)].suffix(Self.pageLength)
         let rows = page.map { minute -> JSONValue in
             [
-                .int(minute.number * 60), .figure(Double(minute.players), digits: 1),
-                .figure(Double(minute.waiting), digits: 1), .figure(minute.cost, digits: 8),
+                .int(minute.number * 60), .rounded(Double(minute.players), digits: 1),
+                .rounded(Double(minute.waiting), digits: 1), .rounded(minute.cost, digits: 8),
             ]
         }
         return [
-            "more": .bool(page.startIndex > 0), "server_limit": .figure(serverLimit, digits: 1),
-            "external_capacity": .figure(external.capacity, digits: 3),
+            "more": .bool(page.startIndex > 0), "server_limit": .rounded(serverLimit, digits: 1),
+            "external_capacity": .rounded(external.capacity, digits: 3),
             "external_within_limits": .count(external.withinLimits), "minutes": .array(rows),
         ]
     }
@@ -139,11 +139,11 @@ package struct DemandHistory: Equatable, Sendable {
             guard let seconds = row[0]?.int, (0..<1 << 37).contains(seconds),
                 Int64(seconds / 60) < (minutes.first?.number ?? .max)
             else { continue }
-            var figures = PeriodFigures()
-            figures[.players] = row[1]?.double
-            figures[.waiting] = row[2]?.double
-            figures[.cost] = row[3]?.double
-            older.add(figures, of: Int64(seconds / 60))
+            var metrics = PeriodMetrics()
+            metrics[.players] = row[1]?.double
+            metrics[.waiting] = row[2]?.double
+            metrics[.cost] = row[3]?.double
+            older.add(metrics, of: Int64(seconds / 60))
         }
         minutes = older.minutes + minutes
         externalCapacity = page["external_capacity"]?.double ?? 0

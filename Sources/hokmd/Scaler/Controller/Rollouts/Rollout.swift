@@ -35,7 +35,7 @@ package struct Rollout: Equatable, Sendable {
     }
 
     /// What was ordered. It does not change while the rollout runs.
-    struct Order: Equatable, Sendable {
+    struct Spec: Equatable, Sendable {
         /// Counts the rollouts of the cluster, from 1.
         var id: Int
         var version: String
@@ -46,7 +46,7 @@ package struct Rollout: Equatable, Sendable {
         var at: Moment
     }
 
-    let order: Order
+    let spec: Spec
     /// The servers' traffic just before the start.
     let baseline: TrafficSample
     var phase = Phase.starting
@@ -61,12 +61,12 @@ package struct Rollout: Equatable, Sendable {
     var failure: String?
     var losses = Losses()
 
-    init(_ order: Order, baseline: TrafficSample) {
-        self.order = order
+    init(_ spec: Spec, baseline: TrafficSample) {
+        self.spec = spec
         self.baseline = baseline
-        since = order.at
-        share = order.strategy == .rolling ? nil : 0
+        since = spec.at
+        share = spec.strategy == .rolling ? nil : 0
     }
 
-    func isNew(_ instance: Instance) -> Bool { instance.rollout == order.id }
+    func isNew(_ instance: Instance) -> Bool { instance.rollout == spec.id }
 }

@@ -9,7 +9,7 @@ struct RolloutDriver: Sendable {
     private var comparison = VersionComparison()
     private var checks = ServerChecks()
     /// The servers that were sent a role since the last decision.
-    private var ordered: Set<InstanceID> = []
+    private var requested: Set<InstanceID> = []
 
     var active: Rollout? { record.active }
 
@@ -71,7 +71,7 @@ struct RolloutDriver: Sendable {
     mutating func measure(
         _ collector: MetricCollector, _ goal: Goal, _ roster: Roster, _ context: ScalerContext
     ) {
-        ordered = []
+        requested = []
         let interval = context.settings.decideEvery
         let oldest = context.now - goal.policy.guards.missing.staleAfter
         func samples(of servers: [Instance]) -> [TrafficSample] {
@@ -131,15 +131,15 @@ struct RolloutDriver: Sendable {
         let baseline = comparison.old + comparison.new
         if active?.phase == .holding { move(to: .completed, goal, &roster, &context) }
         if active != nil { record.latest?.phase = .rolledBack }
-        let order = Rollout.Order(
-            id: (record.latest?.order.id ?? 0) + 1, version: version,
+        let spec = Rollout.Spec(
+            id: (record.latest?.spec.id ?? 0) + 1, version: version,
             from: commonestVersion(except: version, roster, context), strategy: strategy, by: by,
             at: context.now)
-        roster.assignRollouts { $0.runs(version) ? order.id : nil }
+        roster.assignRollouts { $0.runs(version) ? spec.id : nil }
         // The `badRelease` guard rests during a rollout.
         for instance in roster.instances { roster.weigh(instance.id, 1, &context) }
-        record.latest = Rollout(order, baseline: baseline)
-        record.version = order.from
+        record.latest = Rollout(spec, baseline: baseline)
+        record.version = spec.from
         discardFindings()
         context.counters[.rolloutsStarted] += 1
         publish(goal, roster, &context)
@@ -216,7 +216,7 @@ struct RolloutDriver: Sendable {
         if phase == .observing { rollout.losses.newLaunches = 0 }
         comparison.beginStep()
         record.latest = rollout
-        record.version = phase == .completed ? rollout.order.version : rollout.order.from
+        record.version = phase == .completed ? rollout.spec.version : rollout.spec.from
         if !phase.isActive { end(rollout, &roster, &context) }
         publish(goal, roster, &context)
     }
@@ -229,7 +229,7 @@ struct RolloutDriver: Sendable {
             context.counters[.rolloutsCompleted] += 1
         } else {
             context.counters[.rolloutsRolledBack] += 1
-            // The figures of a bad version must not become the next rollout's baseline.
+            // The metrics of a bad version must not become the next rollout's baseline.
             discardFindings()
         }
         roster.retire { rollout.isNew($0) != isCompleted }
@@ -238,7 +238,7 @@ struct RolloutDriver: Sendable {
     }
 
     private mutating func publish(_ goal: Goal, _ roster: Roster, _ context: inout ScalerContext) {
-        ordered = []
+        requested = []
         context.mustShare = true
         guard let status = status(goal, roster, context) else { return }
         context.effects.append(.rollout(.changed(status)))
@@ -278,7 +278,7 @@ struct RolloutDriver: Sendable {
             let isNew = active?.isNew(instance) ?? false
             let role = instance.isRetired ? .standby : (isNew ? roles?.new : roles?.old) ?? .active
             guard (roster.members[instance.id.name]?.role ?? .active) != role,
-                ordered.insert(instance.id).inserted
+                requested.insert(instance.id).inserted
             else { continue }
             context.effects.append(.rollout(.assign(role, to: instance.id)))
         }

@@ -18,8 +18,8 @@ struct RolloutRecord: Equatable, Sendable {
     /// Assigns a server that was found at the provisioner to its side of the latest rollout.
     func classify(_ instance: inout Instance) {
         guard let latest, let release = instance.release else { return }
-        if release == latest.order.version { instance.rollout = latest.order.id }
-        let removed = latest.phase == .completed ? latest.order.from : latest.order.version
+        if release == latest.spec.version { instance.rollout = latest.spec.id }
+        let removed = latest.phase == .completed ? latest.spec.from : latest.spec.version
         instance.isRetired =
             !latest.phase.isActive && release == removed && release != (version ?? defaultVersion)
     }
@@ -45,9 +45,9 @@ extension RolloutRecord {
 extension Rollout {
     fileprivate var json: JSONValue {
         [
-            "id": .count(order.id), "version": .string(order.version), "from": .text(order.from),
-            "strategy": .string(order.strategy.rawValue), "by": .text(order.by),
-            "at": .int(order.at.milliseconds), "phase": .string(phase.rawValue),
+            "id": .count(spec.id), "version": .string(spec.version), "from": .text(spec.from),
+            "strategy": .string(spec.strategy.rawValue), "by": .text(spec.by),
+            "at": .int(spec.at.milliseconds), "phase": .string(phase.rawValue),
             "since": .int(since.milliseconds), "step": .count(step),
             "share": share.map(JSONValue.double) ?? .null, "isPaused": .bool(isPaused),
             "failure": .text(failure), "newCrashes": .count(losses.newCrashes),
@@ -67,7 +67,7 @@ extension Rollout {
             let at = Moment(json: json["at"]), let since = Moment(json: json["since"])
         else { return nil }
         self.init(
-            Order(
+            Spec(
                 id: count("id"), version: version, from: json["from"]?.string, strategy: strategy,
                 by: json["by"]?.string, at: at),
             baseline: TrafficSample(

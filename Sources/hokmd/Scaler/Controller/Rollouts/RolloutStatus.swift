@@ -12,10 +12,10 @@ package struct RolloutStatus: Equatable, Sendable {
     package let new: RolloutSide
     package let old: RolloutSide
 
-    package var id: Int { rollout.order.id }
-    package var version: String { rollout.order.version }
-    package var from: String? { rollout.order.from }
-    package var strategy: RolloutPolicy.Strategy { rollout.order.strategy }
+    package var id: Int { rollout.spec.id }
+    package var version: String { rollout.spec.version }
+    package var from: String? { rollout.spec.from }
+    package var strategy: RolloutPolicy.Strategy { rollout.spec.strategy }
     package var phase: Rollout.Phase { rollout.phase }
     var step: Int { rollout.step }
     package var isActive: Bool { phase.isActive }
@@ -42,7 +42,7 @@ package struct RolloutStatus: Equatable, Sendable {
             phase: phase.rawValue,
             active: isActive, paused: isPaused, text: text, reason: rollout.failure,
             failed: hasFailed,
-            by: rollout.order.by, startedAt: rollout.order.at.text, since: rollout.since.text,
+            by: rollout.spec.by, startedAt: rollout.spec.at.text, since: rollout.since.text,
             step: rollout.step, steps: steps, share: rounded(share, digits: 4), new: new, old: old,
             unmanaged: unmanaged)
     }
@@ -53,12 +53,12 @@ package struct RolloutStatus: Equatable, Sendable {
             ("rollout", "\(id)"), ("version", version), ("strategy", strategy.rawValue),
             ("phase", isPaused ? "paused" : phase.rawValue), ("step", "\(rollout.step)"),
             ("text", text),
-        ] + (rollout.order.by.map { [("started-by", $0)] } ?? [])
+        ] + (rollout.spec.by.map { [("started-by", $0)] } ?? [])
     }
 
     private static func text(of step: RolloutStep) -> String {
         let rollout = step.rollout
-        let version = step.rollout.order.version
+        let version = step.rollout.spec.version
         let cause = rollout.failure.map { ": \($0)" } ?? " by an operator"
         if rollout.isPaused { return "The rollout of \(version) is paused\(cause)." }
         if rollout.phase.movesForward, step.comparison.worseFor > .zero {

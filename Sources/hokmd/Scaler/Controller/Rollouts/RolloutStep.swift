@@ -17,7 +17,7 @@ struct RolloutStep {
     let checks: ServerChecks
     let now: Moment
 
-    private var strategy: RolloutPolicy.Strategy { rollout.order.strategy }
+    private var strategy: RolloutPolicy.Strategy { rollout.spec.strategy }
 
     /// The share that the new version gets in this step. The file's steps may have changed.
     var stepShare: Double {

@@ -19,7 +19,7 @@ package struct RecordStore: Sendable {
     private static let costs = "costs.jsonl"
     private static let versions = "versions.json"
 
-    private var figures: DayFiles { dayFiles(FigureSegment.layout) }
+    private var segments: DayFiles { dayFiles(MetricSegment.layout) }
     private var counts: DayFiles { dayFiles(CountSegment.layout) }
 
     private func dayFiles(_ layout: DayFiles.Layout) -> DayFiles {
@@ -35,7 +35,7 @@ package struct RecordStore: Sendable {
     // MARK: Reading
 
     /// The beginning of the last day that has records.
-    package var lastDay: Moment? { (figures.days() + minutes.files.days()).max() }
+    package var lastDay: Moment? { (segments.days() + minutes.files.days()).max() }
 
     /// The recorded demand and cost. Minutes of version 0.1.0 have the price of `policy`.
     package func demand(policy: ScalingPolicy, at now: Moment) -> DemandHistory {
@@ -50,25 +50,25 @@ package struct RecordStore: Sendable {
     ) -> (records: ClusterRecords, faults: [HistoryStore.Fault]) {
         var records = ClusterRecords()
         var faults: [HistoryStore.Fault] = []
-        for day in Set(figures.days(at: now) + minutes.files.days(at: now)).sorted() {
+        for day in Set(segments.days(at: now) + minutes.files.days(at: now)).sorted() {
             let measured = self.minutes.read(day: day, upTo: now, faults: &faults)
             metrics(measured)
-            var minutes = figures.read(day: day, faults: &faults, FigureSegment.record)
+            var minutes = segments.read(day: day, faults: &faults, MetricSegment.record)
             minutes += counts.read(day: day, faults: &faults, CountSegment.record)
             let present = Set(minutes.map(\.minute))
             minutes += measured.filter { !present.contains($0.minute) }.map {
-                ($0.minute, PeriodFigures($0, policy: policy))
+                ($0.minute, PeriodMetrics($0, policy: policy))
             }
-            for (minute, figures) in minutes.sorted(by: { $0.minute < $1.minute })
+            for (minute, values) in minutes.sorted(by: { $0.minute < $1.minute })
             where minute <= now.minute && Moment(minute: minute).day == day.day {
-                records.history.add(figures, of: minute, now: now.minute)
+                records.history.add(values, of: minute, now: now.minute)
             }
             for record in measured { records.history.demand.add(record) }
         }
         if size(of: Self.versions) == 0, !minutes.files.days(at: now).isEmpty {
             records.deploys.upgradedAt = now
         }
-        let recorded = Set(figures.days(at: now).map(\.day))
+        let recorded = Set(segments.days(at: now).map(\.day))
         faults += readLines(of: Self.costs) { line in
             // A clock that was ahead has written the line of a day before that day was over.
             if let day = line["day"]?.string.flatMap(Moment.init(date:))?.day,
@@ -119,7 +119,8 @@ package struct RecordStore: Sendable {
         try Folder.make(files.folder)
         switch write {
         case .minute(let minute, let values):
-            try figures.append(FigureSegment.encode(values, of: minute), at: Moment(minute: minute))
+            try segments.append(
+                MetricSegment.encode(values, of: minute), at: Moment(minute: minute))
             let more = CountSegment.encode(values.counts, of: minute)
             if !more.isEmpty { try counts.append(more, at: Moment(minute: minute)) }
         case .events(let events, let timeline):

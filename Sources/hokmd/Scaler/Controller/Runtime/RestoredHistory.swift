@@ -5,7 +5,7 @@ internal import Policy
 /// What the scaler had loaded or learned by the former time does not fit the new one.
 struct RestoredHistory: Sendable {
     private(set) var forecasts: PolicyEngine
-    private(set) var figures = FigureHistory()
+    private(set) var metrics = MetricHistory()
 
     /// Blocks on the disk.
     init(from store: RecordStore, policy: ScalingPolicy, at now: Moment) {
@@ -15,6 +15,6 @@ struct RestoredHistory: Sendable {
                 forecasts.learn(metrics: minute.metrics, at: minute.moment)
             }
         }
-        figures = loaded.records.history
+        metrics = loaded.records.history
     }
 }

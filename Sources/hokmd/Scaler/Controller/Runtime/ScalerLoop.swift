@@ -132,7 +132,7 @@ final class ScalerLoop {
     }
 
     /// Carries out a command from outside of the scaler.
-    func order<Value>(_ body: (inout ScalerNode) throws -> Value) throws -> Value {
+    func command<Value>(_ body: (inout ScalerNode) throws -> Value) throws -> Value {
         guard !isStopped else { throw ScalerService.notRunning }
         defer { handle(.tick) }
         return try body(&node)
@@ -231,7 +231,7 @@ final class ScalerLoop {
                 RestoredHistory(from: store, policy: policy, at: now)
             }
             .assumeIsolated().whenSuccess { history in
-                self.recorder.restore(history.figures)
+                self.recorder.restore(history.metrics)
                 self.restore(history.forecasts, on: now.day)
             }
         } else if jump > .zero {
@@ -276,7 +276,7 @@ final class ScalerLoop {
         case .setOwnWeight(let weight): reports.setWeight(weight)
         case .confirmAlive(let server): gossip.confirmAlive(server)
         case .confirmEnded(let servers): confirmEnded(servers)
-        case .fence(let request): gossip.request(request)
+        case .cordon(let request): gossip.request(request)
         case .drain(let server, _): gossip.drain(server)
         case .forget(let server): gossip.forget(server)
         case .launch(let request, let action):
@@ -331,7 +331,7 @@ final class ScalerLoop {
         recorder.observe(node.machine)
         node.sharedEvents = recorder.records.timeline.shared
         var status = node.status
-        if status.report.isActing { status.figures = recorder.records.summary(of: node.machine) }
+        if status.report.isActing { status.metrics = recorder.records.summary(of: node.machine) }
         status.policy.origin = policies.origin
         status.edition = policies.sharing.edition?.stamp
         status.file = policies.sharing.report

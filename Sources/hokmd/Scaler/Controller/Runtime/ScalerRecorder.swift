@@ -107,7 +107,7 @@ final class ScalerRecorder {
     /// Saves the minute that a jump of the clock has ended.
     func endMinute(at time: Moment) { save(records.finish(at: time)) }
 
-    func restore(_ figures: FigureHistory) { records.history = figures }
+    func restore(_ metrics: MetricHistory) { records.history = metrics }
 
     /// Saves the present minute. The result completes when all writes have ended.
     func stop() -> EventLoopFuture<Void> {

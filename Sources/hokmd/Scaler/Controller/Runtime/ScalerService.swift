@@ -105,17 +105,17 @@ package final class ScalerService: Sendable {
         return snapshot
     }
 
-    package func switchPolicy(_ order: SelectPolicy) async throws -> ActionReport {
-        try await onLoop { try $0.order { try $0.switchPolicy(order) } }
+    package func switchPolicy(_ command: SelectPolicy) async throws -> ActionReport {
+        try await onLoop { try $0.command { try $0.switchPolicy(command) } }
     }
 
-    package func changeRollout(_ order: ChangeRollout) async throws -> ActionReport {
-        try await onLoop { try $0.order { try $0.changeRollout(order) } }
+    package func changeRollout(_ command: ChangeRollout) async throws -> ActionReport {
+        try await onLoop { try $0.command { try $0.changeRollout(command) } }
     }
 
     /// Uses the invitation of a launch up, and returns whether it was valid.
     package func redeem(_ ticket: LaunchTicket) async -> Bool {
-        (try? await onLoop { try $0.order { $0.redeem(ticket) } }) ?? false
+        (try? await onLoop { try $0.command { $0.redeem(ticket) } }) ?? false
     }
 
     package func rollout() async throws -> RolloutReport {
@@ -138,7 +138,7 @@ package final class ScalerService: Sendable {
         } catch { throw error as? AdminRefusal ?? Self.notRunning }
     }
 
-    /// Adds what this node has found in the cluster's reports to the figures.
+    /// Adds what this node has found in the cluster's reports to the metrics.
     package func record(_ sample: ClusterSample) {
         loop.execute { self.state.value.recorder.record(sample, at: .now) }
     }

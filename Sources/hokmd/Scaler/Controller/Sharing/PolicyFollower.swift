@@ -130,7 +130,7 @@ final class PolicyFollower {
         let scalers = snapshot.participants.filter { $0.metadata.scalerRank != nil }
         let others = scalers.filter { $0.id != snapshot.own.id }
             .map { (id: $0.id, status: reports.status(of: $0.id)) }
-        let stamps = others.compactMap { $0.status?.figures?.policy }
+        let stamps = others.compactMap { $0.status?.metrics?.policy }
         let wanted = sharing.observe(stamps)
         if wanted != refusal?.stamp { refusal = nil }
         let isCurrent =
@@ -146,7 +146,7 @@ final class PolicyFollower {
             if sharing != before { follow() }
         }
         guard let wanted, refusal == nil, !isFetching,
-            let holder = others.first(where: { $0.status?.figures?.policy == wanted })
+            let holder = others.first(where: { $0.status?.metrics?.policy == wanted })
         else { return }
         fetch(from: holder.id)
     }

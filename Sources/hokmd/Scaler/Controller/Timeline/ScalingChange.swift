@@ -16,7 +16,7 @@ package struct ScalingChange: Equatable, Sendable {
     /// The number of servers that the scaler did not launch.
     package var others = 0
     package var rule: String?
-    package var figures: [JSONValue.Member] = []
+    package var metrics: [JSONValue.Member] = []
     package var state: State
     /// The time from the decision to its final state; nil until then.
     package var seconds: Double?
@@ -46,8 +46,8 @@ extension ScalingChange {
     var json: JSONValue {
         let json: JSONValue = [
             "from": .count(from), "to": .count(to), "others": .count(others), "rule": .text(rule),
-            "figures": .object(figures), "state": .string(state.rawValue),
-            "seconds": .figure(seconds, digits: 3), "rooms_moved": .count(roomsMoved),
+            "figures": .object(metrics), "state": .string(state.rawValue),
+            "seconds": .rounded(seconds, digits: 3), "rooms_moved": .count(roomsMoved),
             "failure": .text(failure),
         ]
         return json.withoutNulls
@@ -62,7 +62,7 @@ extension ScalingChange {
         else { return nil }
         self.init(
             from: from, to: to, others: count("others") ?? 0, rule: json["rule"]?.string,
-            figures: json["figures"]?.members?.filter { $0.value.double != nil } ?? [],
+            metrics: json["figures"]?.members?.filter { $0.value.double != nil } ?? [],
             state: state, seconds: json["seconds"]?.double, roomsMoved: count("rooms_moved"),
             failure: json["failure"]?.string)
     }

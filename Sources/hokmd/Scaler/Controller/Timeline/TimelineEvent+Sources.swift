@@ -10,13 +10,13 @@ extension TimelineEvent {
     /// Returns nil if the decision changes nothing.
     init?(_ decision: Decision) {
         guard decision.outcome.acts, decision.target != decision.current else { return nil }
-        let figures = decision.figures.map { JSONValue.Member($0, .figure($1, digits: 4)) }
+        let metrics = decision.metrics.map { JSONValue.Member($0, .rounded($1, digits: 4)) }
         self.init(
             id: Self.id(of: decision), at: decision.time, kind: .scaling, text: decision.line,
             change: ScalingChange(
                 from: decision.current, to: decision.target,
                 others: decision.others, rule: decision.rule,
-                figures: figures, state: decision.target > decision.current ? .starting : .draining
+                metrics: metrics, state: decision.target > decision.current ? .starting : .draining
             ))
     }
 

@@ -380,7 +380,7 @@ public struct RoomManager {
         }
     }
 
-    // MARK: Single rooms, for the server, its store and its `SiteDesk`
+    // MARK: Single rooms, for the server, its store and its `SiteHandler`
 
     /// Whether this server runs the room, or would run it and waits for no copy.
     func isResponsible(for code: RoomCode, isNew: Bool = false) -> Bool {

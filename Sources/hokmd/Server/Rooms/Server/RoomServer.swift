@@ -16,7 +16,7 @@ internal import RoomMessages
 public struct RoomServer {
     public private(set) var manager: RoomManager
     private let store: StoreClient
-    private var desk: SiteDesk
+    private var handler: SiteHandler
     var reporter: LoadReporter
     private var lobby: LobbyService
     private var gateways = GatewayTable()
@@ -36,7 +36,7 @@ public struct RoomServer {
         newSecret: @escaping @Sendable () -> Game.Seed
     ) {
         store = StoreClient(settings)
-        desk = SiteDesk(store: store)
+        handler = SiteHandler(store: store)
         reporter = LoadReporter(settings: settings)
         let lobbySeed = random.next()
         manager = RoomManager(
@@ -57,7 +57,7 @@ public struct RoomServer {
     /// `mutating`, because Swift copies a server that is stored in a class before a plain getter.
     public var nextDeadline: Instant? {
         mutating get {
-            let stored = min(desk.deadline, store.deadline(after: manager.turn.now))
+            let stored = min(handler.deadline, store.deadline(after: manager.turn.now))
             let next = min(manager.nextDeadline ?? .never, stored)
             return lobby.deadline(before: next == .never ? nil : next)
         }
@@ -82,7 +82,7 @@ public struct RoomServer {
             change(now: now) { $0.use(revocations) }
         case .request(let request, let ticket):
             manager.turn.advance(to: now)
-            desk.handle(request, ticket: ticket, &manager)
+            handler.handle(request, ticket: ticket, &manager)
             finishTurn(now)
         case .tokens(let tokens): manager.turn.tokens.sealer = tokens
         case .ownRecord(let number, let state):
@@ -251,7 +251,7 @@ public struct RoomServer {
         case .store(let batch):
             manager.turn.advance(to: now)
             store.receive(batch, on: link, &manager)
-            desk.handleAnswers(&manager)
+            handler.handleAnswers(&manager)
             while let id = store.popClosedEntry() { lobby.closeEntry(id) }
             finishTurn(now)
         case .load, .loads, .nodeReport, .scaler, .weight:
@@ -353,11 +353,11 @@ public struct RoomServer {
     private mutating func finishTurn(_ now: Instant) {
         manager.turn.advance(to: now)
         store.advance(&manager)
-        if desk.deadline <= now { desk.review(&manager) }
+        if handler.deadline <= now { handler.review(&manager) }
         manager.runTimers(now: now)
         manager.endTurn()
         store.endTurn(&manager)
-        desk.endTurn(isStoreIdle: store.isIdle, now: now, effects: &effects)
+        handler.endTurn(isStoreIdle: store.isIdle, now: now, effects: &effects)
         // Taken from the end, each effect is moved instead of copied, and the array is reused.
         manager.turn.effects.reverse()
         while let effect = manager.turn.effects.popLast() { route(effect) }

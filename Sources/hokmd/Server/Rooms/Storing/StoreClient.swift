@@ -373,7 +373,7 @@ final class StoreClient {
 
     private func lookUp(_ key: String, for purpose: Purpose, now: Instant) {
         // Sites and users repeat their requests, which would pile up behind a batch that can't commit.
-        guard now - (connection.waitingSince ?? now) < SiteDesk.queryTimeMax else { return }
+        guard now - (connection.waitingSince ?? now) < SiteHandler.queryTimeMax else { return }
         connection.send(.lookUp(key), for: purpose, now: now)
     }
 

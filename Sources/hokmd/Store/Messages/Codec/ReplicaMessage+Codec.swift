@@ -8,7 +8,7 @@ extension ReplicaMessage: WireValue {
             writer.put(case: 1, ticket, instance, progress)
         case .closed: writer.byte(2)
         case .report(let report):
-            writer.put(case: 3, report.instance, report.view, report.mark, report.isUsable)
+            writer.put(case: 3, report.instance, report.view, report.watermark, report.isUsable)
         case .post(let entry): writer.put(case: 4, entry)
         case .posted(let key, let outcome): writer.put(case: 5, key, outcome)
         }
@@ -25,7 +25,7 @@ extension ReplicaMessage: WireValue {
         case 3:
             self = try .report(
                 DatabaseReport(
-                    instance: reader.next(), view: reader.next(), mark: reader.next(),
+                    instance: reader.next(), view: reader.next(), watermark: reader.next(),
                     isUsable: reader.next()))
         case 4: self = try .post(reader.next())
         case 5: self = try .posted(key: reader.next(), reader.next())
@@ -111,7 +111,7 @@ extension ReplicaUpdate.Step: WireValue {
     package func write(to writer: inout WireWriter) {
         switch self {
         case .append(let batches): writer.put(case: 0, batches)
-        case .refill(let rows, let to, let begins, let isLast):
+        case .resync(let rows, let to, let begins, let isLast):
             writer.put(case: 1, rows, to, begins, isLast)
         }
     }
@@ -121,7 +121,7 @@ extension ReplicaUpdate.Step: WireValue {
         switch try reader.byte() {
         case 0: self = try .append(reader.next())
         case 1:
-            self = try .refill(
+            self = try .resync(
                 reader.next(), to: reader.next(), begins: reader.next(), isLast: reader.next())
         default: throw .badValue
         }

@@ -4,19 +4,19 @@ package import ClusterModel
 package struct DatabaseExpectation: Equatable, Sendable {
     package let owner: DatabaseOwner
     package let floor: StoreView.Floor
-    /// The *mark*: the latest batch of this cluster that is known to have committed.
-    package private(set) var mark: StorePosition?
+    /// The *watermark*: the latest batch of this cluster that is known to have committed.
+    package private(set) var watermark: StorePosition?
     private let awaitsImport: Bool
 
-    package init(in view: View, mark: StorePosition?) {
+    package init(in view: View, watermark: StorePosition?) {
         owner = DatabaseOwner(lineage: view.lineage, view: view.number)
         floor = view.store?.floor ?? .init()
         awaitsImport = view.awaitsImport
-        require(mark)
+        require(watermark)
     }
 
     package mutating func require(_ commit: StorePosition?) {
-        if let commit, commit.isRelated(to: owner.lineage) { mark.advance(to: commit) }
+        if let commit, commit.isRelated(to: owner.lineage) { watermark.advance(to: commit) }
     }
 
     /// Nil if the database has all that the cluster has committed, and no later primary has claimed it.
@@ -24,9 +24,10 @@ package struct DatabaseExpectation: Equatable, Sendable {
         guard !awaitsImport else { return .notImported }
         if let position = state.position {
             guard position.isRelated(to: owner.lineage) else { return .otherCluster }
-            guard position.reaches(floor, in: owner.lineage), mark?.isNewer(than: position) != true
+            guard position.reaches(floor, in: owner.lineage),
+                watermark?.isNewer(than: position) != true
             else { return .rolledBack }
-        } else if mark != nil || floor.number > 0 {
+        } else if watermark != nil || floor.number > 0 {
             return .empty
         }
         let isSuperseded =

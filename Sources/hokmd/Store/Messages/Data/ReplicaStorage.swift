@@ -122,7 +122,7 @@ extension StorePosition {
 }
 
 extension StorePosition? {
-    /// Keeps the later of two marks. That of a cluster which the node has left counts for nothing.
+    /// Keeps the later of two watermarks. That of a cluster which the node has left counts for nothing.
     package mutating func advance(to newer: StorePosition) {
         if self?.isRelated(to: newer.lineage) != true || newer.isNewer(than: self) { self = newer }
     }

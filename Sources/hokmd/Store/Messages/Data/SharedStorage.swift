@@ -6,13 +6,13 @@ public import Core
 /// database has every write of that claim. The database checks this in the same transaction.
 public protocol SharedStorage: StoreContents {
     /// The present state; nil without a claim, and after any failure of a claim or a write.
-    var claimed: DatabaseState? { get }
+    var owned: DatabaseState? { get }
 
     /// It needs no claim, and ends one that is no longer valid.
     func inspect() throws(StoreFailure) -> DatabaseState
     /// Ends all earlier claims, if `former` is still the owner. A write that is under way either precedes the
     /// returned state or fails. That state is as durable as a write.
-    func claim(for owner: DatabaseOwner, from former: DatabaseOwner) throws(StoreFailure)
+    func acquire(for owner: DatabaseOwner, from former: DatabaseOwner) throws(StoreFailure)
         -> DatabaseState
     /// Returns when the batch is durable. After a failure, the next claim tells whether it has happened.
     func write(_ batch: StoreBatch) throws(StoreFailure)

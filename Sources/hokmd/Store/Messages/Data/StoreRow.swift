@@ -90,9 +90,9 @@ public struct Revocation: Codable, Equatable, Sendable {
 
     /// The row that the primary stores anew at the end of each erasure. It names no user, and tells each
     /// replica to destroy the earlier copies of its rows.
-    package static let erasureMark = Revocation(user: 0, time: 0)
+    package static let erasureRecord = Revocation(user: 0, time: 0)
 
-    package var isErasureMark: Bool { user == Self.erasureMark.user }
+    package var isErasureRecord: Bool { user == Self.erasureRecord.user }
 
     public init(user: UInt64, time: UInt64, storedAt: StoreTime = .start) {
         self.user = user

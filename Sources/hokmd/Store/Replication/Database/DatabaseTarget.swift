@@ -12,7 +12,7 @@ struct DatabaseTarget: CommitTarget {
         /// The claim or the commit is due at this time.
         case due(Instant)
         case running(ticket: UInt64)
-        case claimed(StorePosition?)
+        case owned(StorePosition?)
     }
 
     private let view: View
@@ -53,7 +53,7 @@ struct DatabaseTarget: CommitTarget {
         StoreStall(phase: .database, awaited: missing)
     }
 
-    /// Another replica may have a later mark, above all after a restart.
+    /// Another replica may have a later watermark, above all after a restart.
     private func awaited(after waited: Duration, in turn: StoreTurn) -> [NodeID] {
         list.replicas.dropFirst().map(\.node).filter {
             let patience =
@@ -66,7 +66,7 @@ struct DatabaseTarget: CommitTarget {
 
     mutating func settle(after waited: Duration, in turn: inout StoreTurn) -> DiskState? {
         switch step {
-        case .claimed(let position):
+        case .owned(let position):
             step = .idle
             return DiskState(position: position)
         case .idle: if awaited(after: waited, in: turn).isEmpty { step = .due(turn.now) }
@@ -82,7 +82,7 @@ struct DatabaseTarget: CommitTarget {
 
     mutating func advance(in turn: inout StoreTurn) {
         guard turn.now.hasReached(deadline) else { return }
-        step = .running(ticket: turn.run(batch.map { .commit($0) } ?? .claim, in: view))
+        step = .running(ticket: turn.run(batch.map { .commit($0) } ?? .acquire, in: view))
     }
 
     mutating func finished(_ result: DiskResult, in turn: inout StoreTurn) {
@@ -92,13 +92,13 @@ struct DatabaseTarget: CommitTarget {
             return
         }
         guard let batch else {
-            step = .claimed(position)
+            step = .owned(position)
             return
         }
         step = .idle
         hasCommitted = true
-        guard turn.database.mark != batch.position else { return }
-        turn.database.mark.advance(to: batch.position)
+        guard turn.database.watermark != batch.position else { return }
+        turn.database.watermark.advance(to: batch.position)
         turn.report(to: list.replicas.map(\.node))
     }
 
@@ -122,8 +122,8 @@ struct DatabaseTarget: CommitTarget {
     private mutating func request(_ replicas: [StoreView.Replica], in turn: inout StoreTurn) {
         guard turn.seesMajority, !exchange(&hasRequested, with: true) else { return }
         var request = ReplicaRequest(view: view.number, replicas: replicas, minimum: 1)
-        if let mark = turn.database.mark, mark.lineage == view.lineage {
-            request.floor = StoreView.Floor(view: mark.view, number: mark.number)
+        if let watermark = turn.database.watermark, watermark.lineage == view.lineage {
+            request.floor = StoreView.Floor(view: watermark.view, number: watermark.number)
         }
         turn.effects.append(.request(request))
     }

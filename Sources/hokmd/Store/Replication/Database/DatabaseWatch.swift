@@ -4,7 +4,7 @@ internal import StoreMessages
 
 /// What a node has found out about the database, by its own jobs and by reports.
 struct DatabaseEvidence {
-    var mark: StorePosition?
+    var watermark: StorePosition?
     /// When a job of this node last succeeded.
     var reachedAt = Instant.longAgo
     var hasFailed = false
@@ -13,24 +13,26 @@ struct DatabaseEvidence {
 
 extension StoreTurn {
     mutating func run(_ work: DatabaseWork, in view: View) -> UInt64 {
-        run(.database(work, DatabaseExpectation(in: view, mark: database.mark)))
+        run(.database(work, DatabaseExpectation(in: view, watermark: database.watermark)))
     }
 
     mutating func report(to nodes: some Sequence<NodeID>, attempt: Int = 0) {
         let report = DatabaseReport(
-            instance: own.instance, view: view, mark: database.mark,
+            instance: own.instance, view: view, watermark: database.watermark,
             isUsable: !database.hasFailed && now < database.reachedAt + DatabaseWatch.freshFor)
         for node in nodes where node != own.id { send(.report(report), to: node, attempt: attempt) }
     }
 
     mutating func receive(_ report: DatabaseReport, from node: NodeID) {
         database.reports[node] = (report, now)
-        if let mark = report.mark, mark.isRelated(to: lineage) { database.mark.advance(to: mark) }
+        if let watermark = report.watermark, watermark.isRelated(to: lineage) {
+            database.watermark.advance(to: watermark)
+        }
     }
 }
 
 /// Probes the database each second, and exchanges reports with the primary. So a node's wrong password shows before
-/// that node is needed, and the next primary has a mark with which it notices a rollback.
+/// that node is needed, and the next primary has a watermark with which it notices a rollback.
 struct DatabaseWatch {
     private var probe: UInt64?
     /// Nil while the node has no view with a store.

@@ -5,8 +5,8 @@ public import StoreMessages
 enum DatabaseWork: Equatable {
     /// Tests whether this node could be the primary.
     case probe(isPrimary: Bool)
-    /// Fences former primaries, and returns the position.
-    case claim
+    /// Cordons former primaries, and returns the position.
+    case acquire
     /// Makes sure that the database has this batch as its latest.
     case commit(StoreBatch)
 }
@@ -21,11 +21,11 @@ public struct DatabaseWorker {
     /// That of the latest job.
     private var expectation: DatabaseExpectation?
     /// Whether the storage's claim was accepted, and nothing has failed since.
-    private var trustsClaim = false
+    private var trustsOwnership = false
     /// A probe passes on a database that is full, so it must not hide the failure of a commit.
     private var failures: (ofPrimary: StoreFailure?, ofProbe: StoreFailure?)
     /// The caller keeps it through restarts, and passes it to the next `StoreNode`.
-    public private(set) var mark: StorePosition?
+    public private(set) var watermark: StorePosition?
 
     /// - Parameter events: those that this node's webhook takes; none without a webhook.
     public init(_ storage: any SharedStorage, events: Set<WebhookEvent>, cluster: String) {
@@ -42,12 +42,12 @@ public struct DatabaseWorker {
     /// - Parameter now: a monotonic time.
     public mutating func run(_ job: DiskJob, now: Instant) -> DiskResult {
         if case .database(_, let newer) = job.work { expectation = newer }
-        if let newer = expectation?.mark { mark.advance(to: newer) }
-        expectation?.require(mark)
+        if let newer = expectation?.watermark { watermark.advance(to: newer) }
+        expectation?.require(watermark)
         let value: DiskResult.Value
         do { value = try run(job.work, now: now) } catch {
             value = .failed(error)
-            trustsClaim = false
+            trustsOwnership = false
         }
         let result = DiskResult(ticket: job.ticket, value: value)
         if case .database(.probe(let isPrimary), _) = job.work {
@@ -66,17 +66,17 @@ public struct DatabaseWorker {
         switch work {
         case .serve, .read: preconditionFailure("a node with a database takes no calls")
         case .database(.probe, _): return .reached(try accepted(storage.inspect()).position)
-        case .database(.claim, _): return .reached(try claim())
+        case .database(.acquire, _): return .reached(try acquire())
         case .database(.commit(let batch), _):
-            switch try claim() {
+            switch try acquire() {
             case batch.position: try storage.confirm()
             case batch.base: try storage.write(batch)
             default: return .moved
             }
-            mark.advance(to: batch.position)
+            watermark.advance(to: batch.position)
             return .reached(batch.position)
         case .prepare(let proposal):
-            guard try claim() == proposal.base else { return .moved }
+            guard try acquire() == proposal.base else { return .moved }
             try storage.prefetch(
                 proposal.commands.flatMap(\.keys) + proposal.outcomes.map { .entry($0.key) })
             return .prepared(try machine.prepare(proposal, now: now))
@@ -84,15 +84,17 @@ public struct DatabaseWorker {
     }
 
     /// Returns the position. It leaves a database alone to which the node objects.
-    private mutating func claim() throws(StoreFailure) -> StorePosition? {
+    private mutating func acquire() throws(StoreFailure) -> StorePosition? {
         guard let owner = expectation?.owner else { throw StoreFailure("the node has no view") }
-        if trustsClaim, let state = storage.claimed, state.owner == owner { return state.position }
+        if trustsOwnership, let state = storage.owned, state.owner == owner {
+            return state.position
+        }
         let former = try accepted(storage.inspect()).owner
-        let state = try accepted(storage.claim(for: owner, from: former))
+        let state = try accepted(storage.acquire(for: owner, from: former))
         guard try storage.unreadableRooms().isEmpty else {
             throw DatabaseObjection.otherKey.failure
         }
-        trustsClaim = true
+        trustsOwnership = true
         return state.position
     }
 
@@ -103,15 +105,15 @@ public struct DatabaseWorker {
 
     /// Carries out an operator's decision to go on with the database as it is. Only the primary may call it.
     ///
-    /// The database gets a position beyond all marks. The primary's next job finds that it has moved, and the
+    /// The database gets a position beyond all watermarks. The primary's next job finds that it has moved, and the
     /// next view settles there. Rooms that this cluster can't continue are deleted.
     ///
     /// - Returns: what was wrong, and the number of those rooms; nil if there is nothing to decide.
     package mutating func recover() throws(StoreFailure) -> (DatabaseObjection, rooms: Int)? {
         let objection: DatabaseObjection
         do {
-            trustsClaim = false
-            _ = try claim()
+            trustsOwnership = false
+            _ = try acquire()
             return nil
         } catch {
             guard let found = DatabaseObjection(rawValue: error.reason), found != .notImported
@@ -122,10 +124,10 @@ public struct DatabaseWorker {
         }
         guard let expectation else { return nil }
         let owner = expectation.owner
-        let base = try storage.claim(for: owner, from: storage.inspect().owner).position
+        let base = try storage.acquire(for: owner, from: storage.inspect().owner).position
         let rooms = try objection == .otherCluster ? storage.roomCodes() : storage.unreadableRooms()
-        // The primary may be repeating the batch after its mark.
-        let number = max(base?.number ?? 0, mark?.number ?? 0, expectation.floor.number) + 2
+        // The primary may be repeating the batch after its watermark.
+        let number = max(base?.number ?? 0, watermark?.number ?? 0, expectation.floor.number) + 2
         let position = StorePosition(
             lineage: owner.lineage, view: owner.view, number: number, stamp: 0)
         try storage.write(

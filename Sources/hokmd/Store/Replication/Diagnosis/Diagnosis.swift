@@ -17,7 +17,7 @@ package import Core
 /// | the settlement waits for a present replica | repair |
 /// | no replica that has answered has the data | `recover`, without all replicas |
 /// | the settlement waits for an absent replica | `forget` |
-/// | a commit waits for a refill | wait |
+/// | a commit waits for a resync | wait |
 /// | a commit needs two machines, and `forget` would lower that to one that works | `forget` |
 /// | a present disk fails, or has no link | repair |
 ///
@@ -27,7 +27,7 @@ package struct Diagnosis: Equatable, Sendable {
         case viewLost
         case votersMissing, voterDisksFail, voterDisksHang
         case replicasAbsent, newerDataAbsent, dataLost
-        case disksFail, disksUnlinked, refill
+        case disksFail, disksUnlinked, resync
         case database, leftDatabase
         /// The cluster changes its primary or its replicas.
         case change
@@ -178,10 +178,10 @@ private struct Examination {
             if !absent.isEmpty {
                 return Diagnosis(.newerDataAbsent, absent, wanted: absent, .forget(absent))
             }
-        case .committing(let refilled):
+        case .committing(let resynced):
             let working = listed.filter { isPresent($0) && !stall.failed.contains($0) }
-            if !refilled.isEmpty, working.contains(listed[0]) {
-                return Diagnosis(.refill, refilled, .wait)
+            if !resynced.isEmpty, working.contains(listed[0]) {
+                return Diagnosis(.resync, resynced, .wait)
             }
             let staying = roster.members(of: view)
             let gone = staying.filter { !isPresent($0) }

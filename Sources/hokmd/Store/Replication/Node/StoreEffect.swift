@@ -40,8 +40,8 @@ public struct StoreStall: Equatable, Sendable {
     enum Phase: Equatable {
         /// - Parameter hasSource: whether a disk has answered from which the store may continue.
         case settling(hasSource: Bool)
-        /// - Parameter refilled: the disks whose refills are under way.
-        case committing(refilled: [NodeID])
+        /// - Parameter resynced: the disks whose resyncs are under way.
+        case committing(resynced: [NodeID])
         case database
     }
 

@@ -28,10 +28,10 @@ public struct StoreNode {
 
     /// Has the node commit to a database, with a `DatabaseWorker` for its jobs. Call it before any event.
     ///
-    /// - Parameter mark: that of the node's former worker.
-    public mutating func useDatabase(mark: StorePosition?) {
+    /// - Parameter watermark: that of the node's former worker.
+    public mutating func useDatabase(watermark: StorePosition?) {
         database = DatabaseWatch()
-        turn.database.mark = mark
+        turn.database.watermark = watermark
     }
 
     public mutating func popEffect() -> StoreEffect? { turn.effects.popFirst() }

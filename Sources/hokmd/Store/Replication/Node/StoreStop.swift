@@ -6,7 +6,7 @@ internal import StoreMessages
 /// can't go on without it, when the servers have stored their rooms exactly.
 enum StoreStop: Equatable {
     case running
-    /// Another disk stays. Only the caller limits this wait, since a refill can take minutes.
+    /// Another disk stays. Only the caller limits this wait, since a resync can take minutes.
     case awaitingDisk
     case awaitingServers(until: Instant)
     case over

@@ -67,7 +67,7 @@ struct ReplicaChoice {
         next.promote(nextPrimary(among: ready, isAvoided: isAvoided))
         let hasAllDesired = !desired.isEmpty && ready.count == desired.count
         removeDisks(from: &next, synced: synced, blocking: blocking, hasAllDesired: hasAllDesired)
-        // A higher minimum before the third disk has caught up would let commits wait for a refill.
+        // A higher minimum before the third disk has caught up would let commits wait for a resync.
         if roster.machineCount(of: ready) >= 3 { next.minimum = 2 }
         // A list is too long if a disk was added, but none could be removed for it.
         guard next != list, next.replicas.count <= StoreView.replicasMax else { return nil }

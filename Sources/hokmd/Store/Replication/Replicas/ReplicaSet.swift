@@ -67,8 +67,8 @@ struct ReplicaSet: CommitTarget {
                 phase: .settling(hasSource: settlement.hasSource),
                 awaited: settlement.awaited(after: waited))
         }
-        let refilled = followers.filter { $0.progress?.draft != nil }.map(\.peer.id)
-        return StoreStall(phase: .committing(refilled: refilled), awaited: missing)
+        let resynced = followers.filter { $0.progress?.draft != nil }.map(\.peer.id)
+        return StoreStall(phase: .committing(resynced: resynced), awaited: missing)
     }
 
     mutating func settle(after waited: Duration, in turn: inout StoreTurn) -> DiskState? {
@@ -101,7 +101,7 @@ struct ReplicaSet: CommitTarget {
         guard let progress = followers[0].progress, followers[0].deadline == nil else { return }
         let position = StorePosition(
             lineage: view.lineage, view: list.floor.view, number: list.floor.number, stamp: 0)
-        let step = ReplicaUpdate.Step.refill(
+        let step = ReplicaUpdate.Step.resync(
             [], to: .init(position: position), begins: true, isLast: true)
         followers[0].call(ReplicaUpdate(expected: progress, step: step), in: &turn)
     }

@@ -47,7 +47,7 @@ struct Settlement {
             case .none: Self.forever
             }
         let replicas = list.replicas.map(\.node).filter {
-            // A replica that is one batch ahead would need a refill if the primary went on without it.
+            // A replica that is one batch ahead would need a resync if the primary went on without it.
             let isResponsive =
                 roster.isPresent($0) && roster.nodes[$0]?.isDiskHung == false
                 && !overdue.contains($0)

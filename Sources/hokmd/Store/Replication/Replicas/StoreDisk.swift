@@ -14,9 +14,9 @@ public struct DiskJob: Equatable, Sendable {
     let ticket: UInt64
     let work: Work
 
-    /// Whether the job writes a part of a refill.
-    package var isRefill: Bool {
-        guard case .serve(let call, _) = work, case .refill? = call.update?.step else {
+    /// Whether the job writes a part of a resync.
+    package var isResync: Bool {
+        guard case .serve(let call, _) = work, case .resync? = call.update?.step else {
             return false
         }
         return true
@@ -26,7 +26,7 @@ public struct DiskJob: Equatable, Sendable {
     public var isWrite: Bool {
         switch work {
         case .serve(let call, _): call.update != nil
-        case .database(.commit(let batch), let expectation): batch.position != expectation.mark
+        case .database(.commit(let batch), let expectation): batch.position != expectation.watermark
         case .database, .read, .prepare: false
         }
     }
@@ -113,16 +113,16 @@ public struct StoreDisk {
         case .append(let batches):
             try storage.write(batches, keepsLog: keepsLog)
             draft = nil
-        case .refill(let rows, let next, let begins, let isLast):
+        case .resync(let rows, let next, let begins, let isLast):
             try storage.writeDraft(rows, begins: begins)
             if isLast { try storage.installDraft(at: next.position) }
             draft = isLast ? nil : next
         }
     }
 
-    /// A disk gets the batches that it lacks if the log has them, and otherwise a refill.
+    /// A disk gets the batches that it lacks if the log has them, and otherwise a resync.
     ///
-    /// Commits go on during a refill. So each step first brings the draft to the present position,
+    /// Commits go on during a resync. So each step first brings the draft to the present position,
     /// and only then adds rows. The sender needs no memory for that, and may change on the way.
     private func step(for other: ReplicaProgress, to head: StorePosition) throws(StoreFailure)
         -> ReplicaUpdate.Step
@@ -139,11 +139,11 @@ public struct StoreDisk {
             position: missing?.last?.position ?? head,
             through: missing == nil ? nil : other.draft?.through)
         guard next.position == head, changes.reduce(0, { $0 + $1.byteCount }) < 2 * limit else {
-            return .refill(changes, to: next, begins: false, isLast: false)
+            return .resync(changes, to: next, begins: false, isLast: false)
         }
         let page = try storage.rows(after: next.through, bytesMax: limit)
         next.through = page.last?.key
         let isLast = page.reduce(0) { $0 + $1.byteCount } < limit
-        return .refill(changes + page, to: next, begins: missing == nil, isLast: isLast)
+        return .resync(changes + page, to: next, begins: missing == nil, isLast: isLast)
     }
 }

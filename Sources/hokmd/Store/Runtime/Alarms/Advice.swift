@@ -41,7 +41,7 @@ package struct Advice: Equatable, Sendable {
             }
         } else if let primary = snapshot.replicas.first, primary != snapshot.own.id,
             snapshot[primary]?.status.isPresent == true,
-            let reported = reports.status(of: primary)?.figures?.advice
+            let reported = reports.status(of: primary)?.metrics?.advice
         {
             kind = .resultsWaiting
             summary = reported.summary
@@ -53,8 +53,8 @@ package struct Advice: Equatable, Sendable {
 
     package var text: String { "\(summary) \(todo)" }
 
-    package var report: NodeFigures.Advice? {
-        isOfPrimary ? NodeFigures.Advice(summary: summary, todo: todo) : nil
+    package var report: ReportedMetrics.Advice? {
+        isOfPrimary ? ReportedMetrics.Advice(summary: summary, todo: todo) : nil
     }
 
     package var cause: AlarmCause {
@@ -94,7 +94,7 @@ private struct Wording {
         switch diagnosis.cause {
         case .viewLost: .noCluster
         case .votersMissing, .voterDisksFail, .voterDisksHang: .noQuorum
-        case .replicasAbsent, .newerDataAbsent, .dataLost, .disksFail, .disksUnlinked, .refill,
+        case .replicasAbsent, .newerDataAbsent, .dataLost, .disksFail, .disksUnlinked, .resync,
             .database, .leftDatabase, .change:
             .resultsWaiting
         }
@@ -116,7 +116,7 @@ private struct Wording {
         case .dataLost: "The store waits for \(nodes): emptied, damaged or rolled-back disk."
         case .disksFail: "The store waits for \(nodes): slow or failing disk."
         case .disksUnlinked: "The store waits for \(nodes): no link to a server."
-        case .refill: "The store waits for \(nodes): gets a copy of the data."
+        case .resync: "The store waits for \(nodes): gets a copy of the data."
         case .database: "The store on \(nodes) cannot commit to PostgreSQL."
         case .leftDatabase: "\(nodes) has no store-url-file, but its data was in PostgreSQL."
         case .change: "The store changes its replicas."
@@ -147,7 +147,7 @@ private struct Wording {
                 ?? "repair PostgreSQL or the way to it. The store then continues by itself."
         case (.wait, .leftDatabase):
             "set that option again, or start the node on which `hokmd store export` has run."
-        case (.wait, .refill): "wait until the copy is complete."
+        case (.wait, .resync): "wait until the copy is complete."
         case (.wait, _): "wait a few seconds for the next view."
         }
     }

@@ -99,7 +99,7 @@ package struct ResultCauses {
         return causes
     }
 
-    /// A refill or a repair writes a second file. The margin leaves time while the store grows.
+    /// A resync or a repair writes a second file. The margin leaves time while the store grows.
     private func ofSpace(_ store: StoreTotals) -> [AlarmCause] {
         let copy = max(copyBytes, store.bytes)
         let wanted = copy + copy / 2

@@ -16,7 +16,7 @@ internal import Synchronization
 /// crash the export begins again, which changes no stored entry.
 package final class FileExport: Sendable {
     private struct State {
-        /// The latest view for which a round was queued. Any refill may leave a file, and a view follows it.
+        /// The latest view for which a round was queued. Any resync may leave a file, and a view follows it.
         var queued: (lineage: UInt64, number: UInt64) = (0, 0)
         /// The view in which the export began that has sent all of `results.db`.
         var resultsSentSince: View?

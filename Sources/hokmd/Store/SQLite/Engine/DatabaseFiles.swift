@@ -16,7 +16,7 @@ package struct DatabaseFiles {
 
     /// The size of the file with its write-ahead log.
     package var bytes: Int { statuses.reduce(0) { $0 + $1.st_size } }
-    /// The size of the draft, and of the file that the previous refill has replaced.
+    /// The size of the draft, and of the file that the previous resync has replaced.
     package var disposableBytes: Int {
         [StoreDraft.ending, ".\(ReplicaFolder.replacedLabel)"].compactMap { try? status($0) }
             .reduce(0) { $0 + $1.st_size }
@@ -45,7 +45,7 @@ package struct DatabaseFiles {
     /// Keeps the database for the operator. No connection to it may be open.
     package func putAside() throws(StoreProblem) {
         do throws(SystemError) {
-            let companions = Self.logs + [CommitMark.ending]
+            let companions = Self.logs + [CommitCounter.ending]
             guard try FormerFile.putAside(path, companions: companions) != nil else { return }
             // A former log must never meet the next database.
             try Folder.sync(Folder.containing(path))

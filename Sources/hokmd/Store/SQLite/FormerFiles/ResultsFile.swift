@@ -27,7 +27,7 @@ package struct ResultsFile {
     package init?(_ former: FormerFiles) throws(StoreProblem) {
         files = former.results
         guard try files.exists() else {
-            guard CommitMark(of: files).stored == 0 else { throw .commitsMissing }
+            guard CommitCounter(of: files).stored == 0 else { throw .commitsMissing }
             return nil
         }
         database = try Database(path: files.path)
@@ -55,7 +55,7 @@ package struct ResultsFile {
         guard intact == count, let head = try? database.integer("SELECT head FROM state") else {
             return .damaged
         }
-        return head < CommitMark(of: files).stored ? .commitsMissing : nil
+        return head < CommitCounter(of: files).stored ? .commitsMissing : nil
     }
 
     /// The nodes from whose ledgers this one has copied entries, at any time.

@@ -34,7 +34,7 @@ package struct RoomsFile {
     }
 
     private mutating func read(_ former: FormerFiles, keyring: Keyring) throws(StoreProblem) {
-        let committed = CommitMark(of: former.rooms).stored
+        let committed = CommitCounter(of: former.rooms).stored
         guard try former.rooms.exists() else {
             loss = committed > 0 ? .commitsMissing : nil
             return

@@ -14,7 +14,7 @@ package enum ForeignFile {
         } catch { throw StoreProblem(error) }
     }
 
-    /// The paths of all such files. No refill may run meanwhile, since it renames a file before its log.
+    /// The paths of all such files. No resync may run meanwhile, since it renames a file before its log.
     package static func paths(in folder: String) throws(StoreProblem) -> [String] {
         let names: [String]
         let prefix = "\(ReplicaFile.name).\(label)"

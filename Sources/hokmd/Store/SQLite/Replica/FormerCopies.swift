@@ -7,7 +7,7 @@ package import StoreMessages
 package struct FormerCopies: Sendable {
     private let folder: String
     /// The files that are known to have no data from before this erasure.
-    private var clean: (mark: Revocation?, paths: Set<String>) = (nil, [])
+    private var clean: (erasure: Revocation?, paths: Set<String>) = (nil, [])
 
     /// The start of the name of a folder with the files that `hokmd restore` has replaced.
     package static let restorePrefix = "before-restore"
@@ -15,14 +15,14 @@ package struct FormerCopies: Sendable {
 
     package init(in folder: String) { self.folder = folder }
 
-    /// - Parameter mark: that of the store's latest erasure, or nil during an erasure. A file with it stays.
-    package mutating func discard(before mark: Revocation?) throws(SystemError) {
-        if clean.mark != mark { clean = (mark, []) }
+    /// - Parameter erasure record: that of the store's latest erasure, or nil during an erasure. A file with it stays.
+    package mutating func discard(before erasure: Revocation?) throws(SystemError) {
+        if clean.erasure != erasure { clean = (erasure, []) }
         let paths = try Self.files(in: folder, takesAll: false)
         for path in paths where !clean.paths.contains(path) {
             // A database's logs have its name, a dash and an ending.
             let database = paths.first { path.hasPrefix($0 + "-") } ?? path
-            if let mark, clean.paths.contains(database) || Self.has(mark, database) {
+            if let erasure, clean.paths.contains(database) || Self.has(erasure, database) {
                 clean.paths.insert(path)
             } else if unlink(path) != 0, errno != ENOENT {
                 throw .last
@@ -46,10 +46,10 @@ package struct FormerCopies: Sendable {
         return found
     }
 
-    private static func has(_ mark: Revocation, _ path: String) -> Bool {
+    private static func has(_ erasure: Revocation, _ path: String) -> Bool {
         var isFound = false
         try? Salvage.read("revocations", of: Database(path: path)) { row in
-            isFound = isFound || (try? Revocation(checked: row.bytes(2))) == mark
+            isFound = isFound || (try? Revocation(checked: row.bytes(2))) == erasure
         }
         return isFound
     }

@@ -15,7 +15,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
     /// The codes of the rooms at one position. Each view needs them, and the query reads all rooms.
     private var listed: (position: StorePosition?, codes: Set<RoomID>)?
 
-    /// A refill has been abandoned if it has had no step for this time.
+    /// A resync has been abandoned if it has had no step for this time.
     private static let draftIdleMax = Duration.seconds(300)
     /// An attempt to change the key rewrites all rooms, so a full disk must not cause many.
     private static let resealInterval = Duration.seconds(5)
@@ -59,7 +59,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
 
     /// Turns the file of another cluster into a `ForeignFile`.
     ///
-    /// - Returns: false if a refill is about to do that.
+    /// - Returns: false if a resync is about to do that.
     package func retire(unlessOf lineage: UInt64) throws(StoreProblem) -> Bool {
         guard try folder.isForeign(to: lineage) else { return true }
         guard folder.draft == nil else { return false }
@@ -68,11 +68,11 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
     }
 
     /// Deletes the file of a former replica if it still has what that erasure has taken from the store.
-    package func discard(ifBefore mark: Revocation, lineage: UInt64, view: UInt64)
+    package func discard(ifBefore erasure: Revocation, lineage: UInt64, view: UInt64)
         throws(StoreFailure)
     {
         try translating { () throws(StoreProblem) in
-            try folder.discard(ifBefore: mark, lineage: lineage, view: view)
+            try folder.discard(ifBefore: erasure, lineage: lineage, view: view)
         }
     }
 
@@ -179,8 +179,8 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
                 tables.summary.state = DiskState(position: batch.position)
             }
         }
-        let mark = StoreRow.revocation(.erasureMark).key
-        let erases = batches.contains { $0.rows.contains { $0.key == mark } }
+        let erasure = StoreRow.revocation(.erasureRecord).key
+        let erases = batches.contains { $0.rows.contains { $0.key == erasure } }
         if erases { folder.removeReplaced() }
         try translating { () throws(StoreProblem) in
             try folder.attempt(reseal)
@@ -208,7 +208,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
         folder.draft = draft
     }
 
-    /// Fails if the disk could not take a refill now. It changes no data.
+    /// Fails if the disk could not take a resync now. It changes no data.
     package func probe() throws(StoreFailure) {
         try translating(open)
         guard folder.draft == nil else { return }

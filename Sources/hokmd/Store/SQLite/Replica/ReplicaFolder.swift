@@ -10,9 +10,9 @@ internal import SystemPackage
 /// | the former file | is kept as |
 /// |---|---|
 /// | of another cluster | a `ForeignFile`, unless it is empty |
-/// | with orders or results that its refill has lost | a `ForeignFile` |
-/// | damaged, from before a recovery, or ahead of its refill | `store.db.old`, `.old.2`, …, until an erasure |
-/// | behind its refill | `store.db.replaced`, until the next refill or erasure; nothing if it lacks an erasure |
+/// | with orders or results that its resync has lost | a `ForeignFile` |
+/// | damaged, from before a recovery, or ahead of its resync | `store.db.old`, `.old.2`, …, until an erasure |
+/// | behind its resync | `store.db.replaced`, until the next resync or erasure; nothing if it lacks an erasure |
 /// | without any batch | nothing |
 final class ReplicaFolder {
     private struct Repair {
@@ -37,7 +37,7 @@ final class ReplicaFolder {
     private var isVerified = false
 
     static let replacedLabel = "replaced"
-    static let companions = ["-wal", CommitMark.ending]
+    static let companions = ["-wal", CommitCounter.ending]
 
     init(_ folder: String, keyring: Keyring, writeAheadBytesMax: Int) {
         files = DatabaseFiles(path: "\(folder)/\(ReplicaFile.name)")
@@ -74,7 +74,7 @@ final class ReplicaFolder {
         }
     }
 
-    /// Deletes the file that the previous refill has replaced, so at most two take space.
+    /// Deletes the file that the previous resync has replaced, so at most two take space.
     func beginDraft() throws(StoreProblem) {
         draft = nil
         _ = try connect()
@@ -88,7 +88,7 @@ final class ReplicaFolder {
     {
         var position = position
         var former = former
-        let lacksErasure = try erasureMark() != draft?.tables.erasureMark()
+        let lacksErasure = try erasureRecord() != draft?.tables.erasureRecord()
         if try isForeign(to: position.lineage) {
             // A founder keeps its entries, so that no used ID is free for a moment.
             if position.number == 0, position.stamp == 0, let tables = connection?.tables {
@@ -125,22 +125,22 @@ final class ReplicaFolder {
     }
 
     private func draftLacksCommits(entryBytesMax: Int) throws(StoreProblem) -> Bool {
-        guard let refill = draft?.tables else { return false }
+        guard let resync = draft?.tables else { return false }
         // A problem of the draft must not cause a repair of the former file.
-        let check = try attempt { open throws(StoreProblem) in try RefillCheck(former: open.tables)
+        let check = try attempt { open throws(StoreProblem) in try ResyncCheck(former: open.tables)
         }
-        return try check.findsLoss(in: refill, entryBytesMax: entryBytesMax)
+        return try check.findsLoss(in: resync, entryBytesMax: entryBytesMax)
     }
 
-    private func erasureMark() throws(StoreProblem) -> Revocation? {
-        try attempt { open throws(StoreProblem) in try open.tables.erasureMark() }
+    private func erasureRecord() throws(StoreProblem) -> Revocation? {
+        try attempt { open throws(StoreProblem) in try open.tables.erasureRecord() }
     }
 
     /// Deletes the file if it has left the store of this view before that erasure.
-    func discard(ifBefore mark: Revocation, lineage: UInt64, view: UInt64) throws(StoreProblem) {
+    func discard(ifBefore erasure: Revocation, lineage: UInt64, view: UInt64) throws(StoreProblem) {
         guard draft == nil, let position = connection?.tables.summary.state.position,
             position.lineage == lineage, position.view < view,
-            try erasureMark().map({ $0.storedAt < mark.storedAt }) ?? true
+            try erasureRecord().map({ $0.storedAt < erasure.storedAt }) ?? true
         else { return }
         try retire(as: Self.replacedLabel)
     }

@@ -6,7 +6,7 @@ internal import StoreMessages
 final class StoreConnection {
     let tables: StoreTables
     private let files: DatabaseFiles
-    private let mark: CommitMark
+    private let counter: CommitCounter
     private let writeAheadBytesMax: Int
     /// A migrated file keeps the size of its pages.
     private let pageBytes: Int
@@ -29,10 +29,10 @@ final class StoreConnection {
     /// Nil if there has been no file yet.
     init?(_ files: DatabaseFiles, writeAheadBytesMax: Int) throws(StoreProblem) {
         self.files = files
-        mark = CommitMark(of: files)
+        counter = CommitCounter(of: files)
         self.writeAheadBytesMax = writeAheadBytesMax
         guard try files.exists() else {
-            guard mark.stored == 0 else { throw .commitsMissing }
+            guard counter.stored == 0 else { throw .commitsMissing }
             return nil
         }
         let database = try Database(path: files.path)
@@ -44,7 +44,7 @@ final class StoreConnection {
             row throws(StoreProblem) in try Summary(checked: row.bytes(0))
         }
         guard let summary = summaries.first else { throw .damaged }
-        guard summary.commit >= mark.stored else { throw .commitsMissing }
+        guard summary.commit >= counter.stored else { throw .commitsMissing }
         tables.summary = summary
         let wiped = try tables.read("SELECT value FROM summary WHERE id = 2") { $0.integer(0) }
         tables.isWiped = wiped == [Int64(clamping: summary.commit)]
@@ -59,7 +59,7 @@ final class StoreConnection {
             owesWipe = true
         }
         identity = presentIdentity
-        if summary.state.position != nil { mark.record(summary.commit) }
+        if summary.state.position != nil { counter.record(summary.commit) }
         guard format < StoreSchema.version else { return }
         try transaction { tables throws(StoreProblem) in
             if format == 1 { try UserIndex(tables: tables).migrate() }
@@ -118,7 +118,7 @@ final class StoreConnection {
             throw error
         }
         guard isInPlace else { throw .removed }
-        mark.record(tables.summary.commit)
+        counter.record(tables.summary.commit)
     }
 
     /// Commits the end of an erasure, and then the files have no earlier state of any row.
@@ -160,7 +160,7 @@ final class StoreConnection {
         guard upkeepAt <= .now else { return }
         upkeepAt = .now + Self.upkeepInterval
         guard isInPlace else { throw .removed }
-        mark.sync()
+        counter.sync()
         if owesWipe { try checkpoint() }
         if scrub.at <= .now {
             scrub.key = try tables.rows(after: scrub.key, bytesMax: Self.bytesPerUpkeep).last?.key

@@ -3,7 +3,7 @@ internal import Keys
 internal import Platform
 internal import StoreMessages
 
-/// The next `store.db`, for a refill, a repair or the first start. Every method blocks.
+/// The next `store.db`, for a resync, a repair or the first start. Every method blocks.
 ///
 /// It has no journal, so it is useless after any failure. Its release deletes it.
 final class StoreDraft {
@@ -46,9 +46,9 @@ final class StoreDraft {
     /// Makes it the file that `DatabaseFiles` installs before the next opening, also after a crash.
     /// The caller must then release the draft and the connection to the former file.
     func finish(_ state: DiskState) throws(StoreProblem) {
-        // The numbers continue, so that the mark also reveals a backup of the former file.
+        // The numbers continue, so that the counter also reveals a backup of the former file.
         tables.summary.state = state
-        tables.summary.commit = CommitMark(of: files).stored
+        tables.summary.commit = CommitCounter(of: files).stored
         try tables.commit(withSpare: true)
         try tables.database.execute("PRAGMA journal_mode = WAL")
         guard rename(files.path + Self.ending, files.path + ".ready") == 0 else {

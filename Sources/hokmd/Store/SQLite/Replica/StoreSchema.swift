@@ -57,7 +57,7 @@ enum StoreSchema {
 
 /// All that each commit changes, in one row. So a move writes this page and that of its room.
 struct Summary {
-    /// The number for the `CommitMark`.
+    /// The number for the `CommitCounter`.
     var commit: UInt64 = 0
     /// The cluster key of all seals.
     var keyID: UInt32 = 0

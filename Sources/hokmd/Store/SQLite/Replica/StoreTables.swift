@@ -76,8 +76,8 @@ final class StoreTables {
         try revocations("WHERE id = ?", [.number(user)]).first
     }
 
-    func erasureMark() throws(StoreProblem) -> Revocation? {
-        try revocation(of: Revocation.erasureMark.user)
+    func erasureRecord() throws(StoreProblem) -> Revocation? {
+        try revocation(of: Revocation.erasureRecord.user)
     }
 
     func roomCodes() throws(StoreProblem) -> [RoomID] {

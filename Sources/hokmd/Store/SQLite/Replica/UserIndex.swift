@@ -4,7 +4,7 @@ internal import StoreMessages
 /// Finds the entries that name a user.
 ///
 /// The index is sorted by ranges of row IDs first, and by users only within each. An entry always gets a new
-/// highest ID, so a commit or a refill changes only the last few pages. A search costs one seek for each range.
+/// highest ID, so a commit or a resync changes only the last few pages. A search costs one seek for each range.
 struct UserIndex {
     let tables: StoreTables
 

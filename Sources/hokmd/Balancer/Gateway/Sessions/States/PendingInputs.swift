@@ -49,7 +49,7 @@ struct PendingInputs {
 }
 
 extension RoomInput {
-    /// Whether the time until its answer counts in the figures of moves.
+    /// Whether the time until its answer counts in the metrics of moves.
     var isMove: Bool {
         switch self {
         case .trump, .play, .house: true

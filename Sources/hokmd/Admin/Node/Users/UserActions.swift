@@ -6,7 +6,7 @@ import StoreMessages
 import Text
 
 /// Carries out a site's orders about a user, from the node whose admin port has received them.
-struct UserOrders {
+struct UserActions {
     let queries: NodeQueries
 
     private static let noticeTimeMax = Duration.seconds(1)
@@ -83,7 +83,7 @@ struct UserOrders {
 
     /// A node that does not answer does the same when it finds the erasure in the store.
     private func discardFormerCopies() async throws(AdminRefusal) {
-        let notice = AnnounceRevocation(.erasureMark)
+        let notice = AnnounceRevocation(.erasureRecord)
         for (_, answer) in await queries.askAll(queries.gossip.snapshot.participants, notice) {
             guard case .failure(let refusal) = answer, refusal.code == .conflict else { continue }
             throw AdminRefusal(.unavailable, "\(refusal.reason); repeat this")

@@ -1,12 +1,12 @@
 /// The character before the decimals of a number: `1,234.5` in English, `1.234,5` in German.
-enum DecimalMark: Equatable {
+enum DecimalSeparator: Equatable {
     case point, comma
 
     /// What a number reveals about the decimal mark. In `1,234` and `1.234`, the mark may be one or
     /// may separate thousands.
     enum Evidence: Equatable {
         case none, ambiguous
-        case certain(DecimalMark)
+        case certain(DecimalSeparator)
     }
 
     static func evidence(of text: String) -> Evidence {

@@ -3,54 +3,54 @@ import Testing
 
 @testable import Gossip
 
-@Suite struct FenceTests {
+@Suite struct CordonTests {
     private let nodes = StoreNodes()
     private var id: NodeID { nodes.members[8].id }
 
     /// The scaler's node has no vote.
     private func request(_ indices: [Int], after number: UInt64? = nil) {
-        let request = FenceRequest(view: number ?? nodes.view.number, servers: nodes.ids(indices))
-        nodes.handle(.fence(request), at: 7)
+        let request = CordonRequest(view: number ?? nodes.view.number, servers: nodes.ids(indices))
+        nodes.handle(.cordon(request), at: 7)
         nodes.pass(.seconds(1))
     }
 
-    @Test func `a fenced server stays out of the views until its fence is lifted`() {
+    @Test func `a cordoned server stays out of the views until its cordon is lifted`() {
         nodes.fail([8], as: .left)
         request([8])
         nodes.restart([6, 8])
-        #expect(nodes.store.fenced == [id] && nodes.view.server(id) == nil)
+        #expect(nodes.store.cordoned == [id] && nodes.view.server(id) == nil)
         request([])
         #expect(nodes.view.server(id)?.state == .serving)
     }
 
-    @Test func `a server is fenced only when it can't get or keep rooms`() {
+    @Test func `a server is cordoned only when it can't get or keep rooms`() {
         request([8])
-        #expect(nodes.store.fenced.isEmpty)
+        #expect(nodes.store.cordoned.isEmpty)
         nodes.change([8]) { $0.metadata.state = .warming }
         request([8])
-        #expect(nodes.store.fenced.isEmpty)
+        #expect(nodes.store.cordoned.isEmpty)
         nodes.change([8]) { $0.metadata.state = .draining }
         request([8])
-        #expect(nodes.store.fenced == [id])
+        #expect(nodes.store.cordoned == [id])
     }
 
-    @Test func `a server behind a cut is fenced only after its lease`() {
+    @Test func `a server behind a cut is cordoned only after its lease`() {
         nodes.fail([8])
         request([8])
-        #expect(nodes.store.fenced.isEmpty)
+        #expect(nodes.store.cordoned.isEmpty)
         nodes.pass(.seconds(150))
-        #expect(nodes.store.fenced == [id])
+        #expect(nodes.store.cordoned == [id])
     }
 
-    @Test func `a late request lifts no fence`() {
+    @Test func `a late request lifts no cordon`() {
         nodes.fail([8], as: .left)
         let former = nodes.view.number
         request([8])
         request([], after: former)
-        #expect(nodes.store.fenced == [id])
+        #expect(nodes.store.cordoned == [id])
     }
 
-    @Test func `a fenced server gets no vote`() {
+    @Test func `a cordoned server gets no vote`() {
         nodes.fail([6, 8], as: .left)
         request([6, 8])
         nodes.restart([6, 8])

@@ -1,35 +1,35 @@
 package import JSON
 package import Link
 
-/// The figures and counts of a node or of the cluster over a period, from a second to a day.
-package struct PeriodFigures: Equatable, Sendable {
+/// The metrics and counts of a node or of the cluster over a period, from a second to a day.
+package struct PeriodMetrics: Equatable, Sendable {
     private struct Cell: Equatable {
         var value = 0.0
-        /// The number of folded parts that had a value; 0 if the figure is unknown.
+        /// The number of folded parts that had a value; 0 if the metric is unknown.
         var weight = 0.0
     }
 
     package var counts = Counts()
-    private var cells = [Cell](repeating: Cell(), count: Figure.rows.count)
+    private var cells = [Cell](repeating: Cell(), count: HistoryMetric.rows.count)
 
     /// Larger values are errors of measurement. The limit keeps sums and conversions in range.
     package static let valueMax = 1e12
 
     package init() {}
 
-    package subscript(figure: Figure) -> Double? {
-        get { cells[figure.rawValue].weight > 0 ? cells[figure.rawValue].value : nil }
+    package subscript(metric: HistoryMetric) -> Double? {
+        get { cells[metric.rawValue].weight > 0 ? cells[metric.rawValue].value : nil }
         set {
-            cells[figure.rawValue] = Cell()
+            cells[metric.rawValue] = Cell()
             guard let newValue, newValue >= 0, newValue <= Self.valueMax else { return }
-            cells[figure.rawValue] = Cell(value: newValue, weight: 1)
+            cells[metric.rawValue] = Cell(value: newValue, weight: 1)
         }
     }
 
     /// Players with a seat and those who wait. Without the latter, a shortage would hide itself.
     package var demand: Double? { self[.players].map { $0 + (self[.waiting] ?? 0) } }
 
-    /// Sets the length of the period, and the figures that follow from it.
+    /// Sets the length of the period, and the metrics that follow from it.
     package mutating func setLength(seconds: Double) {
         self[.seconds] = seconds
         self[.shortSeconds] = demand.map { $0 > (self[.seats] ?? 0) ? seconds : 0 }
@@ -37,18 +37,20 @@ package struct PeriodFigures: Equatable, Sendable {
     }
 
     /// Adds a shorter period. All periods that are added have the same weight in a mean.
-    package mutating func fold(_ period: PeriodFigures) { fold(period) { $0.overTime } }
+    package mutating func fold(_ period: PeriodMetrics) { fold(period) { $0.overTime } }
 
     /// Adds another node in the same period.
-    mutating func add(node: PeriodFigures) { fold(node) { $0.overNodes } }
+    mutating func add(node: PeriodMetrics) { fold(node) { $0.overNodes } }
 
-    private mutating func fold(_ part: PeriodFigures, by rule: (Figure.Row) -> Figure.Folding) {
+    private mutating func fold(
+        _ part: PeriodMetrics, by rule: (HistoryMetric.Row) -> HistoryMetric.Folding
+    ) {
         counts += part.counts
         for index in cells.indices where part.cells[index].weight > 0 {
             var cell = cells[index]
             let value = part.cells[index].value
             cell.weight += 1
-            switch rule(Figure.rows[index]) {
+            switch rule(HistoryMetric.rows[index]) {
             case .mean: cell.value += (value - cell.value) / cell.weight
             case .minimum: cell.value = cell.weight == 1 ? value : min(cell.value, value)
             case .maximum: cell.value = max(cell.value, value)
@@ -65,12 +67,12 @@ package struct PeriodFigures: Equatable, Sendable {
             ("address_limit", counts[.refusedAddressLimit]), ("origin", counts[.refusedOrigin]),
         ].filter { $0.1 > 0 }
         let derived: JSONValue = [
-            "pause_max_seconds": .figure(self[.pauseMax], digits: 3),
-            "short_minutes": .figure(self[.shortSeconds].map { $0 / 60 }, digits: 2),
+            "pause_max_seconds": .rounded(self[.pauseMax], digits: 3),
+            "short_minutes": .rounded(self[.shortSeconds].map { $0 / 60 }, digits: 2),
             "resumes": .count(counts[.resumesDone] + counts[.resumesFailed]),
             "turned_away": .count(refusals.reduce(0) { $0 + $1.count }),
             "turned_away_reason": .text(refusals.max { $0.count < $1.count }?.name),
-            "stay_median_seconds": .figure(counts.medianStaySeconds),
+            "stay_median_seconds": .rounded(counts.medianStaySeconds),
         ]
         return derived.adding(members(for: Counter.kept))
     }

@@ -6,7 +6,7 @@ internal import RoomMessages
 internal import StoreMessages
 
 /// Answers the site's requests for the room codes of this server (docs/decisions/store.md#orders).
-struct SiteDesk {
+struct SiteHandler {
     /// A request of the site, or the store's check of an order.
     private struct Query {
         let request: MatchRequest

@@ -12,7 +12,7 @@ internal import Synchronization
 internal import YAML
 
 /// Issues invitations, and gives the cluster's keys to a new node that presents one.
-final class InvitationDesk: Sendable {
+final class InvitationHandler: Sendable {
     private let settings: Settings
     private let gossip: GossipService
     private let audit: AuditTrail

@@ -7,8 +7,8 @@ import Testing
 @testable import EndToEndSupport
 
 extension EndToEnd {
-    /// Tests that the figures for operators tell what happened to the players.
-    @Suite struct FiguresTests {
+    /// Tests that the metrics for operators tell what happened to the players.
+    @Suite struct HistoryMetricsTests {
         private func json(_ path: String, _ node: ClusterNode) async throws -> JSONValue {
             try JSONValue.parse(Array(try await node.page(path).utf8))
         }

@@ -3,11 +3,11 @@ internal import Platform
 /// The number of a database's latest commit, in the file `NAME-commit` beside it.
 ///
 /// SQLite takes a damaged frame of the write-ahead log for an interrupted write, and silently drops
-/// it with all later ones. Only a record outside of the log shows that they were committed. The mark
+/// it with all later ones. Only a record outside of the log shows that they were committed. The counter
 /// is written after the commit and is not synced with it, so it may be behind, but never ahead.
 ///
 /// The file has the number and its complement, 8 bytes each, little-endian.
-package final class CommitMark {
+package final class CommitCounter {
     package static let ending = "-commit"
 
     private let file: LaggingFile
@@ -16,7 +16,7 @@ package final class CommitMark {
         file = LaggingFile(path: database.path + Self.ending)
     }
 
-    /// 0 if there is no valid mark.
+    /// 0 if there is no valid counter.
     package var stored: UInt64 {
         guard let bytes = file.read(bytesMax: 16), bytes.count == 16 else { return 0 }
         let (number, complement) = bytes.withUnsafeBytes {

@@ -1,7 +1,7 @@
 public import Core
 
 /// A change of keys that every member must make.
-public enum KeyOrder: Equatable, Sendable {
+public enum KeyCommand: Equatable, Sendable {
     /// Changes nothing. The answer lists the member's keys.
     case list
     case install([UInt8])
@@ -9,7 +9,7 @@ public enum KeyOrder: Equatable, Sendable {
     case remove(UInt32)
 }
 
-/// A member's answer to a `KeyOrder`.
+/// A member's answer to a `KeyCommand`.
 public struct KeyAnswer: Equatable, Sendable {
     /// What the member did with the order.
     public enum Outcome: UInt8, Sendable {
@@ -44,7 +44,7 @@ public enum KeyRefusal: Error, Equatable {
 
 /// The result of a key operation.
 public struct KeyReport: Equatable, Sendable {
-    public var order: KeyOrder
+    public var command: KeyCommand
     /// The answer of each member, including this node.
     public var answers: [NodeID: KeyAnswer]
     /// The present members that did not answer in time.

@@ -1,7 +1,7 @@
 internal import Monitoring
 internal import Policy
 
-extension PeriodFigures {
+extension PeriodMetrics {
     /// - Parameters:
     ///   - servers: the number of ready servers, launched or started by hand.
     ///   - seats: those of these servers; nil if each has the policy's `playersPerInstance`.
@@ -31,7 +31,7 @@ extension PeriodFigures {
         }
     }
 
-    /// The figures of a minute of which only the policy's metrics were stored, as by version 0.1.0.
+    /// The metrics of a minute of which only the policy's metrics were stored, as by version 0.1.0.
     init(_ record: MinuteRecord, policy: ScalingPolicy) {
         let players = record.metrics[.players]
         let servers = players.fresh > 0 ? players.expected : record.metrics.ready

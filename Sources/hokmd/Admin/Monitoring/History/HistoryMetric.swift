@@ -1,7 +1,7 @@
 /// Every measurement that histories keep, other than the counts of `Counter`.
 ///
 /// The raw values of the `stored` ones are positions in the scaler's files.
-package enum Figure: Int, CaseIterable, Sendable {
+package enum HistoryMetric: Int, CaseIterable, Sendable {
     case players, playersMax, seats, waiting, waitingMax, servers, rooms, connections
     case cpu, cpuMax, commitP99, pauseMax
     /// `capacity` and `withinLimits` of the servers that the scaler did not launch.
@@ -23,15 +23,15 @@ package enum Figure: Int, CaseIterable, Sendable {
         var digits = 0
     }
 
-    /// The figures that scalers store for each minute.
+    /// The metrics that scalers store for each minute.
     package static let stored = allCases.prefix { $0 != .refusedPerMinute }
     /// The series of the cluster's history, in the order of the file `recent`.
-    package static let ofCluster: [Figure] = [
+    package static let ofCluster: [HistoryMetric] = [
         .players, .playersMax, .seats, .waitingMax, .servers, .rooms, .connections, .cpu, .cpuMax,
         .commitP99, .refusedPerMinute,
     ]
     /// The series of a node's own history.
-    static let ofNode: [Figure] = [
+    static let ofNode: [HistoryMetric] = [
         .players, .rooms, .connections, .cpu, .memoryBytes, .commitP99, .networkIn, .networkOut,
     ]
 

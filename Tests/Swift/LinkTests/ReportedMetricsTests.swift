@@ -4,22 +4,22 @@ import Testing
 
 @testable import Link
 
-@Suite struct FiguresTests {
+@Suite struct ReportedMetricsTests {
     private static var report: NodeReport {
-        var figures = NodeFigures(
+        var metrics = ReportedMetrics(
             instance: 7, uptimeSeconds: 300,
             totals: Counts([.matchesStarted: 5, .matchesAbandoned: 2], stays: [0, 3]))
-        (figures.commitP99Seconds, figures.longestPauseSeconds) = (0.012, 0.3)
-        (figures.spectators, figures.pausedPlayers, figures.connectionsMax) = (4, 8, 100)
-        figures.network = NodeFigures.Traffic(read: 24, written: 81)
-        var cluster = ClusterFigures(seatsPerServer: 150)
+        (metrics.commitP99Seconds, metrics.longestPauseSeconds) = (0.012, 0.3)
+        (metrics.spectators, metrics.pausedPlayers, metrics.connectionsMax) = (4, 8, 100)
+        metrics.network = ReportedMetrics.Traffic(read: 24, written: 81)
+        var cluster = ScalerMetrics(seatsPerServer: 150)
         (cluster.wanted, cluster.starting, cluster.min, cluster.max) = (13, 1, 2, 20)
         (cluster.shortSeconds, cluster.today) = (60, Counts([.matchesCompleted: 9]))
         cluster.cost = .init(currency: "EUR", today: 14.35, budget: 32, revenuePerMatch: 0.0065)
         cluster.override = .init(policy: "p", by: "ops", since: 1_000, until: nil)
         return NodeReport(
             node: "a", instance: 7, values: [:],
-            status: .init(connections: 1, memoryBytes: 2, figures: figures, cluster: cluster))
+            status: .init(connections: 1, memoryBytes: 2, metrics: metrics, cluster: cluster))
     }
 
     /// The bytes of `report` before the supplement.
@@ -44,7 +44,7 @@ import Testing
             + sized([0, 0] + sized(ofNode + storage) + sized(ofCluster + steering) + author)
     }
 
-    @Test func `the figures are part of the supplement, in a fixed format`() throws {
+    @Test func `the metrics are part of the supplement, in a fixed format`() throws {
         let golden = Self.golden()
         #expect(Self.report.encode() == golden)
         #expect(try NodeReport(decoding: golden.span.bytes) == Self.report)
@@ -63,10 +63,10 @@ import Testing
         report.status.cluster?.steering = .init(
             mode: "act", fallback: .init(policy: "p", reason: "r"))
         report.status.cluster?.steering.seatsReason = "s"
-        report.status.figures?.machine = 7
-        report.status.figures?.database = .init(address: "d")
-        report.status.figures?.database?.hasTLS = true
-        report.status.figures?.advice = .init(summary: "s", todo: "t")
+        report.status.metrics?.machine = 7
+        report.status.metrics?.database = .init(address: "d")
+        report.status.metrics?.database?.hasTLS = true
+        report.status.metrics?.advice = .init(summary: "s", todo: "t")
         let encoded = report.encode()
         #expect(try NodeReport(decoding: encoded.span.bytes) == report)
         #expect(try NodeReport(decoding: newer.span.bytes) == report)
@@ -76,10 +76,10 @@ import Testing
         #expect(counts[.returnedWithinWeek] == 1 && counts.stays[0] == 6)
     }
 
-    @Test func `the figures of a store follow the others`() throws {
+    @Test func `the metrics of a store follow the others`() throws {
         var report = Self.report
-        report.status.figures?.awaitedServers = [NodeID(rawValue: 5)]
-        report.status.figures?.store = .init(
+        report.status.metrics?.awaitedServers = [NodeID(rawValue: 5)]
+        report.status.metrics?.store = .init(
             rooms: 9, orphans: 2, bytes: 100, writeP99Seconds: 1e-5)
         let golden = Self.golden(storage: [1, 5, 0, 0, 0, 0, 0, 0, 0, 1, 9, 2, 100, 11])
         #expect(report.encode() == golden)
@@ -108,7 +108,7 @@ import Testing
         var report = Self.report
         report.status.cluster?.cost?.today = value
         report.status.cluster?.override?.until = .max
-        report.status.figures?.network = .init(read: -1, written: .max)
+        report.status.metrics?.network = .init(read: -1, written: .max)
         let bytes = report.encode()
         #expect(try NodeReport(decoding: bytes.span.bytes).status.cluster?.cost?.budget == 32)
     }
@@ -116,9 +116,9 @@ import Testing
     @Test func `the meter counts each event once through repeats, delays and restarts`() {
         var meter = ActivityMeter()
         func increase(_ node: String, instance: UInt64, up: Int, total: Int, at: Int) -> Int {
-            let figures = NodeFigures(
+            let metrics = ReportedMetrics(
                 instance: instance, uptimeSeconds: up, totals: Counts([.visitors: total]))
-            return meter.increase(figures, of: NodeID(name: node), at: .seconds(at))[.visitors]
+            return meter.increase(metrics, of: NodeID(name: node), at: .seconds(at))[.visitors]
         }
         #expect(increase("old", instance: 1, up: 900, total: 50, at: 0) == 0)
         #expect(increase("old", instance: 1, up: 902, total: 53, at: 2) == 3)

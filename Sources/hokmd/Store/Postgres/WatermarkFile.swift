@@ -4,7 +4,7 @@ package import StoreMessages
 /// The latest commit of the database that a node has learned of, in its state directory. Every method blocks.
 ///
 /// The file has a `StorePosition` with a checksum, after a byte with their length. It may be behind.
-package final class MarkFile {
+package final class WatermarkFile {
     private let file: LaggingFile
     private var written: StorePosition?
 
@@ -17,10 +17,10 @@ package final class MarkFile {
         }
     }
 
-    package func record(_ mark: StorePosition?) {
-        guard let mark, mark != written else { return }
-        let bytes = mark.checkedBytes
-        if file.write([UInt8(bytes.count)] + bytes) { written = mark }
+    package func record(_ watermark: StorePosition?) {
+        guard let watermark, watermark != written else { return }
+        let bytes = watermark.checkedBytes
+        if file.write([UInt8(bytes.count)] + bytes) { written = watermark }
     }
 
     package func sync() { file.sync() }

@@ -3,8 +3,8 @@ internal import JSON
 internal import Link
 internal import Monitoring
 
-/// The recorded figures in memory, at each resolution that the reports need.
-struct FigureHistory: Sendable {
+/// The recorded metrics in memory, at each resolution that the reports need.
+struct MetricHistory: Sendable {
     private(set) var day = TimeSeries(stepSeconds: 120, stepsKept: 720)
     private(set) var week = TimeSeries(stepSeconds: 900, stepsKept: 672)
     private(set) var fiveWeeks = TimeSeries(stepSeconds: 3_600, stepsKept: 840)
@@ -27,17 +27,17 @@ struct FigureHistory: Sendable {
     }
 
     /// - Parameter now: the present minute.
-    mutating func add(_ figures: PeriodFigures, of minute: Int64, now: Int64) {
-        var figures = figures
+    mutating func add(_ metrics: PeriodMetrics, of minute: Int64, now: Int64) {
+        var metrics = metrics
         // The stored minutes of 0.1.0 have neither pauses nor counts.
-        if figures[.pauseMax] != nil, let seconds = figures[.seconds] {
-            figures[.refusedPerMinute] = Double(figures.counts[.errorsSent]) * 60 / max(seconds, 60)
+        if metrics[.pauseMax] != nil, let seconds = metrics[.seconds] {
+            metrics[.refusedPerMinute] = Double(metrics.counts[.errorsSent]) * 60 / max(seconds, 60)
         }
         for series in [\Self.day, \.week, \.fiveWeeks, \.days] {
-            self[keyPath: series].add(figures, at: minute * 60, now: now * 60)
+            self[keyPath: series].add(metrics, at: minute * 60, now: now * 60)
         }
-        demand.add(figures, of: minute)
-        if (figures[.shortSeconds] ?? 0) > 0 { lastShortMinute = minute }
+        demand.add(metrics, of: minute)
+        if (metrics[.shortSeconds] ?? 0) > 0 { lastShortMinute = minute }
     }
 
     /// Raises the cost of a day to what the policy counted against the budget. That amount includes
@@ -49,27 +49,27 @@ struct FigureHistory: Sendable {
     /// The recorded ones of the given days, for `costs.jsonl` and `/v1/costs`.
     func lines(of numbers: some Sequence<Int64>) -> [JSONValue] {
         numbers.compactMap { number in
-            guard let figures = days.steps[number] else { return nil }
+            guard let metrics = days.steps[number] else { return nil }
             let line: JSONValue = [
                 "day": .string(Moment(seconds: number * days.stepSeconds).date),
-                "cost": .money(figures[.cost]),
-                "player_hours": .figure(figures[.playerHours], digits: 2),
+                "cost": .money(metrics[.cost]),
+                "player_hours": .rounded(metrics[.playerHours], digits: 2),
             ]
-            return line.adding(figures.members(for: Self.dayCounts))
+            return line.adding(metrics.members(for: Self.dayCounts))
         }
     }
 
-    /// Replaces the figures of a past day by its stored line. An invalid line is ignored.
+    /// Replaces the metrics of a past day by its stored line. An invalid line is ignored.
     mutating func restore(line: JSONValue, now: Moment) {
         guard let start = line["day"]?.string.flatMap(Moment.init(date:)), start.day < now.day
         else { return }
-        var figures = PeriodFigures()
-        figures[.cost] = line["cost"]?.double
-        figures[.playerHours] = line["player_hours"]?.double
+        var metrics = PeriodMetrics()
+        metrics[.cost] = line["cost"]?.double
+        metrics[.playerHours] = line["player_hours"]?.double
         for counter in Self.dayCounts {
-            figures.counts[counter] = counter.row.historyName.flatMap { line[$0]?.int } ?? 0
+            metrics.counts[counter] = counter.row.historyName.flatMap { line[$0]?.int } ?? 0
         }
         days.steps[start.day] = nil
-        days.add(figures, at: start.seconds, now: now.seconds)
+        days.add(metrics, at: start.seconds, now: now.seconds)
     }
 }

@@ -2,9 +2,9 @@ package import Core
 
 /// The limits of the numbers in reports. A writer keeps each number within them, so that a wrong
 /// measurement can't make a report unreadable and end a link.
-private enum FigureCoding {
+private enum MetricCoding {
     /// Small enough to be summed over all nodes.
-    static let figureMax = 1 << 40
+    static let metricMax = 1 << 40
     /// Amounts of time and money are sent in millionths.
     static let amountScale = 1e6
     static let scaledAmountMax = 1 << 50
@@ -13,7 +13,7 @@ private enum FigureCoding {
 extension WireWriter {
     package mutating func digestText(_ value: String) { text(DigestText.cut(value)) }
 
-    mutating func figure(_ value: Int) { count(min(max(value, 0), FigureCoding.figureMax)) }
+    mutating func metric(_ value: Int) { count(min(max(value, 0), MetricCoding.metricMax)) }
 
     /// - Parameter milliseconds: since 1970.
     mutating func time(_ milliseconds: Int64) {
@@ -22,8 +22,8 @@ extension WireWriter {
 
     mutating func amount(_ value: Double?) {
         guard let value, value.isFinite else { return count(0) }
-        let scaled = (max(value, 0) * FigureCoding.amountScale).rounded()
-        count(Int(min(scaled, Double(FigureCoding.scaledAmountMax))) + 1)
+        let scaled = (max(value, 0) * MetricCoding.amountScale).rounded()
+        count(Int(min(scaled, Double(MetricCoding.scaledAmountMax))) + 1)
     }
 }
 
@@ -34,7 +34,7 @@ extension WireReader {
     }
 
     @_lifetime(self: copy self)
-    mutating func figure() throws(WireError) -> Int { try count(max: FigureCoding.figureMax) }
+    mutating func metric() throws(WireError) -> Int { try count(max: MetricCoding.metricMax) }
 
     @_lifetime(self: copy self)
     mutating func time() throws(WireError) -> Int64 {
@@ -43,8 +43,8 @@ extension WireReader {
 
     @_lifetime(self: copy self)
     mutating func amount() throws(WireError) -> Double? {
-        let scaled = try count(max: FigureCoding.scaledAmountMax + 1)
-        return scaled == 0 ? nil : Double(scaled - 1) / FigureCoding.amountScale
+        let scaled = try count(max: MetricCoding.scaledAmountMax + 1)
+        return scaled == 0 ? nil : Double(scaled - 1) / MetricCoding.amountScale
     }
 }
 

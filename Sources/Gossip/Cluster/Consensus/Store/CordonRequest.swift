@@ -1,8 +1,8 @@
 public import Core
 
-/// A scaler's request for the fenced servers of the next view (`StoreView.fenced`).
-public struct FenceRequest: Equatable, Sendable {
-    /// The number of the view that the changed one must follow. A late request thus lifts no newer fence.
+/// A scaler's request for the cordoned servers of the next view (`StoreView.cordoned`).
+public struct CordonRequest: Equatable, Sendable {
+    /// The number of the view that the changed one must follow. A late request thus lifts no newer cordon.
     public let view: UInt64
     /// In ascending order.
     public let servers: [NodeID]
@@ -10,14 +10,14 @@ public struct FenceRequest: Equatable, Sendable {
     /// Keeps as many of the first servers as a view can have.
     public init(view: UInt64, servers: [NodeID]) {
         self.view = view
-        self.servers = Set(servers.prefix(StoreView.fencedMax)).sorted()
+        self.servers = Set(servers.prefix(StoreView.cordonedMax)).sorted()
     }
 
-    /// The requested servers that a view with these servers and this store can fence. The others may have
+    /// The requested servers that a view with these servers and this store can cordon. The others may have
     /// rooms that they are not giving away.
     func granted(among listed: [View.Server], _ store: StoreView) -> [NodeID] {
         servers.filter { id in
-            store.fenced.contains(id)
+            store.cordoned.contains(id)
                 || !store.departed.contains { $0.node == id }
                     && (store.stopping.contains(id) || !listed.contains { $0.id == id })
         }

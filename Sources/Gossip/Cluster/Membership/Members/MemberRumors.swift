@@ -1,13 +1,13 @@
 internal import Core
 
-/// Decides how the table changes by what other members claim about a member. These are the merge
+/// Decides how the table changes by what other members rumor about a member. These are the merge
 /// rules of SWIM (section 4.2), with two differences.
 ///
-/// A claim that a member failed only starts a suspicion if this node considers the member alive. So
-/// an outdated message can't make a healthy member fail. And a claim is ignored if this node
+/// A rumor that a member failed only starts a suspicion if this node considers the member alive. So
+/// an outdated message can't make a healthy member fail. And a rumor is ignored if this node
 /// considers its sender failed.
-struct MemberClaims: Sendable {
-    /// Answers the claims about this node itself.
+struct MemberRumors: Sendable {
+    /// Answers the rumors about this node itself.
     var refuter = Refuter()
 
     /// Applies a full record that any member sent.

@@ -5,7 +5,7 @@ import Testing
 @testable import NodeAdmin
 @testable import hokmd
 
-@Suite struct DrainOrdersTests {
+@Suite struct DrainRequestsTests {
     private let now = ContinuousClock.now
 
     private func server(
@@ -30,16 +30,16 @@ import Testing
         return snapshot
     }
 
-    @Test func `quick drain orders leave the last server serving`() {
+    @Test func `quick drain requests leave the last server serving`() {
         let snapshot = snapshot([server("s1"), server("s2"), server("s3")])
-        var orders = DrainOrders()
-        let answers = snapshot.members.map { orders.order($0, in: snapshot, now: now) }
-        #expect(answers == [.ordered, .ordered, .noOtherServer])
+        var requests = DrainRequests()
+        let answers = snapshot.members.map { requests.request($0, in: snapshot, now: now) }
+        #expect(answers == [.accepted, .accepted, .noOtherServer])
         // The first ones may be told again.
-        #expect(orders.order(snapshot.members[0], in: snapshot, now: now) == .ordered)
+        #expect(requests.request(snapshot.members[0], in: snapshot, now: now) == .accepted)
         // Nobody heard of it, or they would say that they drain.
         let later = now + .seconds(11)
-        #expect(orders.order(snapshot.members[2], in: snapshot, now: later) == .ordered)
+        #expect(requests.request(snapshot.members[2], in: snapshot, now: later) == .accepted)
     }
 
     @Test(arguments: [
@@ -49,13 +49,13 @@ import Testing
         status: MemberStatus, state: Metadata.State
     ) {
         let snapshot = snapshot([server("s1"), server("s2", status, state: state)])
-        var orders = DrainOrders()
-        #expect(orders.order(snapshot.members[0], in: snapshot, now: now) == .noOtherServer)
+        var requests = DrainRequests()
+        #expect(requests.request(snapshot.members[0], in: snapshot, now: now) == .noOtherServer)
     }
 
     @Test func `without a majority nothing drains`() {
         let snapshot = snapshot([server("s1"), server("s2")], seesMajority: false)
-        var orders = DrainOrders()
-        #expect(orders.order(snapshot.members[0], in: snapshot, now: now) == .noMajority)
+        var requests = DrainRequests()
+        #expect(requests.request(snapshot.members[0], in: snapshot, now: now) == .noMajority)
     }
 }

@@ -4,9 +4,9 @@ internal import Gossip
 /// The drains that operators ordered on this node within the last seconds. Until gossip reports
 /// that a server is draining, the other nodes still count on it. This list prevents several quick
 /// orders from draining all servers, or all balancers.
-struct DrainOrders {
+struct DrainRequests {
     enum Answer: Equatable {
-        case ordered
+        case accepted
         /// No room can move, because too few voters are reachable to agree on a new view.
         case noMajority
         /// No other server remains to take over the rooms.
@@ -14,24 +14,24 @@ struct DrainOrders {
         case noOtherBalancer
     }
 
-    private struct Order {
+    private struct Request {
         var instance: UInt64
         var time: ContinuousClock.Instant
     }
 
-    private var orders: [NodeID: Order] = [:]
+    private var requests: [NodeID: Request] = [:]
 
     /// How long an order counts. This is far longer than gossip needs: a server that has not
     /// reported its drain by then did not receive the order.
     private static let noticeTimeMax = Duration.seconds(10)
 
-    mutating func order(
+    mutating func request(
         _ server: ClusterMember, in snapshot: ClusterSnapshot, now: ContinuousClock.Instant
     ) -> Answer {
         guard snapshot.seesMajority else { return .noMajority }
-        orders = orders.filter { now - $0.value.time < Self.noticeTimeMax }
+        requests = requests.filter { now - $0.value.time < Self.noticeTimeMax }
         let staying = snapshot.participants.filter {
-            $0.id != server.id && $0.state != .draining && orders[$0.id]?.instance != $0.instance
+            $0.id != server.id && $0.state != .draining && requests[$0.id]?.instance != $0.instance
         }
         if server.modes.contains(.server) {
             let hasOther = snapshot.view?.servers.contains { other in
@@ -42,8 +42,8 @@ struct DrainOrders {
         } else if !staying.contains(where: \.takesPlayers) {
             return .noOtherBalancer
         }
-        orders[server.id] = Order(instance: server.instance, time: now)
-        return .ordered
+        requests[server.id] = Request(instance: server.instance, time: now)
+        return .accepted
     }
 }
 

@@ -5,7 +5,7 @@ import StoreRuntime
 import Synchronization
 
 /// Adds the revenue from the store's results to a scaler's answer about costs.
-final class RevenueDesk: Sendable {
+final class RevenueHandler: Sendable {
     private let queries: NodeQueries
     private let cached = Mutex<RevenueMeter?>(nil)
 

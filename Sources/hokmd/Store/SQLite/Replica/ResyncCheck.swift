@@ -1,11 +1,11 @@
 internal import StoreMessages
 
-/// Checks whether a refill lacks orders or results that the former file has committed. Every method blocks.
+/// Checks whether a resync lacks orders or results that the former file has committed. Every method blocks.
 ///
 /// That happens if the store has continued from older disks while this one was away. Both files are equal up
 /// to some batch, so the former's newest entries show it. An entry is rightly missing in two cases: its batch
 /// has never committed, or the store has pruned it since.
-struct RefillCheck {
+struct ResyncCheck {
     /// The newest orders and results that the former file has committed.
     private let committed: [StoredEntry]
 
@@ -23,12 +23,12 @@ struct RefillCheck {
         committed = (sent + earlier).filter { $0.entry.isOrder || $0.entry.isResult }
     }
 
-    func findsLoss(in refill: StoreTables, entryBytesMax: Int) throws(StoreProblem) -> Bool {
-        let expiry = refill.summary.header.time - StoredEntry.keptTime
-        let prunedUntil = try Self.prunedUntil(in: refill, entryBytesMax: entryBytesMax)
+    func findsLoss(in resync: StoreTables, entryBytesMax: Int) throws(StoreProblem) -> Bool {
+        let expiry = resync.summary.header.time - StoredEntry.keptTime
+        let prunedUntil = try Self.prunedUntil(in: resync, entryBytesMax: entryBytesMax)
         for stored in committed where stored.storedAt >= expiry {
             let old = stored.entry
-            if let new = try refill.entry(old.key)?.entry {
+            if let new = try resync.entry(old.key)?.entry {
                 let isKept = old.isOrder || new.isResult && new.fingerprint == old.fingerprint
                 if !isKept || !new.continues(old) { return true }
             } else if old.digest != 0 || stored.storedAt > prunedUntil {
@@ -51,10 +51,10 @@ struct RefillCheck {
     }
 
     /// The time up to which results may have been deleted for space. Those of orders leave their IDs.
-    private static func prunedUntil(in refill: StoreTables, entryBytesMax: Int) throws(StoreProblem)
+    private static func prunedUntil(in resync: StoreTables, entryBytesMax: Int) throws(StoreProblem)
         -> StoreTime
     {
-        guard refill.summary.usage.excessBytes > entryBytesMax / 2 else { return .longAgo }
-        return try refill.oldest(.settled, before: .never, limit: 1).first?.storedAt ?? .never
+        guard resync.summary.usage.excessBytes > entryBytesMax / 2 else { return .longAgo }
+        return try resync.oldest(.settled, before: .never, limit: 1).first?.storedAt ?? .never
     }
 }

@@ -1,7 +1,7 @@
 import StoreMessages
 import Testing
 
-@Suite struct RefillCheckTests {
+@Suite struct ResyncCheckTests {
     private static func row(
         _ key: String, _ stage: StoredEntry.Stage, at time: Int64,
         _ change: (inout StoredEntry) -> Void = { _ in }
@@ -17,11 +17,11 @@ import Testing
     private let result = row("a", .scheduled, at: 2)
     private let lastOrder = row("z", .order, at: 9)
 
-    private func isExported(_ former: [StoreRow], over refill: [StoreRow]) throws -> Bool {
+    private func isExported(_ former: [StoreRow], over resync: [StoreRow]) throws -> Bool {
         let disk = try Disk()
         let file = disk.open(sizeMax: 1 << 20)
         try file.append(former)
-        try file.refill(refill, at: .at(1, view: 9))
+        try file.resync(resync, at: .at(1, view: 9))
         #expect(try file.state() == DiskState(position: .at(1, view: 9)))
         #expect(disk.others == [file.loss == nil ? "store.db.replaced" : "store.db.foreign"])
         return file.loss != nil

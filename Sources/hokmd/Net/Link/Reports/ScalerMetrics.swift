@@ -1,7 +1,7 @@
 internal import Core
 
-/// Figures of the whole cluster that only the active scaler has. It sends them to all nodes.
-public struct ClusterFigures: Equatable, Sendable {
+/// Metrics of the whole cluster that only the active scaler has. It sends them to all nodes.
+public struct ScalerMetrics: Equatable, Sendable {
     /// The cost of servers on this day (UTC).
     public struct Cost: Equatable, Sendable {
         /// Empty if the policy names none.
@@ -105,8 +105,8 @@ public struct ClusterFigures: Equatable, Sendable {
     }
 
     func encode(to writer: inout WireWriter) {
-        for figure in [seatsPerServer, wanted, starting, min, max, shortSeconds] {
-            writer.figure(figure)
+        for metric in [seatsPerServer, wanted, starting, min, max, shortSeconds] {
+            writer.metric(metric)
         }
         today.encode(to: &writer)
         writer.byte(cost == nil ? 0 : 1)
@@ -130,23 +130,23 @@ public struct ClusterFigures: Equatable, Sendable {
             writer.digestText(text ?? "")
         }
         guard lastError != nil || !booting.isEmpty || balancersWanted > 0 else { return }
-        writer.figure(balancersWanted)
+        writer.metric(balancersWanted)
         writer.digestText(lastError ?? "")
         writer.count(Swift.min(booting.count, Self.bootingMax))
         for server in booting.prefix(Self.bootingMax) {
             writer.digestText(server.name)
-            writer.figure(server.seconds)
+            writer.metric(server.seconds)
         }
     }
 
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
-        seatsPerServer = try reader.figure()
-        wanted = try reader.figure()
-        starting = try reader.figure()
-        min = try reader.figure()
-        max = try reader.figure()
-        shortSeconds = try reader.figure()
+        seatsPerServer = try reader.metric()
+        wanted = try reader.metric()
+        starting = try reader.metric()
+        min = try reader.metric()
+        max = try reader.metric()
+        shortSeconds = try reader.metric()
         today = try Counts(from: &reader)
         if try reader.count(max: 1) == 1 {
             cost = Cost(
@@ -171,11 +171,11 @@ public struct ClusterFigures: Equatable, Sendable {
         let seatsReason = try reader.digestText()
         steering.seatsReason = seatsReason.isEmpty ? nil : seatsReason
         guard reader.remaining > 0 else { return }
-        balancersWanted = try reader.figure()
+        balancersWanted = try reader.metric()
         let error = try reader.digestText()
         lastError = error.isEmpty ? nil : error
         for _ in 0..<(try reader.count(max: Self.bootingMax)) {
-            booting.append(Booting(name: try reader.digestText(), seconds: try reader.figure()))
+            booting.append(Booting(name: try reader.digestText(), seconds: try reader.metric()))
         }
     }
 }

@@ -4,13 +4,13 @@ import Testing
 
 @testable import Scaler
 
-@Suite struct FencesTests {
+@Suite struct CordonsTests {
     private let first = NodeID(name: "auto-1")
 
-    /// auto-1 has not joined in time, and no view fences it yet.
+    /// auto-1 has not joined in time, and no view cordons it yet.
     private func takenBack() throws -> ScalerFixture {
         var fixture = ScalerFixture(try testPolicy())
-        fixture.cluster.fences = FenceRequest(view: 1, servers: [])
+        fixture.cluster.cordons = CordonRequest(view: 1, servers: [])
         fixture.becomesReady = false
         fixture.turn()
         fixture.becomesReady = true
@@ -24,22 +24,22 @@ import Testing
         _ = fixture.takeEffects()
         fixture.run(seconds)
         return fixture.takeEffects().compactMap {
-            if case .fence(let request) = $0 { request.servers } else { nil }
+            if case .cordon(let request) = $0 { request.servers } else { nil }
         }
     }
 
-    @Test func `a server is ended only when a view fences it`() throws {
+    @Test func `a server is ended only when a view cordons it`() throws {
         var fixture = try takenBack()
         #expect(requests(of: &fixture, in: 2) == [[first], [first]])
         #expect(!fixture.takeActions().contains("terminate:auto-1"))
-        fixture.cluster.fences = FenceRequest(view: 2, servers: [first])
+        fixture.cluster.cordons = CordonRequest(view: 2, servers: [first])
         fixture.turn()
         #expect(fixture.takeActions() == ["terminate:auto-1"])
     }
 
-    @Test func `a fence outlasts its server by the longest time of a call`() throws {
+    @Test func `a cordon outlasts its server by the longest time of a call`() throws {
         var fixture = try takenBack()
-        fixture.cluster.fences = FenceRequest(view: 2, servers: [first])
+        fixture.cluster.cordons = CordonRequest(view: 2, servers: [first])
         fixture.performsAccepted = false
         #expect(requests(of: &fixture, in: 100).isEmpty)
         fixture.provisioned["auto-1"] = nil
@@ -47,9 +47,9 @@ import Testing
         #expect(requests(of: &fixture, in: 10).last == [])
     }
 
-    @Test func `a scaler that has lost its state launches no fenced name`() throws {
+    @Test func `a scaler that has lost its state launches no cordoned name`() throws {
         var fixture = ScalerFixture(try testPolicy())
-        fixture.cluster.fences = FenceRequest(view: 2, servers: [first])
+        fixture.cluster.cordons = CordonRequest(view: 2, servers: [first])
         fixture.turn()
         #expect(fixture.takeActions() == ["launch:auto-2", "launch:auto-3"])
     }

@@ -1,7 +1,7 @@
 public import Core
 
 /// The measurements of one node for the dashboard and the history.
-public struct NodeFigures: Equatable, Sendable {
+public struct ReportedMetrics: Equatable, Sendable {
     /// Bytes per second, as the mean of the last ten seconds.
     public struct Traffic: Equatable, Sendable {
         public var read: Int
@@ -100,18 +100,18 @@ public struct NodeFigures: Equatable, Sendable {
 
     func encode(to writer: inout WireWriter) {
         writer.fixed(instance)
-        writer.figure(uptimeSeconds)
+        writer.metric(uptimeSeconds)
         totals.encode(to: &writer)
         writer.amount(commitP99Seconds)
         writer.amount(longestPauseSeconds)
-        writer.figure(spectators)
-        writer.figure(pausedPlayers)
-        writer.figure(connectionsMax)
+        writer.metric(spectators)
+        writer.metric(pausedPlayers)
+        writer.metric(connectionsMax)
         for traffic in [network, disk] {
             writer.byte(traffic == nil ? 0 : 1)
             guard let traffic else { continue }
-            writer.figure(traffic.read)
-            writer.figure(traffic.written)
+            writer.metric(traffic.read)
+            writer.metric(traffic.written)
         }
         let hasMore =
             downSeconds != nil || policy != nil || !settings.isEmpty || database != nil
@@ -122,12 +122,12 @@ public struct NodeFigures: Equatable, Sendable {
         for server in awaited { writer.fixed(server.rawValue) }
         writer.byte(store == nil ? 0 : 1)
         if let store {
-            for figure in [store.rooms, store.orphans, store.bytes] { writer.figure(figure) }
+            for metric in [store.rooms, store.orphans, store.bytes] { writer.metric(metric) }
             writer.amount(store.writeP99Seconds)
         }
         if machine != nil || hasMore { writer.fixed(machine ?? 0) }
         guard hasMore else { return }
-        writer.figure(downSeconds.map { $0 + 1 } ?? 0)
+        writer.metric(downSeconds.map { $0 + 1 } ?? 0)
         writer.byte(policy == nil ? 0 : 1)
         if let policy {
             writer.time(policy.time)
@@ -148,18 +148,18 @@ public struct NodeFigures: Equatable, Sendable {
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
         instance = try reader.fixed()
-        uptimeSeconds = try reader.figure()
+        uptimeSeconds = try reader.metric()
         totals = try Counts(from: &reader)
         commitP99Seconds = try reader.amount()
         longestPauseSeconds = try reader.amount() ?? 0
-        spectators = try reader.figure()
-        pausedPlayers = try reader.figure()
-        connectionsMax = try reader.figure()
+        spectators = try reader.metric()
+        pausedPlayers = try reader.metric()
+        connectionsMax = try reader.metric()
         if try reader.count(max: 1) == 1 {
-            network = Traffic(read: try reader.figure(), written: try reader.figure())
+            network = Traffic(read: try reader.metric(), written: try reader.metric())
         }
         if try reader.count(max: 1) == 1 {
-            disk = Traffic(read: try reader.figure(), written: try reader.figure())
+            disk = Traffic(read: try reader.metric(), written: try reader.metric())
         }
         // `encode` leaves out the last fields if they are empty.
         guard reader.remaining > 0 else { return }
@@ -168,15 +168,15 @@ public struct NodeFigures: Equatable, Sendable {
         }
         if try reader.count(max: 1) == 1 {
             store = Store(
-                rooms: try reader.figure(), orphans: try reader.figure(),
-                bytes: try reader.figure(),
+                rooms: try reader.metric(), orphans: try reader.metric(),
+                bytes: try reader.metric(),
                 writeP99Seconds: try reader.amount())
         }
         guard reader.remaining > 0 else { return }
         let kernel = try reader.fixed(UInt64.self)
         machine = kernel == 0 ? nil : kernel
         guard reader.remaining > 0 else { return }
-        let down = try reader.figure()
+        let down = try reader.metric()
         downSeconds = down == 0 ? nil : down - 1
         if try reader.count(max: 1) == 1 {
             policy = PolicyStamp(time: try reader.time(), digest: try reader.fixed())

@@ -3,7 +3,7 @@ internal import Policy
 
 /// Starts, pauses and undoes rollouts: by an operator's command, or because the policy file or the
 /// provisioner names another version.
-struct RolloutOrders: Sendable {
+struct RolloutCommands: Sendable {
     /// The version that the provisioner launches by default, as of its last list.
     var defaultVersion: String?
     /// The version whose rollout a dry run has reported.
@@ -13,7 +13,7 @@ struct RolloutOrders: Sendable {
 
     /// - Parameter refusal: returns why the provisioner can't launch a version.
     func carryOut(
-        _ order: ChangeRollout, refusal: (String) -> String?,
+        _ command: ChangeRollout, refusal: (String) -> String?,
         _ rollouts: inout RolloutDriver, _ goal: Goal, _ roster: inout Roster,
         _ context: inout ScalerContext
     ) throws(AdminRefusal) -> ActionReport {
@@ -22,12 +22,12 @@ struct RolloutOrders: Sendable {
             throw AdminRefusal(
                 .conflict, "the scaler's mode is \(mode.rawValue): it changes no server")
         }
-        switch order.action {
+        switch command.action {
         case .start:
-            guard let version = order.version, RolloutPolicy.isVersion(version) else {
+            guard let version = command.version, RolloutPolicy.isVersion(version) else {
                 throw AdminRefusal(.invalid, "a rollout needs \(RolloutPolicy.versionForm)")
             }
-            let name = order.strategy ?? goal.rolloutPolicy.strategy.rawValue
+            let name = command.strategy ?? goal.rolloutPolicy.strategy.rawValue
             guard let strategy = RolloutPolicy.Strategy(rawValue: name) else {
                 throw AdminRefusal(.invalid, "the strategy must be rolling, canary or blue-green")
             }
@@ -35,31 +35,31 @@ struct RolloutOrders: Sendable {
             if let reason = conflict(with: version, rollouts.active, goal, roster) {
                 throw AdminRefusal(.conflict, reason)
             }
-            let by = order.by.map(Instance.bounded)
+            let by = command.by.map(Instance.bounded)
             rollouts.begin(version, strategy, by: by, goal, &roster, &context)
             return "the \(name) release of \(version) has started"
         case .pause, .resume:
             guard let rollout = rollouts.active, rollout.phase.movesForward else {
                 throw AdminRefusal(.conflict, "no rollout is moving forward")
             }
-            let pauses = order.action == .pause
+            let pauses = command.action == .pause
             rollouts.setPaused(pauses, goal, roster, &context)
-            return "the rollout of \(rollout.order.version) \(pauses ? "is paused" : "continues")"
+            return "the rollout of \(rollout.spec.version) \(pauses ? "is paused" : "continues")"
         case .undo:
             guard let rollout = rollouts.record.latest, rollout.phase != .rolledBack else {
                 throw AdminRefusal(.conflict, "there is no rollout to undo")
             }
             if rollout.phase == .completed {
-                guard rollouts.record.version == rollout.order.version else {
+                guard rollouts.record.version == rollout.spec.version else {
                     throw AdminRefusal(.conflict, "the version has changed since the last rollout")
                 }
                 // Includes the servers that were launched since.
-                roster.assignRollouts { $0.isRetired ? $0.rollout : rollout.order.id }
+                roster.assignRollouts { $0.isRetired ? $0.rollout : rollout.spec.id }
             }
             if rollout.phase != .rollingBack {
                 rollouts.move(to: .rollingBack, goal, &roster, &context)
             }
-            return "\(rollout.order.version) is being rolled back"
+            return "\(rollout.spec.version) is being rolled back"
         }
     }
 
@@ -70,7 +70,7 @@ struct RolloutOrders: Sendable {
         // If the old version does not start any more, a rollback might never end.
         if running?.phase == .rollingBack, roster.backoff.failures > 0 { return nil }
         if let running, running.phase != .holding {
-            return "the rollout of \(running.order.version) has not ended: wait for it, or undo it"
+            return "the rollout of \(running.spec.version) has not ended: wait for it, or undo it"
         }
         let servers = staying(in: roster, running)
         guard !servers.isEmpty, servers.allSatisfy({ $0.runs(version) }) else { return nil }
@@ -130,8 +130,8 @@ struct RolloutOrders: Sendable {
         }
         if let running = rollouts.active {
             guard running.phase.movesForward else { return false }
-            if running.order.version == version { return true }
-            guard running.phase == .holding, running.order.from != version else {
+            if running.spec.version == version { return true }
+            guard running.phase == .holding, running.spec.from != version else {
                 rollouts.move(to: .rollingBack, goal, &roster, &context)
                 return false
             }

@@ -8,7 +8,7 @@ import YAML
 @testable import Monitoring
 @testable import Scaler
 
-@Suite struct FigureAnswerTests {
+@Suite struct MetricAnswerTests {
     private var fixture: RecordsFixture
 
     init() throws { fixture = try RecordsFixture() }
@@ -29,8 +29,8 @@ import YAML
     @Test mutating func `the counts of nodes appear within a second, each once`() throws {
         for completed in [0, 3, 0, 2] {
             var sample = ClusterSample()
-            sample.figures[.connections] = 7
-            sample.figures.counts = Counts([.matchesCompleted: completed, .visitors: completed * 2])
+            sample.metrics[.connections] = 7
+            sample.metrics.counts = Counts([.matchesCompleted: completed, .visitors: completed * 2])
             _ = fixture.records.add(sample, at: fixture.scaler.now)
             try fixture.run(1)
         }

@@ -37,7 +37,7 @@ import Testing
             lean    120.00 EUR              0       -        80            -
 
             Really spent: 140.00 EUR. The backtest differs from that by 1.2 %.
-            Cheaper, and not short more often: hokmd policy switch lean
+            Cheaper, and not short of seats more often: hokmd policy switch lean
             """
         #expect(try text(costs, comparison) == expected)
     }

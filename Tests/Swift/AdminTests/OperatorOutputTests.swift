@@ -46,7 +46,7 @@ import Text
                     """)
         status.nodes[1].machine = "y"
         let lines = StatusScreen(status: try value(status), style: plain).lines
-        #expect(lines[4] == "needs    machine x (for the quorum)")
+        #expect(lines[4] == "needs    machine x (without it, the cluster loses the quorum)")
     }
 
     @Test func `the verbose status fits on one screen`() throws {

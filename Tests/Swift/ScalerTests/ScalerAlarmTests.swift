@@ -94,7 +94,8 @@ import Testing
         fixture.run(200)
         #expect(
             text(of: .scalerPlayersCollapsed, fixture)
-                == "No server goes, since the players dropped from 100 to 20 at once.")
+                == "The scaler removes no server, since the players dropped from 100 to 20 at once."
+        )
         fixture.run(240)
         #expect(fixture.machine.report.alarms == [])
     }

@@ -83,7 +83,7 @@ import Testing
     @Test func `without a replica, the store is recovered on another disk`() {
         #expect(
             advice(cluster(voters: "a", replicas: "bc", failed: "bc"))?.text
-                == "The store waits for b, c: out of reach. Bring back b, c. If they are off for good, "
+                == "The store waits for b, c, which cannot be reached. Bring back b, c. If they are off for good, "
                 + "run `hokmd recover --lost b,c`.")
         let diskless = cluster(voters: "a", replicas: "bc", failed: "bc") {
             if $0 == "a" { $1.capabilities = [] }
@@ -106,7 +106,7 @@ import Testing
 
     @Test func `a replica that has not answered is never declared lost`() {
         let found = advice(cluster(), .settling(hasSource: false), awaited: "b")
-        #expect(found?.summary == "The store waits for b: slow or failing disk.")
+        #expect(found?.summary == "The store waits for b, whose disk is slow or failing.")
         #expect(found?.todo.contains("hokmd") == false)
     }
 
@@ -114,7 +114,7 @@ import Testing
         let waiting = StoreStall.Phase.committing(resynced: [])
         #expect(
             advice(cluster(), waiting, awaited: "ab", failed: "a")?.summary
-                == "The store waits for a: slow or failing disk.")
+                == "The store waits for a, whose disk is slow or failing.")
         #expect(
             advice(cluster(), waiting, awaited: "b", failed: "b", unlinked: "b")?.todo
                 == "Let b reach the link ports of the servers.")

@@ -24,7 +24,7 @@ import Testing
         store.isSender = true
         #expect(
             alarms().map(\.summary) == [
-                "The site lacks 3 events, the oldest for 2h: the site answered 500."
+                "The site has not accepted 3 events. The oldest has waited for 2h: the site answered 500."
             ])
         store.backlog?.isRetried = false
         #expect(alarms().first?.todo?.contains("hokmd webhooks resend") == true)

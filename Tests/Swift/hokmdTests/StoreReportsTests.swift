@@ -44,7 +44,8 @@ import Testing
         let report = ImportReport(importing, obstacle: "the results of b: 5 of 9")
         #expect(
             report?.text
-                == "migrating from that of 0.3.0; the migration waits for the results of b: 5 of 9")
+                == "migrating from the files of release 0.3.0; the migration waits for the results of b: 5 of 9"
+        )
         #expect(report?.cause?.alarm.name == "migration_slow")
         #expect(ImportReport(cluster(replicas: "ab"), obstacle: "a file")?.state == .entering)
         let held = ImportReport(cluster(replicas: "", disks: "ab", phase: nil), obstacle: nil)

@@ -48,29 +48,34 @@ import Testing
     @Test func `the line names the machine or zone on which the cluster depends`() {
         #expect(
             line(machines: ["x"])
-                == "needs machine x (for the quorum, all servers, all balancers and all stored data)"
+                == "needs machine x (without it, the cluster loses the quorum, all servers, all balancers and all stored data)"
         )
         #expect(
             line(machines: ["x", "x", "x", "y"])
-                == "the loss of any one node; needs machine x (for the quorum and all stored data)")
+                == "the loss of any one node; needs machine x (without it, the cluster loses the quorum and all stored data)"
+        )
         #expect(
             line(machines: ["x", "y", "z"], zones: ["a", "b", "b"])
-                == "the loss of any one node or machine; needs zone b (for the quorum)")
+                == "the loss of any one node or machine; needs zone b (without it, the cluster loses the quorum)"
+        )
         #expect(
             line(machines: ["x", "y", "z", "x"], copyZones: ["", "", "", ""])
-                == "the loss of any one node; needs machine x (for owner and successor of rooms)")
+                == "the loss of any one node; needs machine x (without it, the cluster loses both the owner and the successor of some rooms)"
+        )
     }
 
     /// The package's further servers have one on loopback.
     @Test func `a server's player port is no balancer`() {
         #expect(
-            line(machines: ["x", "y", "z"], balancers: 1) == "needs machine x (for all balancers)")
+            line(machines: ["x", "y", "z"], balancers: 1)
+                == "needs machine x (without it, the cluster loses all balancers)")
     }
 
     @Test func `a failed voter does not count`() {
         #expect(
             line(machines: ["x", "y", "z"], failed: 2)
-                == "needs machine x (for the quorum) and machine y (for the quorum)")
+                == "needs machine x (without it, the cluster loses the quorum) and machine y (without it, the cluster loses the quorum)"
+        )
     }
 
     @Test func `nothing is claimed for machines while a node names none`() {

@@ -62,6 +62,6 @@ def test_a_second_machine_stores_the_results_although_the_first_has_all_votes(wo
     world.run_cluster()
     matches = first.finish("early", 3)
     other = join(world, first, "m2")
-    wait_for_survival(other, "the loss of any one node\nneeds    machine m1 (for the quorum)")
+    wait_for_survival(other, "the loss of any one node\nneeds    machine m1 (without it, the cluster loses the quorum)")
     other.kill()
     assert other.stored_results() == set(matches)

@@ -27,7 +27,7 @@ class Guided:
 
     def expect_calm(self, line: str) -> None:
         """Each machine shows this line and all nodes, needs only the balancer, and reports no problem."""
-        wanted = [line, r"(?m)^needs +machine \S+ \(for all balancers\)$",
+        wanted = [line, r"(?m)^needs +machine \S+ \(without it, the cluster loses all balancers\)$",
                   *(rf"(?m)^{each.name} +alive +ready" for each in self.hosts)]
 
         def is_calm(host: Host) -> bool:

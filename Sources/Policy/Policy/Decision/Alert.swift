@@ -37,10 +37,10 @@ extension Decision {
                 + "the budget of \(budget)."
         case .flapping:
             return "The number of \(noun)s changed direction \(input.state.reversals.count) times "
-                + "lately, so it falls later than usual."
+                + "lately, so the scaler waits longer than usual before it removes one."
         case .collapsed:
             let until = input.state.frozenUntil.map { " until \($0.clock)" } ?? ""
-            return "No \(noun) goes\(until), since \(collapse)."
+            return "The scaler removes no \(noun)\(until), since \(collapse)."
         case .atMaximum:
             let needed = max(outcome.wanted, outcome.urgent) + others
             return "\(needed) \(noun)s are needed, but \(maximum)."
@@ -49,7 +49,7 @@ extension Decision {
             let rules = outcome.rules.filter(\.isFutile).map(\.name).joined(separator: ", ")
             return
                 "More servers have not helped against \(rules), so the scaler adds no further ones."
-        case .metricsMissing: return "No \(noun) goes while \(missingMetricsText)."
+        case .metricsMissing: return "The scaler removes no \(noun) while \(missingMetricsText)."
         }
     }
 

@@ -89,7 +89,7 @@ package final class PostgresStore: SharedStorage {
     }
 
     private func requireOwnership() throws(StoreFailure) {
-        guard isOwner else { throw StoreFailure("this node has not claimed it") }
+        guard isOwner else { throw StoreFailure("this node has not acquired the database") }
     }
 
     // MARK: Reading

@@ -31,7 +31,7 @@ package struct AlarmDefinition: Sendable {
         .init(
             .refused, .critical,
             todo:
-                "Correct the option or release that the reason names. `hokmd invite` passes the key on."
+                "Correct the option or release that the reason names. To get the cluster's key, join with `hokmd invite`."
         ),
         .init(
             .noCluster, .critical,
@@ -41,7 +41,7 @@ package struct AlarmDefinition: Sendable {
         .init(
             .notJoined, .warning,
             todo:
-                "Run `hokmd invite` on a node of that cluster, and its line here. To stay alone, remove join."
+                "Run `hokmd invite` on a node of that cluster, then run the command that it prints on this machine. To run alone, remove join."
         ),
         .init(
             .noQuorum, .critical,
@@ -65,7 +65,7 @@ package struct AlarmDefinition: Sendable {
             todo: "Restart the node, or remove it with `hokmd forget`."),
         .init(
             .catchingUp, .info,
-            todo: "Wait with the next restart or stop until this alarm has ended."),
+            todo: "Do not restart or stop a node until this alarm has ended."),
         .init(
             .votingDisabled, .warning,
             todo: "Repair the disk and start the node again."),
@@ -105,7 +105,7 @@ package struct AlarmDefinition: Sendable {
         // Servers start one by one, and a machine may be rebooting.
         .init(
             .singleLocation, .info, after: .seconds(300),
-            todo: "If games must go on then, add servers elsewhere."),
+            todo: "If games must survive such a failure, add servers elsewhere."),
         // Copying a full results-size takes about a minute.
         .init(
             .migrationSlow, .warning, after: .seconds(120),
@@ -136,7 +136,7 @@ package struct AlarmDefinition: Sendable {
         .init(
             .storeDiscarded, .warning,
             todo:
-                "Find out why. The file stays with the ending .old; only rooms that no other node has are lost."
+                "Find the cause. The file is kept with the suffix .old. Only rooms that no other node has are lost."
         ),
         // A restart causes it for a few seconds.
         .init(
@@ -145,7 +145,8 @@ package struct AlarmDefinition: Sendable {
         // A restart causes it for a few seconds.
         .init(
             .roomsNotRestored, .critical, after: .seconds(10),
-            todo: "Run `hokmd forget NODE` for each one that has ended, or wait 150 s."
+            todo:
+                "Run `hokmd forget NODE` for each server that has certainly stopped, or wait 150 s."
         ),
         .init(
             .leaseOver, .critical,
@@ -221,7 +222,7 @@ package struct AlarmDefinition: Sendable {
         .init(
             .scalerFlapping, .warning,
             logged: "the number of servers changes its direction too often",
-            todo: "Widen hold, band or cooldown in the policy."),
+            todo: "Increase hold, band or cooldown in the policy."),
         // A server that has just joined has sent no metrics yet.
         .init(
             .scalerMetricsMissing, .warning, after: .seconds(60),
@@ -246,7 +247,7 @@ package struct AlarmDefinition: Sendable {
         .init(
             .scalerTerminationsFail, .warning,
             logged: "an instance does not go though it was ended three times",
-            todo: "End the server by hand."),
+            todo: "Stop the server by hand."),
         .init(
             .scalerDrainSlow, .warning,
             logged: "an instance has been draining for more than ten minutes",

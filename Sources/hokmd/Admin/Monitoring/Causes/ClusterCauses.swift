@@ -77,7 +77,7 @@ package struct ClusterCauses {
             causes.append(.init(.noCluster, "There is no cluster yet: \(reason)."))
         }
         if snapshot.view != nil, !snapshot.hasServers, snapshot.refusal == nil {
-            let todo = snapshot.seesMajority ? nil : "Bring back those that are gone."
+            let todo = snapshot.seesMajority ? nil : "Bring back the missing servers."
             causes.append(.advising(.noServers, "No server takes players.", todo: todo))
         }
         if hadBalancer, snapshot.view != nil, snapshot.refusal == nil,
@@ -113,7 +113,7 @@ package struct ClusterCauses {
             causes.append(
                 .advising(
                     .foundedApart,
-                    "A cluster that was founded separately has \(apart.joined(separator: ", ")).",
+                    "These nodes belong to a cluster that was founded separately: \(apart.joined(separator: ", ")).",
                     todo: own.count == others.count || smaller.isEmpty ? nil : todo,
                     about: apart))
         }
@@ -129,7 +129,8 @@ package struct ClusterCauses {
                 .advising(
                     .roomsUnreplicated,
                     "\(Quantities.counted(load.unreplicatedRooms, "room")) without a copy on another "
-                        + "server: they \(hasStore ? "are interrupted" : "end") if theirs fails."))
+                        + "server: they \(hasStore ? "are interrupted" : "end") if their own server fails."
+                ))
         }
         if load.pausedRooms > 0 {
             causes.append(

@@ -113,7 +113,7 @@ struct ListMatches: RoutedCall, NodeCall {
     private static func position(cursor: String) throws(AdminRefusal) -> EventPosition {
         let parts = cursor.split(separator: ".", maxSplits: 1)
         guard parts.count == 2, let time = UInt32(parts[0]) else {
-            throw .invalid("cursor must be that of an earlier answer")
+            throw .invalid("cursor must come from an earlier answer")
         }
         return .init(time: UInt64(time), key: String(parts[1]))
     }

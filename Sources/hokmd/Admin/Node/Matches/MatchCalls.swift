@@ -47,7 +47,7 @@ extension MatchCall {
         case .conflict(let reason): throw .conflict(reason)
         case .notFound: throw AdminRefusal(.notFound, "there is no match \(id)")
         case .unavailable(let reason), .refused(let reason): throw .unavailable(reason)
-        case .elsewhere: throw .unavailable("other rooms have the codes of this ID")
+        case .elsewhere: throw .unavailable("the room codes for this ID are in use by other rooms")
         }
     }
 }

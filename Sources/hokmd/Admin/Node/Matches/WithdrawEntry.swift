@@ -29,7 +29,7 @@ struct WithdrawEntry: RoutedCall, NodeCall {
         let row = SiteEntry(closing: id, match: nil, time: UInt64(clamping: SystemClock.seconds))
         let replies = try await node.store().submit([.adopt(row), .lookUp(row.key)])
         guard case .entry(let stored?) = replies.last else {
-            throw StoreFailure("the store has not kept the entry")
+            throw StoreFailure("the store has not saved the entry")
         }
         return Answer(id: id, used: stored.paidMatch != nil, match: stored.paidMatch)
     }

@@ -33,7 +33,8 @@ package enum Collectors {
         ]
         let counts = rooms.counters
         let moves = MetricFamily(
-            "hokmd_rooms_moved_total", .counter, "The rooms that were taken up, and the lost ones.",
+            "hokmd_rooms_moved_total", .counter,
+            "Rooms that this server took over, and rooms that were lost.",
             by: "outcome",
             [("done", Double(counts[.roomsTakenOver])), ("failed", Double(counts[.roomsLost]))])
         return gauges.map { MetricFamily("hokmd_\($0.0)", .gauge, $0.1, Double($0.2)) }

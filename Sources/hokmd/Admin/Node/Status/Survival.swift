@@ -12,10 +12,10 @@ package struct Survival: Codable, Equatable, Sendable {
             switch self {
             case .quorum: "the quorum"
             case .servers: "all servers"
-            case .copies: "owner and successor of rooms"
+            case .copies: "both the owner and the successor of some rooms"
             case .balancers: "all balancers"
             case .disks: "all stored data"
-            case .replicas: "the second disk that a commit needs"
+            case .replicas: "one of the two disks that the store needs to accept writes"
             case .primaries: "all nodes that commit to PostgreSQL"
             }
         }
@@ -73,7 +73,7 @@ package struct Survival: Codable, Equatable, Sendable {
         let losses = except.filter { $0.kind == kind }
         var named = losses.prefix(Self.namedMax).map { loss in
             let needs = loss.loses.map { Need(rawValue: $0)?.text ?? $0 }
-            return "\(kind) \(loss.name) (for \(Self.list(needs, "and")))"
+            return "\(kind) \(loss.name) (without it, the cluster loses \(Self.list(needs, "and")))"
         }
         if losses.count > named.count { named.append("\(losses.count - named.count) more") }
         return named.isEmpty ? nil : Self.list(named, "and")

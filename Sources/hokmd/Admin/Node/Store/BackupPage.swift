@@ -43,7 +43,7 @@ package struct BackupPage: CallAnswer, Codable {
         let bytes = Base64URL.decode(cursor) ?? []
         var reader = WireReader(bytes.span.bytes)
         guard let key = try? StoreRow.Key(from: &reader), key > .room(.max) else {
-            throw AdminRefusal(.invalid, "cursor must be that of an earlier answer")
+            throw AdminRefusal(.invalid, "cursor must come from an earlier answer")
         }
         return key
     }

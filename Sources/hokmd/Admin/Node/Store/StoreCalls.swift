@@ -34,7 +34,8 @@ struct RecoverDatabase: NodeCall {
             throw AdminRefusal.unavailable("\(node.name) has no quorum")
         }
         guard let done = try await node.store().recoverDatabase() else {
-            throw AdminRefusal.conflict("the store refuses no database, so it needs no recovery")
+            throw AdminRefusal.conflict(
+                "the store has not refused a database, so it needs no recovery")
         }
         return ActionReport(done)
     }

@@ -27,7 +27,7 @@ struct UserActions {
         }
         guard !outcome.silent.isEmpty else { return text }
         return
-            "\(text); \(outcome.silent.joined(separator: ", ")) will follow when the store is in reach"
+            "\(text); \(outcome.silent.joined(separator: ", ")) will follow when the store is reachable"
     }
 
     /// Stores a revocation, and sends it to all nodes.

@@ -28,7 +28,8 @@ package struct AuditVerifier {
 
         package var description: String {
             switch self {
-            case .altered(let file, let line): "\(file):\(line): changed, or sealed by another key"
+            case .altered(let file, let line):
+                "\(file):\(line): changed, or written with another key"
             case .missing(let from, let through, let file, let line):
                 from == through
                     ? "\(file):\(line): entry \(from) is missing before this line"

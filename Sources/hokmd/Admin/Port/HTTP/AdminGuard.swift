@@ -93,7 +93,7 @@ struct AdminGuard: Sendable {
         }
         guard !isFromAnotherPage(request, host: host) else {
             return AdminResponse(
-                403, error: "forbidden", reason: "other pages may not use this port")
+                403, error: "forbidden", reason: "web pages of other origins may not use this port")
         }
         if request.method.changesState, !request.body.isEmpty, !hasJSON(request) {
             return AdminResponse(

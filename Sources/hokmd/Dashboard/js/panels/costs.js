@@ -21,7 +21,7 @@ function unitCosts() {
       known(data?.fixed_per_day) && ["Balancers and scalers, on top", `${money(data.fixed_per_day)} a day`],
     ]),
     data && !known(data.fixed_per_day)
-      && h("p.foot", "Balancers and scalers are missing from these figures. Set ", h("code", "cost.fixedPerHour"), " in the policy."),
+      && h("p.foot", "Balancers and scalers are missing from these costs. Set ", h("code", "cost.fixedPerHour"), " in the policy."),
     absence(costs(), "costs"),
   ];
 }

@@ -19,7 +19,7 @@ const severityOf = (alarm) => SEVERITIES[alarm.severity] ?? SEVERITIES.warning;
 const alarmCount = (severity) => state.status.alarms.filter((alarm) => severityOf(alarm) === severity).length;
 
 export function verdict() {
-  if (isOld()) return { tone: "warn", title: "No current figures" };
+  if (isOld()) return { tone: "warn", title: "No current metrics" };
   return [SEVERITIES.critical, SEVERITIES.warning].find(alarmCount) ?? { tone: "good", title: "Everything works" };
 }
 

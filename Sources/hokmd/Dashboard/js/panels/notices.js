@@ -27,7 +27,7 @@ export function oldNotice() {
   return h("p.notice.warn-back", { id: "old" }, icon("warn"),
     // A screen reader should not announce each second.
     h("b", text(state.status.self), " has not answered", h("span", { "aria-hidden": "true" }, ` for ${duration(statusAge())}`), "."),
-    ` These figures are from ${exactClock(statusTime())}.`,
+    ` These metrics are from ${exactClock(statusTime())}.`,
     others.length > 0 && [" Try another node: ", joined(others, ", "), "."]);
 }
 

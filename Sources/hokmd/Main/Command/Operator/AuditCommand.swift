@@ -82,7 +82,7 @@ struct AuditPart {
         guard bytes.count <= AuditFiles.bytesMax else {
             throw Failure(
                 .failed,
-                "\(file) has more than \(AuditFiles.bytesMax >> 20) MiB, so it is no file of an audit log"
+                "\(file) has more than \(AuditFiles.bytesMax >> 20) MiB, so it is not an audit log"
             )
         }
         guard !AuditFiles.isCompressed(bytes) else {

@@ -8,7 +8,7 @@ struct AuditListCommand: ParsableCommand {
         commandName: "list", abstract: "Lists and filters the entries of an audit log.",
         discussion: """
             With one FILE, the older files beside it are read as well. The command needs no key and \
-            checks no seals: `hokmd audit verify` does.
+            does not detect changes: `hokmd audit verify` does that.
             """)
 
     @Argument(help: "The log's files. (default: HOKMD_AUDIT_LOG, or audit-log in HOKMD_CONFIG)")

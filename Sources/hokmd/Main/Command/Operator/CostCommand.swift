@@ -109,7 +109,7 @@ struct CostScreen {
             lines.append("Really spent: \(spent). The backtest differs from that by \(percent) %.")
         }
         let suggestion = comparison.suggestion.map {
-            "Cheaper, and not short more often: hokmd policy switch \($0)"
+            "Cheaper, and not short of seats more often: hokmd policy switch \($0)"
         }
         return lines + [suggestion ?? "The scaler suggests no other policy."]
     }

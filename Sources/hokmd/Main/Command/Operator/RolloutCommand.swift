@@ -35,7 +35,7 @@ struct RolloutCommand: ParsableCommand {
 
         @Option(help: "The version: an image's tag, or what the provisioner takes instead.")
         var version: String
-        @Option(help: "rolling, canary or blue-green; by default that of the policy file.")
+        @Option(help: "rolling, canary or blue-green; by default the policy file's strategy.")
         var strategy: String?
         @OptionGroup var waiting: Waiting
 

@@ -12,7 +12,8 @@ struct WebhooksCommand: ParsableCommand {
 
     struct Status: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "status", abstract: "Shows which node sends, and what the site lacks.")
+            commandName: "status",
+            abstract: "Shows which node sends events, and which ones are undelivered.")
         @OptionGroup var options: OperatorOptions
 
         func run() throws { try options.show(GetWebhooks(), WebhooksCommand.lines) }

@@ -71,7 +71,8 @@ struct SavedResult: CustomStringConvertible {
         let ownKeys = envelope["state"] == nil ? ["id", "record"] : ["record"]
         for member in envelope.members ?? [] where !ownKeys.contains(member.key) {
             let isSame = result[member.key].map { MatchRecord.isSame($0, member.value) } ?? true
-            try require(isSame, "the \(member.key) beside its result is another one")
+            try require(
+                isSame, "the \(member.key) beside its result differs from the one in the result")
         }
         let state = envelope["state"]?.string
         try require(state != "waiting" && state != "playing", "its state contradicts its result")

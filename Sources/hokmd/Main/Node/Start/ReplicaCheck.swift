@@ -107,6 +107,6 @@ extension Settings {
         }
         return former.hasKeyFile
             ? "key-file is no longer set; set it again"
-            : "key-file is new; let its first key be that of development.key"
+            : "key-file is new; put the key from development.key first in it"
     }
 }

@@ -45,7 +45,7 @@ struct NodeCauses: Sendable {
                     .diskSlow,
                     "The disk of \(disk.folder) on \(name) takes "
                         + "\(Int((disk.syncTime / .milliseconds(1)).rounded())) ms for an fsync, and a "
-                        + "failover waits for four.", about: [name]))
+                        + "failover waits for four such calls.", about: [name]))
         }
         return causes
     }

@@ -47,7 +47,8 @@ struct CollapseWatch: Sendable {
         guard case .outage(let most, let least) = state else { return nil }
         let from = Int(exactly: most.rounded()) ?? 0
         let to = Int(exactly: least.rounded()) ?? 0
-        return "No server goes, since the players dropped from \(from) to \(to) at once."
+        return
+            "The scaler removes no server, since the players dropped from \(from) to \(to) at once."
     }
 
     private mutating func advance(

@@ -168,7 +168,7 @@ struct ScalerAlarmWatch: Sendable {
         }
         if !stuck.isEmpty {
             causes[.scalerTerminationsFail] =
-                "Ended three times and still there: \(names(of: stuck))."
+                "These nodes still run after three attempts to stop them: \(names(of: stuck))."
         }
         let limit = context.settings.drainAlarmAfter
         let slow = roster.instances.filter {

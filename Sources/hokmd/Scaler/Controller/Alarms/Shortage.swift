@@ -71,7 +71,7 @@ struct Shortage: Sendable {
         }
         if backoff.isCrashLoop, wait > 0 || starting != nil {
             return
-                "They have ended soon after their start \(backoff.earlyEnds) times in a row.\(next) "
+                "The launched nodes have ended soon after their start \(backoff.earlyEnds) times in a row.\(next) "
                 + "Look for the reason in their logs."
         }
         guard let starting else {

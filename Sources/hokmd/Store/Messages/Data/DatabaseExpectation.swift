@@ -44,7 +44,7 @@ package enum DatabaseObjection: String, CaseIterable, Sendable {
     case empty = "it is empty, although this cluster has stored data"
     case rolledBack = "it has gone back in time, and lacks commits of this cluster"
     case superseded = "a primary of a later view has used it"
-    case otherKey = "its rooms are sealed with a key that this node lacks"
+    case otherKey = "its rooms are encrypted with a key that this node lacks"
 
     package var failure: StoreFailure { StoreFailure(rawValue) }
 }

@@ -29,7 +29,7 @@ public enum StoreProblem: String, Error, Sendable, CaseIterable {
         case .otherSchema: "the tables of \(file) were changed"
         case .foreign: "\(file) is not a file of hokmd"
         case .newer: "\(file) was written by a newer release"
-        case .otherKey: "\(file) is sealed with a key that this node does not have"
+        case .otherKey: "\(file) is encrypted with a key that this node does not have"
         case .copy: "\(file) is a restored backup or a copy"
         case .outdated: "\(file) is outdated, because an older release has run since"
         }

@@ -106,20 +106,21 @@ private struct Wording {
         let noViews = "so no server is added or replaced."
         return switch diagnosis.cause {
         case .viewLost:
-            "This node has lost its file promises, and no member has its former cluster's view."
+            "This node has lost the file `promises`, and no member has the view of its former cluster."
         case .votersMissing:
             "Too few voters are reachable (\(diagnosis.nodes.count) of \(voters) are missing: \(nodes)), \(noViews)"
         case .voterDisksFail: "The quorum needs \(nodes), whose disk has failed, \(noViews)"
         case .voterDisksHang: "The quorum needs \(nodes), whose disk hangs, \(noViews)"
-        case .replicasAbsent: "The store waits for \(nodes): out of reach."
-        case .newerDataAbsent: "The store waits for \(nodes): may have newer data."
-        case .dataLost: "The store waits for \(nodes): emptied, damaged or rolled-back disk."
-        case .disksFail: "The store waits for \(nodes): slow or failing disk."
-        case .disksUnlinked: "The store waits for \(nodes): no link to a server."
-        case .resync: "The store waits for \(nodes): gets a copy of the data."
+        case .replicasAbsent: "The store waits for \(nodes), which cannot be reached."
+        case .newerDataAbsent: "The store waits for \(nodes), which may have newer data."
+        case .dataLost:
+            "The store waits for \(nodes), whose disk was emptied, damaged or rolled back."
+        case .disksFail: "The store waits for \(nodes), whose disk is slow or failing."
+        case .disksUnlinked: "The store waits for \(nodes), to which no server has a link."
+        case .resync: "The store waits for \(nodes), which must first get a full copy of the data."
         case .database: "The store on \(nodes) cannot commit to PostgreSQL."
         case .leftDatabase: "\(nodes) has no store-url-file, but its data was in PostgreSQL."
-        case .change: "The store changes its replicas."
+        case .change: "The store is changing its replicas."
         }
     }
 
@@ -144,7 +145,7 @@ private struct Wording {
             "free or repair the disk of \(names(nodes)). If that is impossible, switch its machine off."
         case (.wait, .database):
             failure.flatMap { DatabaseObjection(rawValue: $0.reason)?.remedy }
-                ?? "repair PostgreSQL or the way to it. The store then continues by itself."
+                ?? "repair PostgreSQL or the network path to it. The store then continues by itself."
         case (.wait, .leftDatabase):
             "set that option again, or start the node on which `hokmd store export` has run."
         case (.wait, .resync): "wait until the copy is complete."

@@ -39,13 +39,14 @@ package struct DatabaseCauses {
 
 extension DatabaseObjection {
     package var remedy: String {
-        let recover = "or go on with it by `hokmd recover --database`."
+        let recover = "or run `hokmd recover --database` to use the database as it is."
         return switch self {
         case .notImported: "Remove store-url-file until the import has ended."
         case .otherCluster: "Name another database in store-url-file, \(recover)"
         case .empty:
             "Correct store-url-file, restore a dump, run `hokmd store import`, \(recover)"
-        case .rolledBack: "Bring back the server that has them, \(recover)"
+        case .rolledBack:
+            "Bring back the PostgreSQL server that has the missing commits, \(recover)"
         case .superseded: "If this lasts, stop the copy of this cluster, \(recover)"
         case .otherKey: "Put the former key back into key-file, \(recover)"
         }

@@ -47,7 +47,7 @@ package struct ResultCauses {
             causes.append(
                 cause(
                     .webhookFailing,
-                    "The site lacks \(Quantities.counted(backlog.count, "event")), the oldest for "
+                    "The site has not accepted \(Quantities.counted(backlog.count, "event")). The oldest has waited for "
                         + Quantities.time(seconds: backlog.ageSeconds)
                         + (store.lastDeliveryFailure.map { ": \($0)." } ?? "."),
                     todo: store.pausedSeconds != nil

@@ -47,8 +47,8 @@ package struct ImportReport: Codable, Equatable {
     package var text: String {
         let format =
             switch state {
-            case .keepers: "that of 0.3.0"
-            case .entering: "migrating from that of 0.3.0"
+            case .keepers: "the files of release 0.3.0"
+            case .entering: "migrating from the files of release 0.3.0"
             }
         return format + (heldBy.isEmpty ? "" : ", for \(heldBy.joined(separator: " "))")
             + (waitsFor.map { "; the migration waits for \($0)" } ?? "")

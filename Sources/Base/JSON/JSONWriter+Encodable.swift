@@ -22,8 +22,8 @@ extension JSONWriter {
     }
 }
 
-/// The name of a member in JSON, which is that of its property in snake case: `ageSeconds` is
-/// `age_seconds`, and `per1000Matches` is `per_1000_matches`. A key of this type is written as it is.
+/// The name of a member in JSON, which is its property's name in snake case: `ageSeconds` is `age_seconds`, and
+/// `per1000Matches` is `per_1000_matches`. A key of this type is written as it is.
 package struct JSONName: CodingKey {
     package let stringValue: String
     package var intValue: Int? { nil }

@@ -26,7 +26,7 @@ package struct FileIdentity {
             .joined(separator: " ")
     }
 
-    /// Whether a `text` or a single number is that of this file; nil if it is neither.
+    /// Whether a `text` or a single number identifies this file. Nil if the argument has neither form.
     ///
     /// The time of birth decides if both sides have it, because some file systems number their inodes anew.
     package func matches(_ text: String) -> Bool? {

@@ -22,7 +22,7 @@ public struct ClientMessageError: Error, Equatable, Sendable {
 
 /// The field that makes a message a `bad_message`.
 public struct WrongField: Equatable, Sendable {
-    /// The field's name, after those of the objects around it: `options.target`.
+    /// The field's name, preceded by the names of the objects around it: `options.target`.
     public let path: String
     /// What is wrong, as the end of a sentence about the field: "is missing".
     public let problem: String

@@ -26,7 +26,7 @@ public enum RoomRequest: Equatable, Sendable {
     case drawPartners
     case strength(BotStrength)
     case reportSpectator(ticket: Int)
-    /// - Parameter number: that of the frames `people` and `spectators`.
+    /// - Parameter number: the person's number in the frames `people` and `spectators`.
     case reportPerson(number: UInt64)
     /// A text for the other players' clients at a friends' table.
     case share(String)

@@ -2,7 +2,7 @@
 extension GossipLimits {
     /// Bytes of a datagram's content before sealing.
     public static let plainBytesMax = packetBytesMax - PacketHeader.overheadBytes
-    /// Probes that this node runs for itself at one time: those started by hints, those of the
-    /// current period and those of the previous one.
+    /// The most probes that this node runs for itself at one time: the probes that hints started, and the probes of
+    /// the current and the previous period.
     public static let probesMax = hintedProbesMax + 2 * (1 + Timing().outageProbes)
 }

@@ -1,6 +1,6 @@
 internal import CSodium
 
-/// The format of the key file: one base64 key per line, the primary key first. `#` starts a
+/// The format of the key file: one base64 key per line, the active key first. `#` starts a
 /// comment.
 ///
 /// The program itself writes some comments. Version 0.1 ignores all of them except the first kind:

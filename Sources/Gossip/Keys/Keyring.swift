@@ -1,4 +1,4 @@
-/// The keys that a node accepts. It seals packets with the first one, the primary key.
+/// The keys that a node accepts. The node encrypts packets with the first one, the active key (`primary`).
 public struct Keyring: Sendable, Equatable {
     /// The greatest number of keys: two for a rotation, and some spare ones that operators have not
     /// removed yet.
@@ -17,7 +17,7 @@ public struct Keyring: Sendable, Equatable {
     public internal(set) var keys: [Key]
     /// Removed keys that may still open seat tokens, in the order of removal.
     public internal(set) var retired: [RetiredKey] = []
-    /// Counts the changes of the primary key. Of two keyrings, the one with the greater generation
+    /// Counts the changes of the active key. Of two keyrings, the one with the greater generation
     /// is newer.
     public private(set) var generation: UInt32
     /// A key file or another member may contain any generation. This limit ensures that it can

@@ -1,4 +1,4 @@
-/// The part of a removed cluster key that a member keeps: it opens seat tokens.
+/// The subkey that a member keeps of a removed cluster key, so that it can still decrypt seat tokens.
 ///
 /// Players who took a seat before the removal still have tokens that were sealed with the key. The
 /// part is derived from the key, but the key can't be derived from the part. So it can't be used to
@@ -20,7 +20,7 @@ public struct RetiredKey: Sendable, Equatable {
 }
 
 extension Key {
-    /// The key that seals seat tokens while this is the primary key.
+    /// The key that encrypts seat tokens while this is the active key.
     public var seatKey: Key? { derived(1, context: "hokmseat") }
 }
 
@@ -29,7 +29,7 @@ extension Keyring {
     /// The oldest is dropped first.
     static let retiredMax = 16
 
-    /// The keys that open seat tokens, that of the primary key first. Nil if the system has no
+    /// The keys that open seat tokens, starting with the one derived from the active key. Nil if the system has no
     /// locked memory left.
     public var seatKeys: [Key]? {
         let accepted = keys.compactMap(\.seatKey)

@@ -35,7 +35,7 @@ public enum GossipLimits {
     public static let outboxMax = 2_048
     /// Events that wait for the owner.
     public static let eventsMax = 4_096
-    /// Pings that may still be acknowledged: those of two seconds for a node that helps 50 others.
+    /// The most pings that may still be acknowledged. It is enough for two seconds on a node that helps 50 others.
     public static let outstandingMax = 256
     /// Probes that this node runs for other members at one time.
     public static let relaysMax = 64

@@ -1,4 +1,4 @@
-/// A suit. The order is that of the card numbers (``Card/rawValue``).
+/// A suit. The suits have the same order as in the card numbers (``Card/rawValue``).
 public enum Suit: UInt8, CaseIterable, Sendable {
     case spades, hearts, diamonds, clubs
 }

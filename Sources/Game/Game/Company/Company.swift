@@ -7,7 +7,7 @@ public struct Company: Sendable {
     /// Counted from 1.
     public let match: Int
     var host: Guest.Number?
-    /// The secret of the first match, from which those of the others are derived.
+    /// The secret of the first match. The secrets of later matches are derived from it.
     let firstSecret: Seed
 
     /// Above the subkeys of the first match's hands and of the room's instance number.

@@ -8,7 +8,7 @@ package struct HandReplay {
     /// Its secret is the hand's seed, so it gives no right deal after this one.
     private let identity: TableIdentity
 
-    /// - Parameter score: that of the match before this hand.
+    /// - Parameter score: the match's score before this hand.
     package init(
         number: Int, hakem: Seat, seed: Seed, room: RoomCode, options: TableOptions,
         score: TeamCounts

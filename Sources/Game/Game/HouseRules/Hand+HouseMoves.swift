@@ -12,7 +12,7 @@ extension Hand {
 
     /// Makes a move by the rules. When it throws, the hand is unchanged.
     ///
-    /// - Returns: its events, without those of the next turn.
+    /// - Returns: the move's events, without the events of the next turn.
     mutating func apply(_ move: HouseMove, by seat: Seat) throws(RuleViolation) -> [Event] {
         try check(move, by: seat)
         houseMoves.append(move)

@@ -1,7 +1,7 @@
 internal import Core
 
-/// What one node knows about its cluster at one moment. `ViewMachine` hands it to the parts that
-/// decide by it, such as `Recovery` and `StoreChanges`, which can't change any of it.
+/// What one node knows about its cluster at one moment. `ViewMachine` hands it to the parts that base decisions on
+/// it, such as `Recovery` and `StoreChanges`, which can't change any of it.
 struct Standpoint {
     let configuration: ViewMachine.Configuration
     let voterID: VoterID

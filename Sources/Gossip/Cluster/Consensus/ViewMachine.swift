@@ -20,8 +20,8 @@ public struct ViewMachine: Sendable {
         public var mayHavePeers = false
         /// Whether a scaler launched this node (`LaunchedNode`).
         public var isLaunched = false
-        /// The other members that the node's files name, if it has lost its view. It then founds a cluster
-        /// only on an operator's order.
+        /// The other members that the node's files name, if it has lost its view. It then founds a cluster only on
+        /// an operator's command.
         public var formerMembers: Set<NodeID> = []
         public var timing = ViewTiming()
 
@@ -829,7 +829,7 @@ public struct ViewMachine: Sendable {
         }
     }
 
-    /// Handles a message of another lineage than that of this node's view.
+    /// Handles a message whose lineage differs from the lineage of this node's view.
     private mutating func receiveForeign(
         _ message: ViewMessage, from source: NodeID, now: Instant,
         using generator: inout some RandomNumberGenerator

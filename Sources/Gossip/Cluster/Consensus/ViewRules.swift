@@ -23,11 +23,10 @@ enum ViewRules {
         return listed.instance == server.instance && listed.state == .warming
     }
 
-    /// Whether a voter agrees that `proposal` follows `view`. This stops a wrong suspicion: by the
-    /// voter's own evidence, each removed server must be gone or excluded for its broken links, no
-    /// added one may be excluded. The proposer's evidence is enough for the voters, since their number falls
-    /// only by an operator's order. No incompatible node may enter.
-    /// `ReplicaPlan` checks the replicas, and `ImportPlan` a first store.
+    /// Whether a voter agrees that `proposal` follows `view`. This stops a wrong suspicion: by the voter's own
+    /// evidence, each removed server must be gone or excluded for its broken links, no added one may be excluded.
+    /// The proposer's evidence is enough for the voters, since their number falls only by an operator's command. No
+    /// incompatible node may enter. `ReplicaPlan` checks the replicas, and `ImportPlan` a first store.
     static func voterAgrees(
         to proposal: View, after view: View, with change: StoreChange? = nil, evidence: Evidence,
         now: Instant

@@ -59,7 +59,8 @@ package struct GuestRequest: Sendable {
     }
 }
 
-/// Takes the place of the cluster's name in the seal. No cluster's name has a space.
+/// The text that replaces the cluster's name in the authenticated data. It can't equal a cluster's name, because
+/// those have no spaces.
 private enum Direction: String {
     case request = "invitation request 1"
     case answer = "invitation answer 1"

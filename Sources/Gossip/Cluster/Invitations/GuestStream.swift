@@ -3,7 +3,7 @@ internal import NIOCore
 internal import NIOPosix
 internal import Platform
 
-/// A request to the gossip port from a process that is no member.
+/// A request to the gossip port from a process that is not a member.
 package enum GuestStream {
     /// Returns nil for a packet that is no guest's. Otherwise the task makes the answer. It is called
     /// on the event loop of gossip.

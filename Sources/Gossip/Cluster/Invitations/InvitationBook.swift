@@ -8,7 +8,7 @@ package struct InvitationBook: Sendable {
     private struct Entry {
         let secret: Key
         let expiry: Instant
-        /// The cluster's primary key at the time of the invitation.
+        /// The cluster's active key at the time of the invitation.
         let issuedUnder: UInt32
         var usedBy: String?
         var requests = 0

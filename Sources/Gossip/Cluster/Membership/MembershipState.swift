@@ -140,7 +140,7 @@ package struct MembershipState: Sendable {
         emit(.joined)
     }
 
-    /// The key to seal with while this node has not joined; nil stands for the primary key, which
+    /// The key to encrypt with while this node has not joined; nil stands for the active key, which
     /// every other attempt uses.
     ///
     /// While this node was absent, the cluster may have changed to another key of its keyring and

@@ -139,7 +139,7 @@ public struct SWIM: Sendable {
         node.adoptInstance(after: instance)
     }
 
-    /// Contacts these addresses, except this node's own and those of present members.
+    /// Contacts these addresses, except the addresses of this node and of present members.
     public mutating func meet(_ addresses: [Address], now: Instant) {
         begin(now)
         defer { end() }
@@ -247,8 +247,7 @@ public struct SWIM: Sendable {
 
     // MARK: Keys
 
-    /// Orders every present member to make a change of keys. The operation ends with the event
-    /// `keyOperation`.
+    /// Asks every present member to make a change of keys. The operation ends with the event `keyOperation`.
     ///
     /// A rotation consists of install, use and remove. Each step must be complete before the next
     /// one starts: a key may be used once every member has it, and removed once no member has used
@@ -259,7 +258,7 @@ public struct SWIM: Sendable {
         try keyManager.startOperation(command, now: now, node: &node)
     }
 
-    /// The generation to put into a `use` order, so that every member changes to the same one.
+    /// The generation to put into a `use` command, so that every member changes to the same one.
     public var nextKeyGeneration: UInt32 { node.keyring.generation + 1 }
 
     /// Sets the time of day, which decides when removed keys are forgotten.
@@ -277,7 +276,7 @@ public struct SWIM: Sendable {
     }
 
     /// Rejects a key for every purpose from now on, seat tokens included. Does nothing if it is the
-    /// primary key.
+    /// active key.
     public mutating func revoke(_ id: UInt32) {
         let doubt = keyManager.clockDoubt
         keyManager.changeRetired(node: &node) { $0.revoke(id, wallClock: $1 + doubt) }
@@ -289,7 +288,7 @@ public struct SWIM: Sendable {
         keyManager.readOnlyFileKeys = keys
     }
 
-    /// Whether the key file can't be written and lacks the primary key. After the other members
+    /// Whether the key file can't be written and lacks the active key. After the other members
     /// remove the keys that the file contains, this node could not join again after a restart.
     public var isKeyFileStale: Bool { keyManager.isFileStale(primary: node.keyring.primary.id) }
 
@@ -439,7 +438,7 @@ public struct SWIM: Sendable {
     /// Sends an ack. It contains further messages only if the sender's address is trusted, so that
     /// forged addresses can't amplify traffic.
     private mutating func answerPing(_ token: UInt64, introduces: Bool, source: PacketSource) {
-        // If the packet is not sealed with this node's primary key, the sender may not have that
+        // If the packet is not encrypted with this node's active key, the sender may not have that
         // key. It must not add this node as a member, since it could not open its packets.
         let isTrusted =
             node.isTrusted(source)

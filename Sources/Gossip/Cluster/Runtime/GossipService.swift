@@ -165,7 +165,7 @@ public final class GossipService: Sendable {
         }
     }
 
-    /// Replaces the broken links of one of this node's event loops, and announces those of all.
+    /// Replaces the broken links of one of this node's event loops, and announces the broken links of all loops.
     package func report(_ links: [BrokenLink], of source: ObjectIdentifier) {
         run { driver in
             driver.input { now in
@@ -252,8 +252,8 @@ public final class GossipService: Sendable {
         run { driver in driver.input { _ in driver.viewInputs.append(.cordon(request)) } }
     }
 
-    /// Orders a node to give its rooms to other servers. An operator requested this. The node then
-    /// announces the state `draining` itself.
+    /// Asks a node to give its rooms to other servers. An operator requested this. The node then announces the
+    /// state `draining` itself.
     public func drain(_ id: NodeID) {
         run { driver in
             driver.input { now in
@@ -288,7 +288,7 @@ public final class GossipService: Sendable {
         try await eventLoop.submit { [driver] in driver.value.swim.keyring }.get()
     }
 
-    /// Orders every present member to make the change, and returns their answers.
+    /// Asks every present member to make the change, and returns their answers.
     ///
     /// - Throws: `KeyRefusal` if this node can't make the change itself, or is running another one.
     public func change(_ change: KeyChange) async throws -> KeyReport {

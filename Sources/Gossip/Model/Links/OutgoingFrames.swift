@@ -5,8 +5,8 @@
 public struct OutgoingFrames<Receiver: Equatable, Frame> {
     public typealias Group = (receiver: Receiver, frames: [Frame])
 
-    /// The groups from `count` on are those of earlier turns. Their frames have been sent by the
-    /// next turn, which reuses their memory.
+    /// The groups from `count` on are left over from earlier turns. Their frames have been sent by the next turn,
+    /// which reuses their memory.
     @usableFromInline var slots: [Group] = []
     @usableFromInline var count = 0
 

@@ -196,7 +196,7 @@ public struct Rendezvous: Sendable {
         return Bid(index: index, hash: hash, negativeLog: negativeLog)
     }
 
-    /// Whether the value e of `one` is lower than that of `other`.
+    /// Whether `one` has a lower value e than `other`.
     ///
     /// The fractions are compared by cross-multiplication: 43 bits of scarcity and 20 of weight fit
     /// into 64 bits. Equal weights need no logarithm, because a greater hash never has a greater

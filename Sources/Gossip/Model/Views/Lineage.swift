@@ -19,7 +19,7 @@ public enum Lineage {
         lineage &+ .random(in: steps, using: &generator)
     }
 
-    /// Whether a recovery has replaced the cluster of `former` by that of `lineage`.
+    /// Whether the cluster of `lineage` has replaced the cluster of `former` in a recovery.
     public static func supersedes(_ lineage: UInt64, _ former: UInt64) -> Bool {
         former >= GossipLimits.lineageMin && lineage > former && lineage - former <= distanceMax
     }

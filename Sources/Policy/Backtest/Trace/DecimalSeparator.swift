@@ -2,8 +2,8 @@
 enum DecimalSeparator: Equatable {
     case point, comma
 
-    /// What a number reveals about the decimal mark. In `1,234` and `1.234`, the mark may be one or
-    /// may separate thousands.
+    /// What a number reveals about the decimal separator. In `1,234` and `1.234`, the character may be the decimal
+    /// separator or may separate thousands.
     enum Evidence: Equatable {
         case none, ambiguous
         case certain(DecimalSeparator)

@@ -3,10 +3,10 @@ internal import YAML
 /// Decides from all values of a column whether `1.200` and `1,200` are 1200 or a fraction.
 struct NumberEvidence {
     private var marks = FormatEvidence<DecimalSeparator>()
-    /// The first value whose mark may be a decimal mark or may separate thousands.
+    /// The first value whose comma or point may be a decimal separator or may separate thousands.
     private var ambiguous: (text: String, line: Int)?
-    /// Whether such a value ends in 0, and whether a value has no mark. A program that writes
-    /// `1.200` for a fraction also writes `950.000`, so both together show thousands.
+    /// Whether such a value ends in 0, and whether a value has no separator. A program that writes `1.200` for a
+    /// fraction also writes `950.000`, so both together show thousands.
     private var hasFinalZero = false
     private var hasWholeNumber = false
     /// Whether a value such as `1104` shows that thousands are not separated.
@@ -26,7 +26,7 @@ struct NumberEvidence {
         }
     }
 
-    /// Returns the decimal mark, with a remark for the operator if no value proves it.
+    /// Returns the decimal separator, with a remark for the operator if no value proves it.
     ///
     /// - Parameter hasSemicolons: whether semicolons separate the columns, as spreadsheets write
     ///   them in countries with a decimal comma.

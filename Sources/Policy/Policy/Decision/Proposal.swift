@@ -18,8 +18,7 @@ package struct Proposal: Equatable, Sendable {
         case fixed
         /// A rule for more instances whose condition has not held for long enough.
         case notYet(rule: String)
-        /// A rule for fewer instances whose condition does not hold, while that of another such
-        /// rule does.
+        /// A scale-in rule whose condition does not hold, while the condition of another scale-in rule does.
         case disagrees(rule: String)
         /// No rule calls for a change.
         case stay

@@ -4,7 +4,7 @@ internal import Core
 /// numbered.
 struct Plan: Equatable, Sendable {
     let policy: ScalingPolicy
-    /// All rules of the file. A rule's index is also that of its timer.
+    /// All rules of the file. A rule's timer has the same index as the rule.
     let rules: [Rule]
     /// The indices of the emergency rules, which apply under every policy.
     let emergencies: [Int]

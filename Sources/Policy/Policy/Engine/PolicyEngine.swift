@@ -110,7 +110,7 @@ package struct PolicyEngine: Sendable {
         }
     }
 
-    /// Replaces what the forecasts have learned by what those of another engine have.
+    /// Replaces what this engine's forecasts have learned with what another engine's forecasts have learned.
     package mutating func adoptForecasts(of other: PolicyEngine) {
         var other = other
         other.reload(policy)

@@ -178,7 +178,8 @@ extension Expression {
         func value(load: Double, servers: Int) -> Double {
             var metrics = ClusterMetrics(ready: servers)
             for metric in Metric.allCases {
-                // The totals of these fall too, and those of the others stay.
+                // With more servers, the totals of these two metrics fall too. The totals of all other metrics stay
+                // the same.
                 let isTrouble = metric == .errors || metric == .queueLength
                 let share = load / Double(isTrouble ? servers * servers : servers)
                 metrics[metric] = .even(share, servers: servers)

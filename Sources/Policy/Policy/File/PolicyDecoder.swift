@@ -9,7 +9,7 @@ extension ScalingPolicy {
     ///     there is none.
     ///   - hasZones: whether the machine has any time zones. If it has none, a missing time zone is
     ///     an error only if the active policy or one that it refers to needs it.
-    ///   - provisioner: replaces that of the file.
+    ///   - provisioner: replaces the provisioner that the file names.
     package init(
         _ bytes: Span<UInt8>, file: String, hasZones: Bool = true,
         provisioner: ProvisionerChoice? = nil, zone: (String) -> [UInt8]?

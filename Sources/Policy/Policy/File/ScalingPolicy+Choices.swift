@@ -1,6 +1,6 @@
 package import YAML
 
-/// The policies that an operator can compare and switch to: those of the file, and three buffers.
+/// The policies that an operator can compare and switch to: the file's policies, and three buffers.
 extension ScalingPolicy {
     /// A name in a file can't contain a colon, so these never collide with one.
     private static let buffers = [10, 15, 25].map { (name: "buffer:\($0)", percent: $0) }

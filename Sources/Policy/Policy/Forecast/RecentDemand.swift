@@ -59,9 +59,9 @@ struct RecentDemand: Equatable, Sendable {
         }
     }
 
-    /// The standard deviation of a minute's change, in units of `scatter`. For a normal
-    /// distribution it is 1.25 times the mean size. The minimum is that of players who stay for
-    /// three hours; without it, any change after a constant demand would count as extreme.
+    /// The standard deviation of a minute's change, in units of `scatter`. For a normal distribution it is 1.25
+    /// times the mean size. The minimum is the value for players who stay for three hours; without it, any change
+    /// after a constant demand would count as extreme.
     private var usualDeviation: Double { max(usualStep * 1.25, 0.1) }
 
     /// Returns the usual standard deviation of the demand's change within some minutes.

@@ -5,8 +5,8 @@ package struct MetricSummary: Hashable, Sendable {
     package var fresh: Int
     /// The number of servers that should have reported.
     package var expected: Int
-    /// Those of the expected servers that joined so recently that their first report is still to
-    /// come. They have no load yet, so a sum counts them as zero and not as average servers.
+    /// How many of the expected servers joined so recently that their first report is still to come. They have no
+    /// load yet, so a sum counts them as zero and not as average servers.
     package var joining: Int
     package var sum: Double
     package var smallest: Double

@@ -2,12 +2,12 @@ internal import Core
 
 /// Adds up an amount that moves between servers with their rooms, such as the players.
 ///
-/// Servers report at different moments, and a dead one not at all. So the sum of the latest reports
-/// has a room twice or not at all just after it has moved. This type looks at one moment after which
-/// every server has reported, and takes each server's reports from before that moment until now. A
-/// room that moved is in *all* such reports of at most one server, and in *some* report of at least
-/// one. So the sum of the smallest values is never too high, and that of the largest never too low.
-/// The total changes only as far as these bounds require.
+/// Servers report at different moments, and a dead one not at all. So the sum of the latest reports has a room
+/// twice or not at all just after it has moved. This type looks at one moment after which every server has
+/// reported, and takes each server's reports from before that moment until now. A room that moved is in *all* such
+/// reports of at most one server, and in *some* report of at least one. So the sum of the smallest values is never
+/// too high, and the sum of the largest values is never too low. The total changes only as far as these bounds
+/// require.
 struct MovingTotal: Sendable {
     /// By server, oldest first.
     private var reports: [String: [(value: Double, at: Moment)]] = [:]

@@ -6,7 +6,7 @@ package import Link
 package enum LinkCoding {
     /// The fields of a call or an event that a link carries.
     private static let fieldsMax = 8
-    /// The first byte of an answer. That of a refusal is its position in this list.
+    /// The first byte of an answer. For a refusal, it is the position of the refusal's code in this list.
     private static let outcomes: [AdminRefusal.Code?] = [
         nil, .invalid, .notFound, .conflict, .unavailable, .unsupported,
     ]

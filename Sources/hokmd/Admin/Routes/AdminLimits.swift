@@ -29,6 +29,6 @@ package enum AdminLimits {
     package static let nameBytesMax = 64
     /// Bytes of a parameter that is forwarded to another node: a time, or the name of a policy.
     package static let parameterBytesMax = 200
-    /// The longest name of a version, which is that of a container image's tag.
+    /// The longest name of a version. A container image's tag has the same limit.
     package static let versionBytesMax = 128
 }

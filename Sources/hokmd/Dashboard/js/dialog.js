@@ -5,7 +5,7 @@ import { h, patch, text } from "./dom.js";
 import { state, token, update } from "./store.js";
 import { icon, soft } from "./widgets.js";
 
-/// Opens a dialog. `describe` gets the values of its fields at each drawing, so its figures stay
+/// Opens a dialog. `describe` gets the values of its fields at each drawing, so its metrics stay
 /// current. It returns { title, body, note, verb, isValid, submit }. `submit` returns why it failed, if so.
 /// A dialog without a `verb` only shows something.
 export const openDialog = (describe, values = {}) => update({ dialog: { describe, values }, done: null });

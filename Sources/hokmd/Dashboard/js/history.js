@@ -26,7 +26,7 @@ export function shownRange() {
 
 export const shownHistory = () => historyOf(shownRange()).data;
 
-/// One series of the shown history. While no scaler answers, it continues with this node's own figures.
+/// One series of the shown history. While no scaler answers, it continues with this node's own metrics.
 export function shownSeries(name) {
   const { data, error } = historyOf(shownRange());
   const points = series(data, data?.[name]);

@@ -13,7 +13,7 @@ public struct Fault: Codable, Equatable, Sendable, CustomStringConvertible {
         case missedFrame
         /// This viewer got events of a version at which no other viewer got any.
         case extraFrame
-        /// This viewer's events of a version differ from those of the others.
+        /// This viewer received other events for a version than the other viewers did.
         case differingEvents
         /// A player got cards of another player, or cards that contradict earlier events.
         case privateCards

@@ -1,4 +1,4 @@
-/// The help texts of the program as a whole. The argument parser writes that of each command.
+/// The help texts of the program as a whole. The argument parser writes the help of each command.
 enum Help {
     /// The options that most operators set, each with the form of its value and a hint.
     static let usualOptions: [(name: String, value: String, hint: String)] = [
@@ -16,7 +16,7 @@ enum Help {
         ("tls-key", "FILE", "its private key"),
     ]
 
-    /// The text that the arguments ask for; nil if they ask for none, or for that of a command.
+    /// The help text that the arguments ask for; nil if they ask for no help, or for the help of a command.
     static func text(for arguments: [String]) -> String? {
         if arguments == ["help", "options"] { return options }
         if arguments == ["help", "commands"] { return Hokmd.helpMessage() }

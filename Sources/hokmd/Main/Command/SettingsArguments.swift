@@ -12,7 +12,7 @@ struct SettingsArguments: ParsableArguments {
     /// Without flags and a node's variables, an operator means the package's configuration. Under sudo, the
     /// process then becomes the user of its service.
     ///
-    /// - Returns: whether the flags are those of that service.
+    /// - Returns: whether the flags belong to that service.
     @discardableResult
     mutating func assumeService() throws(Failure) -> Bool {
         // `HOKMD_ADMIN` and its token file also select the node for commands such as `hokmd status`.

@@ -39,7 +39,7 @@ enum MainNode {
 }
 
 extension Settings {
-    /// Turns the main node's settings into those of a further server: the same hosts with free ports.
+    /// Derives the settings of a further server from the main node's settings: the same hosts with free ports.
     mutating func moveBesideMainNode(
         _ variable: (String) -> String?, read: (String) throws(SettingsError) -> [UInt8]
     ) {

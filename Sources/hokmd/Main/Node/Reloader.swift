@@ -52,7 +52,7 @@ struct Reloader: Sendable {
         scaler?.setDryRun(new.dryRun)
         certificates.reload()
         log.notice("reloaded", metadata: ["log-level": "\(new.logLevel.text)"])
-        // A running node needs no seeds, and those of a further server follow the main node.
+        // A running node needs no seeds, and a further server's seeds follow the main node.
         let harmless: [PartialKeyPath<Settings>] = [\.logLevel, \.dryRun, \.join]
         return Settings.table.filter {
             !harmless.contains(where: $0.sets) && $0.texts(new) != $0.texts(settings)

@@ -8,7 +8,7 @@ struct MachineName: SettingValue, Equatable {
     static let placeholder = "MACHINE"
     let text: String
 
-    /// That of a DNS name, and so of a Kubernetes node.
+    /// The maximum length of a DNS name, and so of a Kubernetes node's name.
     private static let bytesMax = 253
 
     init(text: String) throws(InvalidValue) {
@@ -18,8 +18,8 @@ struct MachineName: SettingValue, Equatable {
         self.text = text
     }
 
-    /// The default. Each container has a host name of its own, but those of one machine share the
-    /// kernel, and so its boot ID.
+    /// The default. Each container has a host name of its own, but the containers on one machine share the kernel,
+    /// and so its boot ID.
     init(host: String, containerBootID: UInt64?) {
         text =
             containerBootID.map { "kernel-" + Self.digest("\($0)") }

@@ -114,7 +114,7 @@ struct ZoneName: SettingValue, Equatable {
     }
 }
 
-/// The name of a region. It has the same syntax as that of a zone.
+/// The name of a region. It has the same syntax as the name of a zone.
 struct RegionName: SettingValue, Equatable {
     static let placeholder = "REGION"
     let text: String

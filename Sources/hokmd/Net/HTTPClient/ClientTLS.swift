@@ -2,7 +2,7 @@ internal import Core
 
 /// How a client reaches a server with an `https` address, and how they authenticate each other.
 package struct ClientTLS: Equatable, Sendable {
-    /// A PEM file with the only trusted authorities; nil for those of the system.
+    /// A PEM file with the only trusted authorities; nil to trust the system's authorities.
     package var authorityFile: String?
     /// A PEM file with the client's certificate, for a server that asks for one.
     package var certificateFile: String?

@@ -54,7 +54,7 @@ final class Transfer: @unchecked Sendable {
 
     /// Blocks until the response is complete.
     ///
-    /// - Parameter addresses: those of the server's name; nil if libcurl looks it up.
+    /// - Parameter addresses: the addresses that the server's name resolves to; nil if libcurl looks the name up.
     func perform(on handle: CurlHandle, addresses: [Address]?, credentials: ClientCredentials?)
         throws(Fault) -> HTTPClient.Response
     {
@@ -99,7 +99,7 @@ final class Transfer: @unchecked Sendable {
         handle.set(CURLOPT_SSLVERSION, Int(CURL_SSLVERSION_TLSv1_2))
         handle.set(CURLOPT_SSL_VERIFYPEER, tls.verifies ? 1 : 0)
         handle.set(CURLOPT_SSL_VERIFYHOST, tls.verifies ? 2 : 0)
-        // The authorities are those of `credentials`.
+        // The trusted authorities come from `credentials`.
         handle.set(CURLOPT_CAINFO, pointer: nil)
         handle.set(CURLOPT_CAPATH, pointer: nil)
     }

@@ -20,7 +20,7 @@ package enum ScalerLimits {
     /// that takes a while. The others wait, and the time in which a server has to become ready does
     /// not start yet.
     static let callsAtOnce = 16
-    /// After this time a node has either received the order to drain or never will.
+    /// After this time a node has either received the request to drain or never will.
     static let drainOrderTimeMax = Duration.seconds(5)
     /// A server whose launch is taken back in this time has had no chance to join.
     static let earlyLaunchTime = Duration.seconds(10)

@@ -54,8 +54,8 @@ package struct ScalerSettings: Equatable, Sendable {
     /// An unreachable server may still run rooms together with its successor, which by default
     /// waits this long for it. The scaler does not end the server before.
     package var lostFor = Duration.seconds(660)
-    /// A server that left without an order of the scaler may be restarting. Ending it earlier than
-    /// this could end its next run.
+    /// A server that left without a request from the scaler may be restarting. Ending it earlier than this could
+    /// end its next run.
     package var returnsWithin = Duration.seconds(15)
     /// A drain that takes longer raises an alarm. It is never aborted.
     package var drainAlarmAfter = Duration.seconds(600)

@@ -24,7 +24,7 @@ package final class ProcessProvisioner: Provisioner {
         ]
         /// Further variables, as `NAME=VALUE`.
         package var assignments: [String] = []
-        /// Distinguishes these servers from those of other scalers on this machine.
+        /// Distinguishes these servers from the servers of other scalers on this machine.
         package var scope: String
         /// The folder with a log file for each server, `ID.log`.
         package var logFolder: String
@@ -204,7 +204,7 @@ package final class ProcessProvisioner: Provisioner {
     {
         let log = try ServerLog.open(request.instance.name, in: template.logFolder)
         defer { close(log) }
-        // The template is that of a server.
+        // The template has the flags for a server, so the mode may need to be replaced.
         var flags = template.flags
         if let mode = flags.firstIndex(of: "--mode"), flags.dropFirst(mode + 1).first == "server" {
             flags[mode + 1] = request.instance.mode

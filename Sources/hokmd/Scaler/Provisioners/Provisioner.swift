@@ -35,7 +35,7 @@ package protocol Provisioner: Sendable {
     /// Whether the servers run on the scaler's machine, and so inherit its name.
     var launchesOnThisMachine: Bool { get }
 
-    /// Those of the servers that `list` would have if they were running. May block.
+    /// Returns the subset of `servers` that `list` would contain if they were running. May block.
     func responsible(for servers: Set<NodeID>) -> Set<NodeID>
 }
 

@@ -7,7 +7,7 @@ package protocol LocalStore: AnyObject {
     func receive(_ batch: FrameBatch<StoreFrame>, on link: LinkID)
 }
 
-/// The server's end of that link. The caller must be on the event loop.
+/// The server's end of the link to a `LocalStore`. The caller must be on the event loop.
 package protocol LocalServer: AnyObject, Sendable {
     var presentInstance: ServerInstance { get }
 

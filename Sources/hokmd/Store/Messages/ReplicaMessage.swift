@@ -11,8 +11,8 @@ package enum ReplicaMessage: Equatable, Sendable {
     case posted(key: String, DeliveryOutcome)
 }
 
-/// Asks for a disk's progress, after an update if there is one. The answer also confirms that the
-/// node has seen no later view.
+/// The primary's request for a disk's progress, optionally with an update to apply first. The answer also confirms
+/// that the node has seen no later view.
 package struct ReplicaCall: Equatable, Sendable {
     package var ticket: UInt64
     package var lineage: UInt64
@@ -48,7 +48,7 @@ package struct ReplicaProgress: Equatable, Sendable {
     }
 }
 
-/// A step that brings a disk nearer to the primary's.
+/// An update that brings a disk's rows closer to the primary's rows.
 package struct ReplicaUpdate: Equatable, Sendable {
     package enum Step: Equatable, Sendable {
         case append([StoreBatch])
@@ -66,7 +66,8 @@ package struct ReplicaUpdate: Equatable, Sendable {
     }
 }
 
-/// What a node with a database sends to the primary, and the primary to the other such nodes.
+/// The report that each node with access to the database sends to the primary, and that the primary sends to these
+/// nodes.
 package struct DatabaseReport: Equatable, Sendable {
     package var instance: UInt64
     package var view: UInt64

@@ -1,7 +1,7 @@
 public import Core
 
-/// A message between a server and a node with a disk. Commands and replies count only in the view of
-/// their batch, and on their link.
+/// A message between a server and a node with a disk. Commands and replies are valid only in the view of their
+/// batch, and only on the link that carried them.
 public enum StoreFrame: Equatable, Sendable {
     // From a server.
 

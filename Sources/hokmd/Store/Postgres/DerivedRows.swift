@@ -2,7 +2,7 @@ internal import Core
 internal import JSON
 internal import StoreMessages
 
-/// The rows that follow from changed entries: the index of users, and the columns of the site's views.
+/// The rows that are computed from changed entries: the index of users, and the columns of the SQL views for the site.
 ///
 /// The node extracts them, because PostgreSQL's JSON functions fail on any document with a `\u0000`. Each value is
 /// checked for its column's type, so that no event can make a commit fail.

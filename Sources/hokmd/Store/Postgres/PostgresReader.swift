@@ -1,7 +1,7 @@
 internal import Core
 package import StoreMessages
 
-/// Answers the queries of the site and the operator from PostgreSQL. It needs no claim.
+/// Answers the queries of the site and the operator from PostgreSQL. It does not need to own the database.
 package struct PostgresReader: StoreReader {
     private let store: PostgresStore
 

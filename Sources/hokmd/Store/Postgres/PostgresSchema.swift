@@ -2,7 +2,7 @@ internal import StoreMessages
 
 /// Creates and migrates the schema `hokmd`, as a role without special rights.
 enum PostgresSchema {
-    /// Each script leads from the version of its index to the next one. Never change that of a release.
+    /// Each script leads from the version of its index to the next one. Never change a script that has been released.
     private static let migrations = [PostgresSchema1.script]
     /// PostgreSQL syncs each new index by itself. On a slow disk, a script would never end within a commit's limit.
     private static let scriptTimeMax = Duration.seconds(120)

@@ -2,14 +2,15 @@
 ///
 /// | table | rows |
 /// |---|---|
-/// | `store` | one, with the fence and the `PostgresSummary` |
+/// | `store` | one, with the fencing token and the `PostgresSummary` |
 /// | `rooms` | a `SavedRoom` under a `RecordSeal` |
 /// | `entries` | a `StoredEntry` in `ref`, `data` and `rest`; the other columns repeat parts of it for the indexes |
 /// | `revocations` | a `Revocation` with a checksum |
 /// | `mentions`, `match_facts`, `seat_facts` | `DerivedRows` |
 ///
-/// `store.token` is the fence. A claim sets it to a random number, and each write adds 1. So a statement fails after
-/// another claim, and on a server that lacks a write of this claim.
+/// `store.token` is the fencing token. A primary that acquires the database sets it to a random number, and each
+/// write adds 1. So a statement fails after another primary has acquired the database, and on a server that lacks
+/// one of the present owner's writes.
 enum PostgresSchema1 {
     static let script = [tables, views, fence, commits].joined(separator: "\n")
 

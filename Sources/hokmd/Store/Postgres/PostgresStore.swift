@@ -28,7 +28,7 @@ package final class PostgresStore: SharedStorage {
         seals.use(keyring)
     }
 
-    // MARK: The claim
+    // MARK: Ownership
 
     package var owned: DatabaseState? { isOwner ? record.state : nil }
     /// Whether a `store.db` had the same rows, and no node has committed since.
@@ -76,7 +76,7 @@ package final class PostgresStore: SharedStorage {
 
     package func confirm() throws(StoreFailure) { try fenced("SELECT hokmd.holds($1)") }
 
-    /// Runs a statement whose first parameter is the token. Its failure ends the claim.
+    /// Runs a statement whose first parameter is the fencing token. If it fails, this node no longer owns the database.
     @discardableResult
     private func fenced(_ statement: String, _ values: [PostgresValue] = []) throws(StoreFailure)
         -> [PostgresRow]
@@ -246,7 +246,7 @@ package final class PostgresStore: SharedStorage {
         if changesSchedule { cache.schedule = nil }
     }
 
-    /// Replaces all rows in one transaction, which commits only if `fill` returns. The caller has a claim.
+    /// Replaces all rows in one transaction, which commits only if `fill` returns. The caller must own the database.
     package func replaceAll(by fill: () throws -> Void) throws {
         defer {
             session.close()
@@ -259,7 +259,7 @@ package final class PostgresStore: SharedStorage {
             """)
         record.summary = PostgresSummary()
         cache = RowCache()
-        // From this write on, the transaction holds the fence's lock.
+        // From this write on, the transaction holds the lock on the fencing token.
         try write([], at: nil, isCopy: true)
         try session.execute("TRUNCATE \(PostgresSchema1.dataTables)")
         try fill()
@@ -278,7 +278,7 @@ package final class PostgresStore: SharedStorage {
         try rooms(notSealedWith: seals.prefixes)
     }
 
-    /// Seals all rooms with the primary key, if this node has the claim.
+    /// Encrypts all rooms with the active key, if this node owns the database.
     package func reseal() throws(StoreFailure) {
         guard needsReseal, isOwner else { return }
         var codes = try rooms(notSealedWith: Array(seals.prefixes.prefix(1)))[...]

@@ -6,7 +6,7 @@ internal import StoreMessages
 ///
 /// It keeps each key that the process has had, because a key may leave the keyring while the database is down.
 struct RoomSeals {
-    /// That of the primary key is the first.
+    /// One seal for each cluster key. The first one belongs to the active key.
     private var seals: [RecordSeal] = []
 
     /// What the records of each key begin with, in the same order.

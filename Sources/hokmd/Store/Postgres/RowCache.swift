@@ -1,6 +1,7 @@
 internal import StoreMessages
 
-/// The rows that a primary has lately read or written under one claim. No other process writes meanwhile.
+/// The rows that a primary has lately read or written since it acquired the database. No other process writes
+/// meanwhile.
 struct RowCache {
     enum Value {
         case absent
@@ -30,7 +31,7 @@ struct RowCache {
         }
     }
 
-    /// Only this removes rows, so those of one read stay until the next.
+    /// Only this method removes rows, so the rows of one read stay cached until the next read.
     mutating func trim() {
         if bytes > Self.bytesMax {
             older = newer

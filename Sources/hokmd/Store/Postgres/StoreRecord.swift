@@ -22,7 +22,7 @@ struct StoreRecord {
     var state: DatabaseState { DatabaseState(owner: owner, position: summary.position) }
 }
 
-/// All that each commit changes.
+/// The values that every commit changes.
 struct PostgresSummary {
     var position: StorePosition?
     var header = StoreHeader()

@@ -1,7 +1,8 @@
 internal import Platform
 package import StoreMessages
 
-/// The latest commit of the database that a node has learned of, in its state directory. Every method blocks.
+/// The file in a node's state directory with its watermark: the latest commit of the database that the node knows
+/// of. Every method blocks.
 ///
 /// The file has a `StorePosition` with a checksum, after a byte with their length. It may be behind.
 package final class WatermarkFile {

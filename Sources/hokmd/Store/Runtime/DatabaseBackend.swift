@@ -47,7 +47,7 @@ final class DatabaseBackend: StoreBackend {
     }
 
     func maintain() {
-        // A failure ends the claim, and the next claim repeats this.
+        // A failure ends this node's ownership. The call is repeated when the node acquires the database again.
         if worker.failure == nil { try? store.reseal() }
         var metrics = ReportedMetrics.Database(address: store.session.address)
         metrics.isUsable = store.session.isConnected

@@ -16,7 +16,7 @@ protocol StoreBackend: AnyObject {
     func maintain()
     func use(_ keyring: Keyring)
     func resumeDeliveries()
-    /// Whether `store.db` is not, or no longer, that of another cluster.
+    /// Puts `store.db` aside if it belongs to another cluster. Returns whether no such file is in use afterwards.
     func retireFile(unlessOf lineage: UInt64) -> Bool
     func close()
 }

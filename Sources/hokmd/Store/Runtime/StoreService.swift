@@ -15,8 +15,7 @@ package protocol StoreReading: Sendable {
     ) async throws -> Value
 }
 
-/// Runs the store of a node with a state directory on one event loop: that of its rooms, if it has
-/// some.
+/// Runs the store of a node with a state directory on one event loop: the loop of the node's rooms, if it runs rooms.
 package final class StoreService: StoreReading {
     private let state: NIOLoopBound<StoreLoop>
     let disk: StoreThread

@@ -117,7 +117,7 @@ package final class StoreThread: Sendable {
 
     func use(_ keyring: Keyring) { submit { $0.use(keyring) } }
 
-    /// The paths of all `ForeignFile`s; nil while `store.db` may still be that of another cluster. It blocks.
+    /// The paths of all `ForeignFile`s; nil while `store.db` may still belong to another cluster. It blocks.
     func foreignFiles(of lineage: UInt64) -> [String]? {
         queue.sync {
             var isRetired = false

@@ -17,7 +17,7 @@ package struct StoredState: Sendable {
     private var storePath: String { "\(folder)/\(ReplicaFile.name)" }
     package var hasStoreFile: Bool { (try? File.exists(storePath)) == true }
 
-    /// The free space, and that of the files which a resync deletes first. Nil if it is unknown.
+    /// The free space, plus the size of the files that a resync deletes first. Nil if it is unknown.
     var spareBytes: Int? {
         Folder.freeBytes(at: folder).map { $0 + DatabaseFiles(path: storePath).disposableBytes }
     }

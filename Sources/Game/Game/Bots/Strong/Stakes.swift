@@ -3,7 +3,7 @@
 /// The values are scaled so that a plain win is 1 and the worst plain loss is -1. A kot is thus
 /// worth nothing extra to a team that needs one point, and much to a team that needs two.
 struct Stakes {
-    /// For each winning team, the value of a plain win and then that of a kot.
+    /// For each winning team, the value of a plain win and then the value of a kot.
     private var values: [Double] = []
 
     init(for team: Team, hakem: Seat, score: TeamCounts, target: Int, variant: Variant) {
@@ -39,7 +39,7 @@ private struct MatchChances {
     private static let shares = (win: 0.55, kot: 0.06, loss: 0.375, hakemKot: 0.015)
 
     private let target: Int
-    /// The chance of the hakem's team, by its points and those of the other team.
+    /// The chance of the hakem's team, indexed by its points and the other team's points.
     private var ofHakem: [Double]
 
     init(target: Int) {

@@ -1,6 +1,6 @@
 internal import Core
 
-/// Decides, from one node's evidence, when a new lineage begins, and when a node gives its own one up.
+/// Decides, from one node's evidence, when a new lineage begins, and when a node abandons its own lineage.
 struct Founding {
     let configuration: ViewMachine.Configuration
     let evidence: Evidence

@@ -1,7 +1,7 @@
 internal import Core
 
-/// What this node has learned about the members from its own gossip and connections. It decides by
-/// this whether a server or voter counts as gone.
+/// What this node has learned about the members from its own gossip and connections. The node uses it to decide
+/// whether a server or voter counts as gone.
 struct Evidence: Sendable {
     /// What is stored of one member. An immutable class instance, so that reading an entry copies
     /// nothing.

@@ -2,9 +2,9 @@ internal import Core
 
 /// Decides, from one node's evidence, the replicas of the view after `view`.
 ///
-/// Each listed replica has every commit, and only the primary can tell that of another disk. So the
-/// voters never add a replica to a store in use. They start from the primary's request, or else from
-/// the list of `view`, and change only what can't wait for a primary:
+/// Each listed replica has every commit, and only the primary can tell whether another disk has them all. So the
+/// voters never add a replica to a store in use. They start from the primary's request, or else from the list of
+/// `view`, and change only what can't wait for a primary:
 ///
 /// | evidence | change |
 /// |---|---|
@@ -113,8 +113,8 @@ struct ReplicaPlan {
 
     // MARK: Recovery
 
-    /// Checks an operator's order while the voters have a majority. It must name each absent replica,
-    /// and is needed only if no present one is `current`.
+    /// Checks an operator's command while the voters have a majority. It must name each absent replica, and is
+    /// needed only if no present one is `current`.
     func refusal(toLose lost: Set<NodeID>) -> RecoveryRefusal? {
         let replicas = listed.map(renewed)
         guard replicas.contains(where: { lost.contains($0.node) }) else { return .hasMajority }

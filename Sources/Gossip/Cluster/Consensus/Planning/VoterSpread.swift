@@ -1,4 +1,4 @@
-/// Chooses voters so that of three or more machines, zones or regions, none has half of the votes
+/// Chooses voters so that no machine, zone or region has half of the votes, if there are three or more of its kind
 /// (docs/decisions/membership.md#spread-of-the-votes).
 ///
 /// It takes the candidates in their order, and skips each one whose group is full. Machines lie

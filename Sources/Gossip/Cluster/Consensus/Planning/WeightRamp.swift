@@ -18,7 +18,7 @@ struct WeightRamp {
     func limit(_ planned: inout [View.Server]) {
         let steps = UInt32(planned.map(announcedSteps).max() ?? 0)
         guard steps > 1, planned.contains(where: { $0.state == .serving }) else { return }
-        // A weight only counts beside that of another server.
+        // A weight only matters in relation to another server's weight.
         let owners = planned.count {
             $0.state == .serving || presentWeight(of: $0) > 0 && announcedSteps(of: $0) > 0
         }

@@ -2,11 +2,11 @@ internal import Core
 
 /// A node's part in the recovery of a cluster that has lost the majority of its voters.
 ///
-/// The survivors continue without a majority, on an operator's order and only if all of them agree
+/// The survivors continue without a majority, on an operator's command and only if all of them agree
 /// (docs/decisions/membership.md#recovery). This type decides; `ViewMachine` sends the messages and adopts the
 /// recovered view.
 struct Recovery: Sendable {
-    /// What the node that took the operator's order must do next.
+    /// What the node that took the operator's command must do next.
     enum Step {
         case ask([NodeID], ViewMessage.Body)
         case fail(RecoveryRefusal)
@@ -56,7 +56,7 @@ struct Recovery: Sendable {
 
     // MARK: At the node that takes the order
 
-    /// Begins to ask the survivors, or returns why the order is refused.
+    /// Begins to ask the survivors, or returns why the command is refused.
     mutating func start(
         _ lineage: UInt64, without lost: Set<NodeID>, at node: Standpoint
     ) -> RecoveryRefusal? {
@@ -74,7 +74,7 @@ struct Recovery: Sendable {
         return nil
     }
 
-    /// Checks the operator's order. A voter that is back without its disk counts as lost.
+    /// Checks the operator's command. A voter that is back without its disk counts as lost.
     private func refusal(toLose lost: Set<NodeID>, at node: Standpoint) -> RecoveryRefusal? {
         guard !node.seesMajority else { return .hasMajority }
         guard node.canVote, !node.configuration.isLaunched,
@@ -160,8 +160,8 @@ struct Recovery: Sendable {
         return nil
     }
 
-    /// Whether this node may continue in a recovered cluster. It may if it has agreed to it.
-    /// Otherwise its rooms and view numbers may contradict those of the survivors, so it is shut out.
+    /// Whether this node may continue in a recovered cluster. It may if it has agreed to it. Otherwise its rooms
+    /// and view numbers may contradict the survivors' rooms and view numbers, so it is shut out.
     func admits(_ recovered: View, after number: UInt64) -> Bool {
         consent?.lineage == recovered.lineage && recovered.number > number
     }

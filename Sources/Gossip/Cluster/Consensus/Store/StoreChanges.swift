@@ -1,7 +1,7 @@
 internal import Core
 
-/// The changes of the store that wait for the next view at one node: the one that it asks the
-/// voters for, and the one that it proposes as a voter.
+/// The changes of the store that wait for the next view at one node: the change that the node requests from the
+/// voters, and the change that it proposes as a voter.
 struct StoreChanges: Sendable {
     /// What the node must do about its own request.
     enum Step {
@@ -83,7 +83,7 @@ struct StoreChanges: Sendable {
             guard source == node.view.store?.replicas.first?.node else { return false }
             received = (change, .never)
         case .recovery:
-            // An order that has timed out must not take effect at a later failure.
+            // A recovery command that has timed out must not take effect at a later failure.
             received = (change, node.now.advanced(by: node.timing.silence))
         }
         return true

@@ -1,6 +1,6 @@
 internal import Core
 
-/// Answers rumors that this node is a suspect, has failed or has left, by raising its incarnation.
+/// Refutes rumors that this node is a suspect, has failed or has left, by raising its incarnation.
 struct Refuter: Sendable {
     /// The state of a node that has learned that other members consider it failed.
     ///

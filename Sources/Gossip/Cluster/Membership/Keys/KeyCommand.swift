@@ -11,7 +11,7 @@ public enum KeyCommand: Equatable, Sendable {
 
 /// A member's answer to a `KeyCommand`.
 public struct KeyAnswer: Equatable, Sendable {
-    /// What the member did with the order.
+    /// What the member did with the command.
     public enum Outcome: UInt8, Sendable {
         case done = 0
         case unknownKey = 1
@@ -20,8 +20,7 @@ public struct KeyAnswer: Equatable, Sendable {
         /// A packet was sealed or opened with this key within the last minute.
         case inUse = 4
         case badKey = 5
-        /// The order was carried out, but the member's key file can't be written and does not
-        /// contain the primary key.
+        /// The command was carried out, but the member's key file can't be written and does not contain the active key.
         case keyFileStale = 6
 
         public var isDone: Bool { self == .done || self == .keyFileStale }
@@ -38,7 +37,7 @@ public struct KeyAnswer: Equatable, Sendable {
 public enum KeyRefusal: Error, Equatable {
     /// This node is already running another key operation.
     case busy
-    /// This node can't carry out the order itself.
+    /// This node can't carry out the command itself.
     case refused(KeyAnswer.Outcome)
 }
 
@@ -50,12 +49,12 @@ public struct KeyReport: Equatable, Sendable {
     /// The present members that did not answer in time.
     public var missing: [NodeID]
 
-    /// Whether every present member has carried out the order.
+    /// Whether every present member has carried out the command.
     public var isComplete: Bool {
         missing.isEmpty && answers.values.allSatisfy(\.outcome.isDone)
     }
 
-    /// The members that will lack the primary key after a restart, because their key files can't be
+    /// The members that will lack the active key after a restart, because their key files can't be
     /// written.
     public var keyFileStale: [NodeID] {
         answers.filter { $0.value.outcome == .keyFileStale }.map(\.key)

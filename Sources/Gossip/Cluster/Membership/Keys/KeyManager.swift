@@ -1,8 +1,8 @@
 internal import Core
 internal import Keys
 
-/// Changes this node's keyring: by an operator's order, from the key file, or to catch up with a
-/// member that has newer keys.
+/// Changes this node's keyring: by an operator's command, from the key file, or to catch up with a member that has
+/// newer keys.
 struct KeyManager: Sendable {
     /// How long a key must have been unused before it may be removed.
     private static let keyIdle: Duration = .seconds(60)
@@ -23,7 +23,7 @@ struct KeyManager: Sendable {
 
     // MARK: Orders
 
-    /// Carries out the order here and sends it to every present member; see `SWIM.change`.
+    /// Carries out the command here and sends it to every present member; see `SWIM.change`.
     mutating func startOperation(_ command: KeyCommand, now: Instant, node: inout MembershipState)
         throws(KeyRefusal)
     {
@@ -73,7 +73,7 @@ struct KeyManager: Sendable {
         stepKeyOperation(node: &node)
     }
 
-    /// Carries out an order on this node's own keyring.
+    /// Carries out a command on this node's own keyring.
     func carryOut(_ command: KeyCommand, node: inout MembershipState) -> KeyAnswer {
         let before = node.keyring
         var outcome = KeyAnswer.Outcome.done
@@ -134,7 +134,7 @@ struct KeyManager: Sendable {
 
     /// Replaces the keyring by the current content of the key file.
     ///
-    /// If the cluster has changed its primary key before, a different primary in the file gets a
+    /// If the cluster has changed its active key before, a different active key in the file gets a
     /// newer generation. Otherwise the other members' keyring would replace it again.
     func replaceKeyring(by keyring: Keyring, node: inout MembershipState) {
         let latest = max(keyring.generation, node.keyring.generation)
@@ -149,7 +149,7 @@ struct KeyManager: Sendable {
 
     // MARK: Members that missed a change
 
-    /// Sends keys to a sender that does not use this node's primary key. One of the two nodes was
+    /// Sends keys to a sender that does not use this node's active key. One of the two nodes was
     /// absent when the primary changed, and the packet is sealed with a key that both have. During
     /// a rotation this is unnecessary but harmless, because a node adopts only a newer generation.
     func sendKeysIfPrimaryDiffers(_ source: PacketSource, node: inout MembershipState) {
@@ -185,7 +185,7 @@ struct KeyManager: Sendable {
         _ keys: [[UInt8]], generation: UInt32, from source: PacketSource,
         node: inout MembershipState
     ) {
-        // If the cluster has never changed its keys, each node keeps those of its key file.
+        // If the cluster has never changed its keys, each node keeps the keys from its key file.
         guard max(generation, node.keyring.generation) > 0 else { return }
         let primary = keys.first.map { Key.id(of: $0) } ?? 0
         if (generation, primary) < (node.keyring.generation, node.keyring.primary.id) {

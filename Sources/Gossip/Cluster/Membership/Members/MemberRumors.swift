@@ -1,7 +1,7 @@
 internal import Core
 
-/// Decides how the table changes by what other members rumor about a member. These are the merge
-/// rules of SWIM (section 4.2), with two differences.
+/// Decides how rumors from other members change this node's record of a member. These are the merge rules of SWIM
+/// (section 4.2), with two differences.
 ///
 /// A rumor that a member failed only starts a suspicion if this node considers the member alive. So
 /// an outdated message can't make a healthy member fail. And a rumor is ignored if this node

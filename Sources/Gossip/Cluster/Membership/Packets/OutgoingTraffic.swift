@@ -38,7 +38,7 @@ struct OutgoingPacket: Sendable {
     /// Proves this instance to a node that does not know it.
     var cookie: UInt64?
     /// The id of the key to seal with. An answer uses the key of the packet that it answers. Nil
-    /// stands for the primary key.
+    /// stands for the active key.
     var keyID: UInt32?
     /// The packet's sequence number, or 0 to choose one when the packet is sent.
     var sequence: UInt64 = 0

@@ -12,7 +12,7 @@ final class AddressDiscovery {
     var home = HomeAddress()
     /// The seeds that are names, by their index.
     private var seedNames: [Int: NameLookup] = [:]
-    /// Those of them whose first lookup has not ended.
+    /// The indexes of the seed names whose first lookup has not ended.
     private var unresolved: Set<Int>
     /// The name in `advertise`, its addresses, and when it is looked up again.
     private var ownName: (lookup: NameLookup, addresses: [Address], due: Instant)?

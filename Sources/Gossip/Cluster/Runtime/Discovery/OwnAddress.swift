@@ -45,9 +45,9 @@ package struct OwnAddress {
         return usable.min { rank($0).lexicographicallyPrecedes(rank($1)) }?.with(port: bound.port)
     }
 
-    /// The address for a node that has not joined yet. In this order: the one address on which it listens,
-    /// the source address of packets to the seeds and members, that of the default route, or that of any
-    /// interface. The loopback address is used if the seeds are local or if there is no other address yet.
+    /// The address for a node that has not joined yet. In this order: the one address on which it listens, the
+    /// source address of packets to the seeds and members, the source address of the default route, or the address
+    /// of any interface. The loopback address is used if the seeds are local or if there is no other address yet.
     ///
     /// Loopback seeds are skipped, because the seeds may include this machine's own name.
     package func towards(seeds: [[Address]] = [], members: [Address] = []) -> Address {

@@ -394,8 +394,8 @@ final class GossipDriver {
         publisher.events.append(.dismissed(id))
     }
 
-    /// Starts to drain this node if the order is for its current instance. An operator requested
-    /// it, at this node or another. The node stays in this state until it restarts.
+    /// Starts to drain this node if the request is for its current instance. An operator requested it, at this node
+    /// or another. The node stays in this state until it restarts.
     func drain(_ id: NodeID, instance: UInt64, now: Instant) {
         guard id == swim.own.id, swim.own.incarnation.instance == instance,
             swim.own.metadata.state != .draining

@@ -21,7 +21,7 @@ public struct ClusterSnapshot: Sendable, Equatable {
     /// Whether this node has joined other members.
     public var hasJoined = false
     public var isLeaving = false
-    /// Whether this node will lack the cluster's primary key after a restart, because its key file
+    /// Whether this node will lack the cluster's active key after a restart, because its key file
     /// can't be written.
     public var isKeyFileStale = false
     /// The address of a live node that has this node's name and so prevents it from joining.

@@ -1,11 +1,11 @@
 internal import Glibc
 internal import Platform
 
-/// A file of zeros that gives up its disk space when the promises must grow on a full disk.
+/// A file of zeros that reserves disk space. The space is released when the file `promises` must grow on a full disk.
 ///
-/// `AtomicFile.rewrite` needs no space while the promises fit the blocks that they have. One block
-/// holds those of about 90 servers. They can't be padded, since their format allows no further bytes.
-/// Another writer may take the released space first, so the reserve is released in steps.
+/// `AtomicFile.rewrite` needs no space while the promises fit the blocks that they have. One block holds the
+/// promises for about 90 servers. They can't be padded, since their format allows no further bytes. Another writer
+/// may take the released space first, so the reserve is released in steps.
 struct SpaceReserve {
     /// Enough for the largest promises and their spare file.
     static let bytes = 160 * 1_024

@@ -2,8 +2,8 @@ internal import Core
 internal import Keys
 internal import Logging
 
-/// Records the nodes whose versions are incompatible with this one, for the log, the alarms and
-/// the readiness check. It also ends a new server that would hold up an incompatible cluster.
+/// Records the nodes whose versions are incompatible with this one, for the log, the alarms and the readiness
+/// check. It also stops a new server that would block an incompatible cluster.
 final class VersionWatch {
     /// A node that can't join repeats its notice every 5 s, and dials links every second.
     private static let lifetime = Duration.seconds(15)

@@ -10,7 +10,7 @@ package struct ClusterSample: Sendable {
     package var outage: Outage?
 }
 
-/// What a node keeps in memory about its own past and that of its cluster.
+/// The history of a node and of its cluster that the node keeps in memory.
 package struct LocalHistory {
     package let formerRun: FormerRun?
     private(set) var live: LiveHistory

@@ -42,7 +42,7 @@ struct OutageMeter: Sendable {
     ///
     /// - Parameters:
     ///   - serves: whether the cluster has a balancer and a server; nil if this node can't tell.
-    ///   - runs: those of all present nodes; nil until each has reported.
+    ///   - runs: the runs of all present nodes; nil until each has reported.
     mutating func observe(serves: Bool?, runs: () -> [Run]?, uptime: Int, now: Int) -> Outage? {
         let elapsed = uptime - exchange(&lastUptime, with: uptime)
         guard case .starting(let former) = phase else {

@@ -110,7 +110,7 @@ package final class RecentFile: Sendable {
         try? holdings.withLock { try $0?.save(current) }
     }
 
-    /// Uses this process's clock, which may differ from that of a file server.
+    /// Uses this process's clock, which may differ from a file server's clock.
     private func touch() {
         let now = timespec(tv_sec: Int(SystemClock.seconds), tv_nsec: 0)
         utimensat(AT_FDCWD, path, [now, now], 0)

@@ -7,7 +7,7 @@ internal import Platform
 /// part of the hierarchy, or the paths begin at the container's own group. Then most limits of the
 /// groups above it can't be read.
 package struct ControlGroups {
-    /// Folders in the unified hierarchy (version 2), and in those of the version 1 controllers. The
+    /// Folders in the unified hierarchy (version 2), and in the hierarchies of the version 1 controllers. The
     /// process's own group is first.
     private let unified: [String]
     private let processor: [String]

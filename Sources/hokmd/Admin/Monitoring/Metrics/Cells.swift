@@ -86,8 +86,8 @@ package final class HistogramCell: Sendable {
             samples: Self.samples(bounds: bounds, counts: counts, sum: sum.value))
     }
 
-    /// The samples: cumulative buckets, the sum and the count. The count is that of the last
-    /// bucket, so that the two agree even while other threads record values.
+    /// The samples: cumulative buckets, the sum and the count. The count is taken from the last bucket, so that the
+    /// two agree even while other threads record values.
     package static func samples(bounds: [Double], counts: [UInt64], sum total: Double)
         -> [MetricFamily.Sample]
     {

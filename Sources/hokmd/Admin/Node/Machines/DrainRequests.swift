@@ -1,9 +1,9 @@
 internal import Core
 internal import Gossip
 
-/// The drains that operators ordered on this node within the last seconds. Until gossip reports
-/// that a server is draining, the other nodes still count on it. This list prevents several quick
-/// orders from draining all servers, or all balancers.
+/// The drains that operators requested on this node within the last seconds. Until gossip reports that a server is
+/// draining, the other nodes still count on it. This list prevents several quick commands from draining all
+/// servers, or all balancers.
 struct DrainRequests {
     enum Answer: Equatable {
         case accepted
@@ -21,8 +21,8 @@ struct DrainRequests {
 
     private var requests: [NodeID: Request] = [:]
 
-    /// How long an order counts. This is far longer than gossip needs: a server that has not
-    /// reported its drain by then did not receive the order.
+    /// How long a request counts. This is far longer than gossip needs: a server that has not reported its drain by
+    /// then did not receive the request.
     private static let noticeTimeMax = Duration.seconds(10)
 
     mutating func request(

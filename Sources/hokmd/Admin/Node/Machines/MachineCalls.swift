@@ -135,7 +135,7 @@ package struct GetChallengeAnswer: NodeCall {
     }
 }
 
-/// The scaler's order to a balancer that has too many players.
+/// The scaler's request to a balancer that has too many players.
 package struct MovePlayers: NodeCall {
     package static let topic: UInt8? = 31
     package static var fields: [CallField<Self>] {

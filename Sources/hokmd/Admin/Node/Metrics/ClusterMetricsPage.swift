@@ -3,7 +3,7 @@ internal import Gossip
 internal import Monitoring
 internal import Synchronization
 
-/// The answer to `/metrics`: this node's metrics, and those of every node as `hokmd_node_…{node="NAME"}`.
+/// The answer to `/metrics`: this node's metrics, and the metrics of every node as `hokmd_node_…{node="NAME"}`.
 ///
 /// The two have different names, so that a sum over the first kind stays right if all nodes are scraped.
 final class ClusterMetricsPage: Sendable {

@@ -90,7 +90,7 @@ struct StatusReader {
         return families
     }
 
-    /// Updates this node's own load report. Those of other servers may be up to a second old.
+    /// Updates this node's own load report. The reports of other servers may be up to a second old.
     private func refreshOwnLoad() async {
         guard let totals = await parts.totals else { return }
         reports.store(

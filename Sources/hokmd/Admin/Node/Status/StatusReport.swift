@@ -135,7 +135,8 @@ package struct StatusReport: CallAnswer, Codable {
     package var seatsPerServer: Int?
     package var spectators = 0
     package var playersPaused = 0
-    /// That of the slowest server; nil if there was no commit in the last ten seconds.
+    /// The 99th percentile of the commit time on the slowest server; nil if there was no commit in the last ten
+    /// seconds.
     package var commitP99Seconds: Double?
     package var commitAlarmSeconds = AlarmKind.slowAnswerSeconds
     package var servers = Servers(ready: 0)

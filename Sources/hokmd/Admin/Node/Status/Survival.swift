@@ -25,7 +25,7 @@ package struct Survival: Codable, Equatable, Sendable {
         /// `node`, or a `FailureDomain`.
         var kind: String
         var name: String
-        /// Names of `Need`s. They are text, so that a command reads those of a later release.
+        /// Names of `Need`s. They are text, so that a command can read names that a later release adds.
         var loses: [String]
     }
 

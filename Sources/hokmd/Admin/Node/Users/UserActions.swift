@@ -5,7 +5,7 @@ import PlayerProtocol
 import StoreMessages
 import Text
 
-/// Carries out a site's orders about a user, from the node whose admin port has received them.
+/// Carries out a site's requests about a user, from the node whose admin port has received them.
 struct UserActions {
     let queries: NodeQueries
 

@@ -113,7 +113,7 @@ package struct ListRevocations: RevocationCall, NodeCall {
 /// Tells a node of a revocation that has just been stored, or that an erasure begins.
 package struct AnnounceRevocation: RevocationCall, NodeCall {
     package struct Answer: CallAnswer, Codable {
-        /// That of `Authenticator`. Only a balancer has one.
+        /// The result of `Authenticator.latestIssue`. Only a balancer has an authenticator.
         var latestIssue: UInt64?
 
         package init(latestIssue: UInt64?) { self.latestIssue = latestIssue }

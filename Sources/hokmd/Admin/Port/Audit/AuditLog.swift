@@ -129,7 +129,7 @@ package final class AuditLog: AuditSink {
     }
 }
 
-/// Where the admin port records what operators do: this node's audit log, or that of another node.
+/// Where the admin port records what operators do: this node's audit log, or another node's.
 package protocol AuditSink: Sendable {
     /// Returns once the event is on disk.
     func record(_ event: AuditEvent) async throws

@@ -5,7 +5,7 @@ internal import Synchronization
 
 /// Applies the word filter and the quotas to one player's connection, and counts how it is used.
 ///
-/// The quotas are those of the signed user if there is one, and else those of the address.
+/// The quotas count per signed user if the session has one, and otherwise per address.
 struct SessionMonitor {
     private enum Request {
         /// `create` or `quick`, which has used the address's quota of rooms.

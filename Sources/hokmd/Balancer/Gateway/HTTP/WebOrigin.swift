@@ -94,9 +94,8 @@ public struct OriginPolicy: Sendable {
         allowsAll = allowed.contains("*")
     }
 
-    /// - Parameter hosts: the names under which the browser may have reached this server. The
-    ///   comparison uses the scheme of the page's origin, because a proxy may have changed that of
-    ///   the request.
+    /// - Parameter hosts: the names under which the browser may have reached this server. The comparison uses the
+    ///   scheme of the page's origin, because a proxy may have changed the request's scheme.
     func allows(origin: String, hosts: [String]) -> Bool {
         guard !allowsAll else { return true }
         guard let origin = WebOrigin(origin) else { return false }

@@ -19,7 +19,7 @@ enum PoolClaim {
         func group(_ name: String) throws(SiteField.Fault) -> String? {
             hokm[name].value == "" ? nil : try hokm[name].userID()
         }
-        // The empty pool is that of all users whose tokens name none.
+        // All users whose tokens name no pool share the pool with the empty name.
         user.pool = try group("pool") ?? ""
         user.party = try group("party")
         user.rating = try hokm["rating"].read("a number from -\(ratingMax) to \(ratingMax)") { _ in

@@ -1,4 +1,4 @@
-// The scaler's decisions, with their results and the figures behind them.
+// The scaler's decisions, with their results and the metrics behind them.
 
 import { resource } from "../api.js";
 import { scaling, statusTime } from "../cluster.js";

@@ -1,4 +1,4 @@
-// Notices for the page's special states: old figures, no players, no scaler, and a finished action.
+// Notices for the page's special states: old metrics, no players, no scaler, and a finished action.
 
 import { addresses, answering, hasAlarm, hasMode, isOld, members, moment, statusAge, statusTime } from "../cluster.js";
 import { h, joined, text } from "../dom.js";

@@ -48,7 +48,7 @@ const sizes = ({ rooms, bytes }) => [["Stored rooms", count(rooms)], ["Size", `$
 
 /**
  * @param {{rooms: number, bytes: number, write_p99_seconds: ?number}} storage
- * @returns {object} the panel with the figures of the fullest and the slowest store
+ * @returns {object} the panel with the metrics of the fullest and the slowest store
  */
 const storagePanel = (storage) => panel("storage", "On disk, now", null, pairs([
   ...sizes(storage),

@@ -1,7 +1,7 @@
 internal import NIOCore
 internal import Platform
 
-/// Runs a scaler in the fleet. It starts and stops servers in addition to those of the fleet.
+/// Runs a scaler in the fleet. It starts and stops servers in addition to the fleet's own servers.
 extension Fleet {
     /// How many servers the scaler has.
     package enum Scale: String, CaseIterable, Sendable {

@@ -80,7 +80,7 @@ package struct WorkerTotals {
 
     package func hasResult(of worker: Int) -> Bool { finished.contains(worker) }
 
-    /// Returns the sample that the message completes. Its latencies are those of the slowest worker.
+    /// Returns the sample that the message completes. It has the latencies of the slowest worker.
     package mutating func add(_ message: WorkerMessage, of worker: Int) -> ClientSample? {
         if let result = message.result, finished.insert(worker).inserted { add(result) }
         guard let sample = message.sample else { return nil }

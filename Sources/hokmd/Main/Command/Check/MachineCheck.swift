@@ -11,7 +11,7 @@ internal import Platform
 /// Checks what a node needs from the machine: ports, limits, the clock and randomness.
 struct MachineCheck {
     let settings: Settings
-    /// The unit whose limits count instead of those of this process.
+    /// The systemd unit whose limits are checked instead of this process's limits.
     let service: ServiceSandbox?
 
     var findings: [CheckFinding] {

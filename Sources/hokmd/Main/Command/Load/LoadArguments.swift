@@ -64,8 +64,8 @@ struct PlayersArgument: ExpressibleByArgument, Equatable {
     }
 }
 
-/// The address that simulated players connect to: `ws://HOST:PORT` or `wss://HOST:PORT`. The
-/// default ports are those of HTTP and HTTPS. Below a `base-path`, the socket's whole path follows.
+/// The address that simulated players connect to: `ws://HOST:PORT` or `wss://HOST:PORT`. The default ports are the
+/// same as for HTTP and HTTPS. Below a `base-path`, the socket's whole path follows.
 struct LoadTarget: ExpressibleByArgument, Equatable {
     let address: HostPort
     let isSecure: Bool

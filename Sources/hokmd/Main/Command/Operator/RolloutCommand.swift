@@ -1,7 +1,7 @@
 import ArgumentParser
 import NodeAdmin
 
-/// `hokmd rollout`: replaces the launched servers by those of another version.
+/// `hokmd rollout`: replaces the launched servers with servers of another version.
 struct RolloutCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "rollout",

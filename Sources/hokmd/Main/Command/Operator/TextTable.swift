@@ -14,7 +14,7 @@ struct TextTable {
     private let numberColumns: Range<Int>
     var rows: [[Cell]] = []
 
-    /// Takes the titles of the columns, in order. Those of `numbers` are aligned to the right.
+    /// Takes the titles of the columns, in order. The columns in `numbers` are aligned to the right.
     init(_ first: [String], numbers: [String] = [], then last: [String] = []) {
         columns = first + numbers + last
         numberColumns = first.count..<(first.count + numbers.count)

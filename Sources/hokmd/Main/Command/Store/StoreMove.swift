@@ -139,7 +139,7 @@ struct StoreMove {
         }
     }
 
-    /// Checks before the claim, so that a refusal disturbs no node, and again after it.
+    /// Runs the check before it acquires the database, so that a refusal disturbs no node, and again afterwards.
     private func acquire(if check: (DatabaseState) throws -> Void) throws {
         let state = try database.inspect()
         try check(state)

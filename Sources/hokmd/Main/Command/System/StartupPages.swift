@@ -7,8 +7,8 @@ enum StartupPages {
     /// Keeps the start's large buffers out of the threads' heaps, whose ends `release` can't trim.
     static func prepare() { hokmd_set_heap_threshold(64 << 10) }
 
-    /// Removes these pages from the process's resident set. Those of files stay in the page cache, where
-    /// the kernel can reclaim them early, and are mapped again if they are read.
+    /// Removes these pages from the process's resident set. Pages that are backed by files stay in the page cache,
+    /// where the kernel can reclaim them early, and are mapped again if they are read.
     static func release() {
         hokmd_trim_heap()
         // A running node reuses its buffers.

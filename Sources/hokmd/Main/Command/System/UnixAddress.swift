@@ -12,8 +12,8 @@ struct UnixAddress {
             return nil
         }
         if name[0] == UInt8(ascii: "@") { name[0] = 0 }
-        // The length of a path includes the terminating zero byte, and that of an abstract name
-        // does not (unix(7)).
+        // The length of a path includes the terminating zero byte, but the length of an abstract name does not
+        // (unix(7)).
         length = socklen_t(MemoryLayout<sa_family_t>.size + name.count + (name[0] == 0 ? 0 : 1))
         address.sun_family = sa_family_t(AF_UNIX)
         withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: name) }

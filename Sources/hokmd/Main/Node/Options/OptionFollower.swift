@@ -58,7 +58,7 @@ final class OptionFollower: Service {
         copy.withLockIfAvailable { $0.close() }
     }
 
-    /// A launched balancer has no options of its own, and must not admit players without those of the cluster. So
+    /// A launched balancer has no options of its own, and must not admit players without the cluster's options. So
     /// it waits until it has all of them. Returns nil if the task is cancelled before that.
     @Sendable func settingsForStart() async -> Settings? {
         while !Task.isCancelled {

@@ -18,7 +18,7 @@ struct MachineFile {
         return isOriginal || MoveMarker(in: folder).exists ? name : nil
     }
 
-    /// Call this when the node has claimed the directory. A full disk does not prevent the start.
+    /// Call this when the node has taken ownership of the directory. A full disk does not prevent the start.
     func save() {
         if place != storedPlace { try? AtomicFile.write(Array(place.utf8), to: folder + "/place") }
         if let text = lock?.text, text != storedLock {

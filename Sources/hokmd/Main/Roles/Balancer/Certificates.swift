@@ -20,7 +20,7 @@ final class Certificates: Sendable {
         self.log = log
     }
 
-    /// That of the certificate in use; nil without TLS.
+    /// The validity period of the certificate in use; nil without TLS.
     var validity: CertificateValidity? { loaded.withLock { $0.last }?.validity }
 
     func load(_ files: CertificateFiles) throws(Failure) -> PlayerTLS {

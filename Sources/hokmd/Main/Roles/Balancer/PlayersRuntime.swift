@@ -268,7 +268,8 @@ private final class Relief: Sendable {
     func begin(lasting time: Duration) { end.withLock { $0 = .now + time + Self.moveTime } }
 }
 
-/// Assigns numbers to the event loops of a node's gateway. They differ from those of the gateway that it replaces.
+/// Assigns numbers to the event loops of a node's gateway. They differ from the numbers of the gateway that this
+/// one replaces.
 final class GatewayNumbers: Sendable {
     private let base: Int
     private let last = Atomic<Int>(0)

@@ -2,7 +2,7 @@ import Platform
 import Policy
 import Scaler
 
-/// The policy with which a scaler starts: that of its file, or the last valid one if the file has a mistake.
+/// The policy with which a scaler starts: the policy in its file, or the last valid one if the file has a mistake.
 struct InitialPolicy {
     let policy: ScalingPolicy
     /// The signature of the file from before it was read. The scaler reads its own file if that has another

@@ -166,8 +166,8 @@ final class ScalerRuntime: Service {
         }
     }
 
-    /// Makes the launched servers drain and end when this node stops. Without this call, those of a
-    /// node with a state directory keep running.
+    /// Makes the launched servers drain and end when this node stops. Without this call, they keep running if the
+    /// node has a state directory.
     func endServersToo() { endsServers.withLock { $0 = true } }
 
     /// Ends or lists the launched servers. Called when all other services of this process have

@@ -6,7 +6,7 @@ struct SharedGroup: Sendable {
     /// The balancers that follow a group. Launched ones follow all groups.
     private enum Followers {
         case all, launched
-        /// All of them if the group has HTTPS. Other ports may be meant for one machine, such as that of a proxy.
+        /// All balancers, if the group has HTTPS. Other ports may be meant for only one machine, such as a proxy's.
         case withHTTPS
     }
 

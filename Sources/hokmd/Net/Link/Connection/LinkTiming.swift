@@ -41,8 +41,8 @@ public struct LinkTiming: Equatable, Sendable {
     /// How long the last frames of an orderly end may take.
     public var lingerMax: Duration = .milliseconds(500)
 
-    /// - Parameter region: that of this node; empty if it has none. A node in a region allows for
-    ///   links to other ones, where TCP needs a long round trip to repeat a lost segment.
+    /// - Parameter region: this node's region; empty if it has none. A node in a region allows for links to other
+    ///   ones, where TCP needs a long round trip to repeat a lost segment.
     public init(region: String = "") {
         guard !region.isEmpty else { return }
         silenceMax *= 2

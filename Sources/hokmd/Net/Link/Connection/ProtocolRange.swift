@@ -8,8 +8,8 @@ public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
         newest = range.upperBound
     }
 
-    /// The versions that this build supports: its own and those of the minor release before it.
-    /// Each minor release adds one, so that the next but one can refuse it. Features have `Capabilities`.
+    /// The versions that this build supports: its own and the versions of the minor release before it. Each minor
+    /// release adds one, so that the next but one can refuse it. Features have `Capabilities`.
     public static let ours = ProtocolRange(4...5)
 
     /// Returns the newest version that both nodes support.

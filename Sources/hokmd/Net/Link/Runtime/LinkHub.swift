@@ -85,7 +85,7 @@ public final class LinkHub {
         queries = (service, number)
     }
 
-    /// Replaces the keyring. New links use its primary key, and links whose key was removed are
+    /// Replaces the keyring. New links use its active key, and links whose key was removed are
     /// ended.
     public func update(keyring: Keyring) throws(TLSError) {
         try tls.update(keyring: keyring)

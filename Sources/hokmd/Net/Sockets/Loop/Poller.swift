@@ -3,7 +3,7 @@ internal import Glibc
 package import NIOCore
 internal import Platform
 
-/// What a descriptor is ready for. The values are those of epoll(7) and poll(2).
+/// What a descriptor is ready for. The values are the same as in epoll(7) and poll(2).
 package struct Readiness: OptionSet, Sendable {
     package let rawValue: UInt32
 

@@ -65,7 +65,8 @@ package final class SocketListener: DescriptorOwner {
 
     /// Shares new connections with the other listeners of a group.
     ///
-    /// - Parameter players: returns those of this loop; nil if it should get no connections of the other loops.
+    /// - Parameter players: returns the number of players on this loop, or nil if this loop should get no
+    ///   connections from the other loops.
     package func join(_ group: ListenerGroup, players: @escaping () -> Int?) {
         membership = accept.map {
             Membership(group: group, number: group.add(), players: players, accept: $0)

@@ -10,8 +10,8 @@ package final class ClientCredentials: @unchecked Sendable {
 
     /// Reads the files, which blocks.
     ///
-    /// - Parameter authorityFile: a PEM file with the only trusted authorities. The default is those of the
-    ///   system, or of the file that the variable `SSL_CERT_FILE` names.
+    /// - Parameter authorityFile: a PEM file with the only trusted authorities. The default is the system's
+    ///   authorities, or the file that the variable `SSL_CERT_FILE` names.
     package init(authorityFile: String?, identity: CertificateFiles?) throws(TLSError) {
         self.identity = try identity.map(CertificateChain.init)
         authorities = X509_STORE_new()

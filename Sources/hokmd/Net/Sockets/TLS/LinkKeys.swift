@@ -4,7 +4,7 @@ public import Keys
 
 /// The TLS pre-shared keys of links, one for each of the cluster's keys (RFC 8446, section 2.2).
 ///
-/// The dialling node offers the one of the primary key. The accepting node takes any of them, so
+/// The dialling node offers the one derived from the active key. The accepting node takes any of them, so
 /// that links keep working while keys are being replaced.
 public struct LinkKeys: Sendable {
     private struct Entry {
@@ -39,8 +39,8 @@ public struct LinkKeys: Sendable {
         entries.first { identity.elementsEqual(Self.identity($0.id)) }?.id
     }
 
-    /// Returns an OpenSSL session for this key. OpenSSL takes ownership of it. The session's hash
-    /// is that of the cipher suite, SHA-256.
+    /// Returns an OpenSSL session for this key. OpenSSL takes ownership of it. The session uses the hash of the
+    /// cipher suite, SHA-256.
     func session(_ id: UInt32, for ssl: OpaquePointer) -> OpaquePointer? {
         guard let entry = entries.first(where: { $0.id == id }) else { return nil }
         // The number of TLS_AES_128_GCM_SHA256 (RFC 8446, appendix B.4).

@@ -135,7 +135,7 @@ final class PEMFile {
         if blocks.isEmpty, let key = Self.decode(bytes, { d2i_PrivateKey_bio($0, nil) }) {
             return key
         }
-        // OpenSSL's providers define further labels, such as those of keys in hardware.
+        // OpenSSL's providers define further labels, for example for keys in hardware.
         for block in blocks where !Self.certificateLabels.contains(block.label) {
             if block.label == "ENCRYPTED PRIVATE KEY" || find(",ENCRYPTED", in: block.body) != nil {
                 throw error(

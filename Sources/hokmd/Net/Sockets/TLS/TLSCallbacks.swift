@@ -89,7 +89,7 @@ enum TLSCallbacks {
             return 1
         }
 
-    /// For the dialling node: returns the session of the primary key. OpenSSL calls this again
+    /// For the dialling node: returns the session of the active key. OpenSSL calls this again
     /// after a HelloRetryRequest.
     static let useSession:
         @convention(c) (

@@ -36,8 +36,8 @@ public final class TicketKeys: Sendable {
         keySets.withLock { $0 = new }
     }
 
-    /// Derives today's keys, which come first, and those of the previous and the next day. The next
-    /// day's are accepted because another node's clock may be ahead.
+    /// Derives today's keys, which come first, and the keys of the previous and the next day. The next day's are
+    /// accepted because another node's clock may be ahead.
     private static func keySets(_ keyring: Keyring, _ day: UInt64) -> [KeySet] {
         [day, day &- 1, day &+ 1].flatMap { day in
             keyring.keys.compactMap { key in

@@ -2,7 +2,7 @@ internal import Core
 internal import Link
 internal import Policy
 
-/// Decides whether a collapse of the players is an outage, which needs an operator.
+/// Decides whether a sudden drop in the number of players is an outage, which needs an operator.
 ///
 /// The collapse guard keeps the servers in any case. But it is no outage if the players gave up their
 /// seats themselves, as at the end of a load test or a tournament, or if they are back.
@@ -20,7 +20,7 @@ struct CollapseWatch: Sendable {
     /// Numbers of players from before this time belong to a collapse that is over.
     private var closedAt: Moment?
 
-    /// The reports of the balancers can arrive this much later than those of the servers.
+    /// The reports of the balancers can arrive this much later than the reports of the servers.
     private static let judgingTime = Duration.seconds(5)
     /// Short enough that the players who leave after their matches can't explain a collapse.
     private static let leavesKeptFor = Duration.seconds(30)

@@ -10,7 +10,7 @@ struct ScalerAlarmWatch: Sendable {
     private var collapse = CollapseWatch()
     var shortage = Shortage()
 
-    /// The alarms that follow from an alert in a decision. That of the budget has a condition of its own.
+    /// The alarms that follow from an alert in a decision. The alarm about the budget has a condition of its own.
     private static let alerts: [(kind: AlarmKind, alert: Alert)] = [
         (.scalerBudgetBelowMinimum, .budgetBelowMinimum), (.scalerAtMaximum, .atMaximum),
         (.scalerFlapping, .flapping), (.scalerMetricsMissing, .metricsMissing),

@@ -3,8 +3,8 @@ internal import Monitoring
 internal import Policy
 internal import Text
 
-/// Keeps the promise that the scaler is never silently short: while fewer servers are ready than wanted for
-/// longer than a start takes, the alarm `scaler_launches_fail` stands, whatever the cause is.
+/// Reports a lasting shortage of servers. While fewer servers are ready than wanted for longer than a start takes,
+/// the alarm `scaler_launches_fail` is raised, whatever the cause is.
 struct Shortage: Sendable {
     /// Since when each missing server has been wanted, by its place in the count: 3 is the third.
     private var missing: [Int: Moment] = [:]

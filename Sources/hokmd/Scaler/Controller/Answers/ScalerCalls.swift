@@ -36,7 +36,7 @@ package struct ChangeRollout: AdminCall {
 
     package var action = Action.start
     package var version: String?
-    /// Nil for that of the policy file.
+    /// Nil to use the policy file's strategy.
     package var strategy: String?
     package var by: String?
 

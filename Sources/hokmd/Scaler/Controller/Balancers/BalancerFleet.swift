@@ -4,7 +4,7 @@ internal import Link
 internal import Policy
 internal import Provisioners
 
-/// Scales the balancers, with the planner, the roster and the reconciler of the servers.
+/// Scales the balancers, with the same kinds of planner, roster and reconciler that scale the servers.
 ///
 /// These take a balancer for a server, and its connections for that server's players and rooms. `ScalerMachine`
 /// decides which scaler acts, and requests the provisioner's list for both tiers.
@@ -235,7 +235,7 @@ struct BalancerFleet: Sendable {
 }
 
 extension ScalerEffect {
-    /// Whether it adds to the scaler's history, which is that of the servers.
+    /// Whether the effect adds to the scaler's history, which covers only the servers.
     fileprivate var isRecord: Bool {
         if case .record = self { return true }
         if case .keep = self { return true }

@@ -2,7 +2,8 @@ internal import Core
 internal import Gossip
 internal import Provisioners
 
-/// Has the voters cordon each server before the scaler ends it, and lift the cordon afterwards.
+/// Asks the voters to cordon each server before the scaler ends it, and to lift the cordon afterwards. No view
+/// admits a cordoned server.
 ///
 /// A provisioner's call takes time, in which its server may start, restart or return from behind a cut. No
 /// check before the call can show that. So the call waits for a view that keeps the server from getting rooms.

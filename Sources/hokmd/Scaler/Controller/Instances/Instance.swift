@@ -32,9 +32,9 @@ package struct Instance: Equatable, Sendable {
     /// Whether a member of this name was ever seen, and whether one was ever in the view.
     package var hasJoined = false
     package var wasInView = false
-    /// Whether the node received the order to drain, and has finished.
+    /// Whether the node received the request to drain, and has finished.
     package var hasDrained = false
-    /// Whether it drained or left without an order of the scaler. It may be restarting.
+    /// Whether it drained or left without a request from the scaler. It may be restarting.
     package var leavesByItself = false
     /// Whether it was found in the provisioner's list and was missing in the roster.
     package var isOrphan = false

@@ -7,10 +7,10 @@ struct InstanceLifecycle {
         case enter(Instance.Phase, reason: String)
         case becameReady
         case launchFailed(reason: String)
-        /// It is starting again, after a restart that the scaler did not order.
+        /// It is starting again, after a restart that the scaler did not request.
         case restarted
         case drainedExternally(reason: String)
-        /// It served, and left without an order of the scaler.
+        /// It served, and left without a request from the scaler.
         case left
         /// It was a member, and is now unreachable.
         case died
@@ -126,8 +126,8 @@ struct InstanceLifecycle {
 
     /// Whether a draining member that has not left has no rooms, and gets no new ones.
     ///
-    /// Right after the order, neither is certain: its load report may be older than the order, and a
-    /// view that was proposed before may still list it as serving.
+    /// Right after the drain request, neither is certain: its load report may be older than the request, and a view
+    /// that was proposed before may still list it as serving.
     private func isEmpty(_ member: ClusterState.Server) -> Bool {
         guard member.isSafeToEnd, member.rooms != nil || !instance.wasInView else { return false }
         switch actions[.drain, instance.id]?.stage {

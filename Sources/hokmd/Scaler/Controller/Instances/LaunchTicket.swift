@@ -1,7 +1,8 @@
 package import Keys
 package import Provisioners
 
-/// Stands for the invitation of one launch in the scalers' shared state, which has no secrets.
+/// Identifies the invitation of one launch in the scalers' shared state. That state must contain no secrets, so it
+/// can't hold the invitation itself.
 ///
 /// Each scaler derives the invitation from the ticket and the cluster's key, so it outlasts a takeover. The ticket
 /// ends when a machine has used it, and with its launch.

@@ -109,7 +109,7 @@ struct Roster: Sendable {
         for server in ranked.prefix(spare) { enter(server.id, .draining, reason, &context) }
     }
 
-    /// Whether the launch has taken effect. For that of an earlier scaler, only the list shows it.
+    /// Whether the launch has taken effect. If an earlier scaler started it, only the provisioner's list shows this.
     func isLaunchDone(_ id: InstanceID) -> Bool {
         guard let launch = actions[.launch, id] else { return inventory.lists(id) }
         return launch.outcome == .done
@@ -350,7 +350,7 @@ struct Roster: Sendable {
     ///
     /// - Parameters:
     ///   - surplus: so many launches without an outcome are not repeated.
-    ///   - mayDrain: whether the node of this name may get its order now.
+    ///   - mayDrain: whether the node of this name may get its drain request now.
     mutating func advanceActions(
         surplus: Int, mayDrain: (String) -> Bool = { _ in true }, _ context: inout ScalerContext
     ) {
@@ -364,8 +364,7 @@ struct Roster: Sendable {
             case .launching: advanceLaunch(index, isWanted: !unwanted.contains(instance), &context)
             case .ready, .lost: break
             case .draining:
-                // A node that already drains needs no second order. One that does not has not
-                // received the first.
+                // A node that already drains needs no second request. One that does not has not received the first.
                 if member?.state == .draining || !mayDrain(name) { continue }
                 actions.advance(
                     ScalerAction.ID(.drain, name), reason: instance.reason,

@@ -103,7 +103,7 @@ struct Inventory: Sendable {
         return listing
     }
 
-    /// Reports those of the missing nodes that have certainly ended. Called once for each list.
+    /// Reports the missing nodes that have certainly ended. Called once for each list.
     mutating func reportEnded(
         among missing: Set<NodeID>, serial: UInt64, _ context: inout ScalerContext
     ) {

@@ -1,8 +1,8 @@
 package import Core
 package import Policy
 
-/// The state that a scaler needs to take over from another one. The active scaler shares it. The
-/// others keep the newest, and so does the state directory.
+/// The state that a scaler needs to take over from another one. The active scaler shares it. The other scalers keep
+/// the newest version, which is also saved in the state directory.
 package struct ScalerState: Equatable, Sendable {
     /// The number of this state, counted over all scalers that were ever active. The higher one is
     /// newer.

@@ -336,7 +336,7 @@ package struct ScalerMachine: Sendable {
 
     private mutating func share() {
         guard leadership.beginSharing(&context) else { return }
-        // The times of an inherited state are those of this scaler's clock too.
+        // The times in an inherited state now refer to this scaler's clock too.
         shared.at = now
         if isActing {
             shared.revision += 1

@@ -63,7 +63,7 @@ struct ServerSizer: Sendable {
 
     /// The ready servers that are most like the next launched one.
     ///
-    /// - Parameter capacity: that of the next launched server; nil if the scaler launches none.
+    /// - Parameter capacity: the capacity of the next launched server; nil if the scaler launches none.
     private static func models(in roster: Roster, capacity: Double?) -> [ClusterState.Server] {
         let launched = roster.instances.compactMap { roster.members[$0.id.name] }
         // `Goal` already counts a server of another capacity as a multiple of a launched one.

@@ -24,7 +24,7 @@ extension ScalerNode {
         /// Reports to gossip that these servers no longer run.
         case confirmEnded(Set<NodeID>)
         case cordon(CordonRequest)
-        /// Broadcasts the order to drain.
+        /// Broadcasts the request to drain.
         case drain(NodeID, ScalerAction)
         /// Removes a failed member from the cluster, as `hokmd forget` does.
         case forget(NodeID)

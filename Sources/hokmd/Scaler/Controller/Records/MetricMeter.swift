@@ -3,7 +3,7 @@ internal import Link
 internal import Monitoring
 internal import Policy
 
-/// Combines the scaler's metrics of a second with its node's samples since the second before.
+/// Combines the scaler's metrics for one second with the samples that its node has taken since the previous second.
 struct MetricMeter: Sendable {
     /// For how long seats were short since this scaler started.
     private(set) var shortSeconds = 0.0

@@ -43,8 +43,8 @@ enum MetricSegment {
     }
 }
 
-/// The file format for the counts of a day for which `MetricSegment` has no slot. A minute has a record
-/// for each of them that is not 0.
+/// The file format for a day's values of the counters that have no slot in `MetricSegment`. Each minute has one
+/// record for each such counter that is not 0.
 ///
 ///     "HKMC" | format, 1 | 1, 1 | length of a record, 2
 ///     minute since 1970, 4 | `Counter`, 4 | count, 4 | CRC-32 of the record, 4

@@ -4,7 +4,7 @@ internal import Policy
 extension PeriodMetrics {
     /// - Parameters:
     ///   - servers: the number of ready servers, launched or started by hand.
-    ///   - seats: those of these servers; nil if each has the policy's `playersPerInstance`.
+    ///   - seats: the seats on these servers; nil if each has the policy's `playersPerInstance`.
     ///   - seconds: for how long the metrics were valid.
     init(
         _ metrics: ClusterMetrics, servers: Int, seats: Double? = nil, seconds: Double,

@@ -1,6 +1,6 @@
 internal import Policy
 
-/// Compares the errors and response times of a rollout's new servers with those of the old ones.
+/// Compares a rollout's new servers with its old ones, by their errors and response times.
 ///
 /// It is not part of the shared state: a scaler that takes over observes the present step again.
 struct VersionComparison: Sendable {

@@ -1,8 +1,8 @@
 internal import Core
 internal import Policy
 
-/// The history that a scaler holds in memory, read anew from its files after the clock has jumped.
-/// What the scaler had loaded or learned by the former time does not fit the new one.
+/// The history that a scaler holds in memory, read anew from its files after the clock has jumped. What the scaler
+/// had loaded or learned before the jump does not fit the new time.
 struct RestoredHistory: Sendable {
     private(set) var forecasts: PolicyEngine
     private(set) var metrics = MetricHistory()

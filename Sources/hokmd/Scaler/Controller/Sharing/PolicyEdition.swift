@@ -3,7 +3,8 @@ internal import JSON
 internal import Link
 internal import Policy
 
-/// The content of one scaler's policy file that decides for the cluster, without its provisioner.
+/// One version of the scaling policy that scalers share: the content of one scaler's policy file, without its
+/// provisioner.
 struct PolicyEdition: Equatable, Sendable {
     let stamp: PolicyStamp
     /// The node and the path of the edited file.

@@ -125,7 +125,7 @@ final class PolicyFollower {
         return inForce
     }
 
-    /// Compares this scaler's edition with those of the others. Call it at least once a second.
+    /// Compares this scaler's edition with the other scalers' editions. Call it at least once a second.
     func poll(_ snapshot: ClusterSnapshot, isActing: Bool) {
         let scalers = snapshot.participants.filter { $0.metadata.scalerRank != nil }
         let others = scalers.filter { $0.id != snapshot.own.id }

@@ -3,8 +3,8 @@ internal import JSON
 internal import Link
 internal import Policy
 
-/// Decides whether this scaler follows its own policy file or another scaler's. It does no I/O, and goes by
-/// the content of files, never by their time.
+/// Decides whether this scaler follows its own policy file or another scaler's. It does no I/O, and compares the
+/// content of files, never their modification times.
 ///
 /// 1. An edit on any scaler becomes the cluster's policy, unless it would undo an edit on another one. Say
 ///    that m1 has changed `limits.max`, and the file of m2 still has the old value. Then m2 refuses an edit

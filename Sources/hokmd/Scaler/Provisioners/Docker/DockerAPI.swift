@@ -32,9 +32,10 @@ final class DockerAPI: Sendable {
     /// Nil until the engine has been asked.
     private let engine = Mutex<Engine?>(nil)
 
-    /// API 1.41 is that of Docker 20.10.
+    /// Docker 20.10 has API version 1.41.
     private static let minorVersion = 41
-    /// hokmd's image has one platform, that of this program. An engine would look for its own.
+    /// hokmd's image exists for one platform, the one that this program is built for. By default, an engine would
+    /// look for an image of the engine's own platform.
     #if arch(x86_64)
         private static let platform = [("platform", "linux/amd64")]
     #else

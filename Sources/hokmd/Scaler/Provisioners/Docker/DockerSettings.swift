@@ -10,7 +10,7 @@ package struct DockerSettings: Equatable, Sendable {
     /// The time for pulling a missing image; nil if it is not pulled.
     var pullTimeMax: Duration?
     var registryAuthFile: String?
-    /// Separates these containers from those of other clusters; nil for the cluster's name.
+    /// Separates these containers from other clusters' containers; nil for the cluster's name.
     var scope: String?
     var template: DockerTemplate
     /// How many containers that failed are kept for their logs.

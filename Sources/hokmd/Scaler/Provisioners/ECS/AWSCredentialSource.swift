@@ -2,7 +2,7 @@ internal import Core
 internal import HTTPClient
 internal import NIOCore
 
-/// Where AWS credentials come from. The variables and their order are those of the AWS SDKs.
+/// Where AWS credentials come from. The variables and their precedence are the same as in the AWS SDKs.
 enum AWSCredentialSource: Equatable, Sendable {
     case environment(AWSCredentials)
     case webIdentity(AWSWebIdentity)

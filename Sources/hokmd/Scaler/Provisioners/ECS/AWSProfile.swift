@@ -6,7 +6,7 @@ struct AWSProfile: Equatable, Sendable {
     private let configFile: String
     private let credentialsFile: String
 
-    /// With one of these, the profile's identity is not that of its keys.
+    /// With one of these settings, the profile acts under another identity than its keys have.
     private static let unsupportedSettings = [
         "role_arn", "sso_session", "sso_start_url", "login_session", "credential_process",
     ]

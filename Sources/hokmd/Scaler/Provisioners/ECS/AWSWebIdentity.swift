@@ -4,7 +4,7 @@ internal import NIOCore
 internal import Policy
 internal import URLs
 
-/// A role that is assumed with an OpenID Connect token, such as that of an EKS service account.
+/// A role that is assumed with an OpenID Connect token, such as the token of an EKS service account.
 struct AWSWebIdentity: Equatable, Sendable {
     var role: String
     var session: String

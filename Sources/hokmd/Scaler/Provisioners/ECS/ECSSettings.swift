@@ -15,7 +15,7 @@ package struct ECSSettings: Equatable, Sendable {
     var hasPublicAddress = false
     /// The largest share of the servers that is launched on Fargate Spot.
     var spotPercent = 0
-    /// Gossip addresses besides those of the present members, which may end while a task starts.
+    /// Gossip addresses to join in addition to the present members, which may stop while a task starts.
     var join: [String] = []
     /// Nil for the region that the environment names.
     var region: String?

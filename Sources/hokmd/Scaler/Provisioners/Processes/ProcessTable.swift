@@ -22,7 +22,7 @@ struct ServerChild: Equatable, Sendable {
 /// could be outdated, or missing after a crash between the start of a process and the writing of
 /// the file. A restarted scaler finds all servers.
 struct ProcessTable {
-    /// Identifies the scaler's servers. Those of other scalers on this machine are ignored.
+    /// Identifies the scaler's servers. Servers of other scalers on this machine are ignored.
     let scope: String
     /// Processes that were checked and are not such servers. They are not read again, since the
     /// initial environment of a process does not change. Young processes are not included: around

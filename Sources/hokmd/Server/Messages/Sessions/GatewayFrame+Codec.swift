@@ -153,8 +153,7 @@ extension Attach {
         case matched, replace
     }
 
-    /// - Parameter room: the room of the frame. A claim to a seat is for the same room, so its code
-    ///   is not repeated.
+    /// - Parameter room: the room of the frame. A `SeatClaim` is for the same room, so its code is not repeated.
     fileprivate func write(room: RoomCode, to writer: inout WireWriter) {
         switch self {
         case .create(let name, let options) where options.needsWholeForm:

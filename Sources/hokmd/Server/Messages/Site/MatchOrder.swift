@@ -63,7 +63,7 @@ public struct MatchRequest: Equatable, Sendable {
     /// Replace it if the answer is `elsewhere`.
     public var room: RoomCode
 
-    /// - Parameter lineage: that of the caller's view.
+    /// - Parameter lineage: the lineage of the caller's view.
     public init(id: String, _ action: Action, lineage: UInt64) {
         // The ID of a match that was not ordered begins with its room.
         let named = id.hasPrefix("~") ? RoomCode(String(id.dropFirst().prefix { $0 != "-" })) : nil

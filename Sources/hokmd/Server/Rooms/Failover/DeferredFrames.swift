@@ -50,14 +50,14 @@ struct DeferredFrames {
         fromGateways.removeAll { $0.gateway == gateway }
     }
 
-    /// Returns the peers' frames of this view, and drops those of older ones.
+    /// Returns the peers' frames of this view, and drops their frames of older views.
     mutating func takePeerFrames(of view: UInt64) -> [PeerEntry] {
         let frames = fromPeers
         fromPeers = frames.filter { $0.view > view }
         return frames.filter { $0.view == view }
     }
 
-    /// Returns all frames of gateways, also those of views that are still newer.
+    /// Returns all frames from gateways, including frames of views that are still newer.
     mutating func takeGatewayFrames() -> [GatewayEntry] {
         defer { fromGateways = [] }
         return fromGateways

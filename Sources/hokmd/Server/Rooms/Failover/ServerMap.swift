@@ -128,8 +128,8 @@ public struct ServerMap {
         entry(number).map { $0.contains(server) }
     }
 
-    /// Whether the cluster was recovered, and no view since has listed this server. Its epochs may
-    /// then be those of other views with the same numbers.
+    /// Whether the cluster was recovered, and no view since has listed this server. Its epochs may then refer to
+    /// other views with the same numbers.
     func isShutOut(_ server: ServerInstance) -> Bool {
         guard let lineage = view?.lineage, let oldest = entries.first?.view.lineage,
             Lineage.supersedes(lineage, oldest)

@@ -73,7 +73,7 @@ enum TakeoverDecision {
         (copy.validated + 1)..<max(map.number, copy.validated + 1)
     }
 
-    /// The copy's own holders, and those of the known views since.
+    /// The copy's own holders, and the room's holders in all known views since the copy.
     private static func holders(since copy: RoomOffer, in map: ServerMap) -> Set<ServerInstance> {
         let known = views(after: copy, in: map).suffix(ServerMap.keptMax)
         return Set(copy.pair + known.flatMap { map.holders(of: copy.room, in: $0) ?? [] })

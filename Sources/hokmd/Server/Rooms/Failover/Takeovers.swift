@@ -339,7 +339,7 @@ struct Takeover {
     /// Since when the best copy has possibly been stale; nil if it is the newest, or none is known.
     var possiblyStaleSince: Instant?
 
-    /// - Parameter formerHolders: those of the copy, its owner first; empty for a room from the store.
+    /// - Parameter formerHolders: the holders of the copy, its owner first; empty for a room from the store.
     fileprivate func running(
         _ room: Room, after formerHolders: [ServerInstance], in cluster: ClusterStatus, now: Instant
     ) -> ReplicatedRoom {

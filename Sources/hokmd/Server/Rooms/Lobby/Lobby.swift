@@ -37,7 +37,7 @@ public struct Lobby {
     }
 
     private struct Vacancy {
-        /// The free seats that the room's server reported, or those of a room that is not open yet.
+        /// The free seats that the room's server reported, or all seats of a room that is not open yet.
         var free = Seat.all.count
         /// How many of these are reserved for players who are on their way.
         var reserved = 0

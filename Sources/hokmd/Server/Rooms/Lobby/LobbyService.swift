@@ -4,8 +4,8 @@ internal import Link
 internal import PlayerProtocol
 internal import RoomMessages
 
-/// The part of a server that seats the players of `quick`: a lobby and a matchmaker. Every server
-/// has one, and that of the owner of `key` gets the players.
+/// The part of a server that seats the players of `quick`: a lobby and a matchmaker. Every server has this service,
+/// but only the server that owns `key` gets the players.
 ///
 /// `load` is always the present load of this server, which sends itself no reports.
 struct LobbyService {

@@ -45,7 +45,7 @@ public struct BotMoveRequest: Equatable, Sendable {
     /// Whether players chose the strength, so that `BotWorkers.searchRate` applies.
     var isBudgeted = false
 
-    /// A room has one turn at a time, so its mark identifies the request.
+    /// A room has one turn at a time, so the `TurnMark` identifies the request.
     public static func == (left: BotMoveRequest, right: BotMoveRequest) -> Bool {
         left.room == right.room && left.mark == right.mark && left.seed == right.seed
     }

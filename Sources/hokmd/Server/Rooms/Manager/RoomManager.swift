@@ -118,8 +118,9 @@ public struct RoomManager {
 
     // MARK: Gateways
 
-    /// - Parameter view: the number of the gateway's view; 0 if it always has that of this server. A
-    ///   frame with a newer one waits for it: the room may have moved away and back since.
+    /// - Parameter view: the number of the gateway's view; 0 if the gateway always has the same view as this
+    ///   server. A frame of a newer view waits until this server has that view: the room may have moved away and
+    ///   back since.
     mutating func receive(
         _ frame: GatewayFrame, from gateway: GatewayID, view: UInt64 = 0, now: Instant
     ) {

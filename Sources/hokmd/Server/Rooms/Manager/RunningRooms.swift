@@ -25,7 +25,7 @@ struct RunningRooms {
 
     /// Limits the work of one turn: bots without thinking time play a whole hand at once.
     private static let timersPerTurnMax = 1_024
-    /// A move's copy waits on the link behind those of the same turn.
+    /// A move's copy waits on the link behind the other copies of the same turn.
     static let idleCopiesPerTurnMax = 32
 
     /// - Parameter seed: for the bots' random choices; no secret depends on it.

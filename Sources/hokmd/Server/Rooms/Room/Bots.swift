@@ -181,8 +181,8 @@ extension BotStrength {
 }
 
 extension Action {
-    /// Whether the turn asks for this kind of action. The choice of trump and the first card of a
-    /// hand have the same mark, so the mark alone does not identify a late move.
+    /// Whether the turn asks for this kind of action. The choice of trump and the first card of a hand have the
+    /// same `TurnMark`, so that alone does not identify a late move.
     fileprivate func answers(_ kind: Turn.Kind) -> Bool {
         switch self {
         case .trump: kind == .trump

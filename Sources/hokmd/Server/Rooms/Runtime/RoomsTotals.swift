@@ -3,7 +3,7 @@ public import Link
 
 /// The metrics of a server's rooms.
 public struct RoomsTotals: Sendable {
-    /// Those of the rooms, and of their links.
+    /// The counters of the rooms and of their links.
     public var counters = Counts()
     public var players = 0
     public var rooms = 0

@@ -44,7 +44,7 @@ package enum Erasure {
             })
     }
 
-    /// What the replay of a room shows instead of the name, as that of a record does.
+    /// What a room's replay shows instead of an erased name. The replay of a record shows the same.
     private static let name = "?"
 
     fileprivate static func isKnown(_ user: String, in room: borrowing RoomState) -> Bool {

@@ -72,7 +72,7 @@ public enum MatchJSON {
         }
     }
 
-    /// The ID of a match in this room; by default that of the present one.
+    /// The ID of a match in this room; by default the ID of the present match.
     static func id(of room: borrowing RoomState, match: Int? = nil) -> String {
         room.site?.placed?.id ?? "~" + origin(match ?? room.matchNumber, in: room)
     }

@@ -26,7 +26,7 @@ struct RoomSaver {
     var policy = Policy()
     /// The rooms that the store lacks.
     private(set) var unstored: [RoomCode: ReplicatedRoom] = [:]
-    /// Those of them that have changed in this turn.
+    /// The rooms in `unstored` that have changed in this turn.
     private var changed: [ReplicatedRoom] = []
 
     init(_ durability: Durability) { self.durability = durability }

@@ -19,7 +19,7 @@ package struct DatabaseExpectation: Equatable, Sendable {
         if let commit, commit.isRelated(to: owner.lineage) { watermark.advance(to: commit) }
     }
 
-    /// Nil if the database has all that the cluster has committed, and no later primary has claimed it.
+    /// Nil if the database has all that the cluster has committed, and no later primary has acquired it.
     package func objection(to state: DatabaseState) -> DatabaseObjection? {
         guard !awaitsImport else { return .notImported }
         if let position = state.position {
@@ -37,7 +37,7 @@ package struct DatabaseExpectation: Equatable, Sendable {
     }
 }
 
-/// Why a node does not use a database that works.
+/// The reason why a node refuses to use a database, although the database works.
 package enum DatabaseObjection: String, CaseIterable, Sendable {
     case notImported = "the cluster has not imported the files of release 0.3.0 yet"
     case otherCluster = "it has the data of another cluster"

@@ -41,7 +41,7 @@ public protocol ReplicaStorage: StoreContents {
     ///
     /// - Parameter begins: whether it is emptied first.
     func writeDraft(_ rows: [StoreRow], begins: Bool) throws(StoreFailure)
-    /// Replaces all rows by those of the draft, and empties the log.
+    /// Replaces all rows with the draft's rows, and empties the log.
     func installDraft(at position: StorePosition) throws(StoreFailure)
 }
 
@@ -70,11 +70,11 @@ public struct StoreUsage: Equatable, Sendable {
     public init() {}
 }
 
-/// Names a batch, and so the rows after it. Two disks at one position have the same rows.
+/// Identifies a batch, and so the state of the rows after it. Two disks at the same position have the same rows.
 public struct StorePosition: Hashable, Sendable {
     public var lineage: UInt64
     public var view: UInt64
-    /// One more than that of the batch's base.
+    /// One more than the number of the batch's base position.
     public var number: UInt64
     /// A random number of the primary's process. Views repeat if the voters' disks are rolled back.
     public var stamp: UInt64
@@ -122,7 +122,7 @@ extension StorePosition {
 }
 
 extension StorePosition? {
-    /// Keeps the later of two watermarks. That of a cluster which the node has left counts for nothing.
+    /// Keeps the later of two watermarks. A watermark from a cluster that the node has left is always replaced.
     package mutating func advance(to newer: StorePosition) {
         if self?.isRelated(to: newer.lineage) != true || newer.isNewer(than: self) { self = newer }
     }

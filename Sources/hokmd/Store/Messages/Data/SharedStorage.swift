@@ -2,19 +2,20 @@ public import Core
 
 /// A database that all nodes of the store share. Every method may block.
 ///
-/// The reads of `StoreContents`, `write` and `confirm` succeed only under the latest *claim*, and only if the
-/// database has every write of that claim. The database checks this in the same transaction.
+/// The reads of `StoreContents`, `write` and `confirm` succeed only for the node that has last *acquired* the
+/// database, and only if the database has every write that this owner has made since. The database checks this in
+/// the same transaction.
 public protocol SharedStorage: StoreContents {
-    /// The present state; nil without a claim, and after any failure of a claim or a write.
+    /// The present state; nil unless this node owns the database. It becomes nil when `acquire` or a write fails.
     var owned: DatabaseState? { get }
 
-    /// It needs no claim, and ends one that is no longer valid.
+    /// It needs no ownership. If this node's ownership is no longer valid, the call ends it.
     func inspect() throws(StoreFailure) -> DatabaseState
-    /// Ends all earlier claims, if `former` is still the owner. A write that is under way either precedes the
-    /// returned state or fails. That state is as durable as a write.
+    /// Takes ownership and fences all earlier owners, if `former` is still the owner. A write that is under way
+    /// either precedes the returned state or fails. That state is as durable as a write.
     func acquire(for owner: DatabaseOwner, from former: DatabaseOwner) throws(StoreFailure)
         -> DatabaseState
-    /// Returns when the batch is durable. After a failure, the next claim tells whether it has happened.
+    /// Returns when the batch is durable. After a failure, the next `acquire` shows whether the write has committed.
     func write(_ batch: StoreBatch) throws(StoreFailure)
     func confirm() throws(StoreFailure)
 
@@ -24,7 +25,7 @@ public protocol SharedStorage: StoreContents {
     func unreadableRooms() throws(StoreFailure) -> [RoomID]
 }
 
-/// The view of the primary that has last claimed a database.
+/// The view of the primary that has last acquired a database.
 public struct DatabaseOwner: Equatable, Sendable {
     public var lineage: UInt64
     public var view: UInt64

@@ -13,11 +13,11 @@ public enum WebhookEvent: String, CaseIterable, Sendable {
 
 /// What the store has under one key: an order, the result that replaces it, or another event.
 public struct SiteEntry: Equatable, Sendable {
-    /// The ID of a match, or that of an event after a `/`, which no match has.
+    /// The ID of a match, or the ID of an event after a `/`. No match's ID contains that character.
     public var key: String
     /// Nil for an order.
     public var event: WebhookEvent?
-    /// That of an order names its room's instance, and so does that of a result on its way to the store.
+    /// For an order, and for a result on its way to the store, this ID names the instance of the room.
     public var webhookID: String
     public var room: RoomID?
     /// The digest of the match's order; 0 if the site has not ordered it.

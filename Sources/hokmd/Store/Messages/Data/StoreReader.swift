@@ -1,6 +1,6 @@
 internal import Platform
 
-/// A place in the order of events. It is valid on every replica.
+/// A position in the sequence of events. It is valid on every replica.
 package struct EventPosition: Equatable, Sendable {
     /// In seconds since 1970.
     package let time: UInt64
@@ -24,8 +24,8 @@ package struct Backlog: Equatable, Sendable {
     package var ageSeconds: Int { Int(max(0, SystemClock.seconds - oldest)) }
 }
 
-/// The queries of the site and the operator, in `store.db` or in PostgreSQL. Those for results and events
-/// leave pruned results out. Every method blocks.
+/// The queries of the site and the operator, in `store.db` or in PostgreSQL. Queries for results and events leave
+/// pruned results out. Every method blocks.
 package protocol StoreReader {
     typealias MinuteCount = (minute: Int64, count: Int64)
 

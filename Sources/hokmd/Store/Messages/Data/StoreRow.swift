@@ -37,7 +37,7 @@ public enum StoreRow: Equatable, Sendable {
     }
 }
 
-/// What the store has besides rooms and entries.
+/// The data that the store has besides rooms and entries.
 public struct StoreHeader: Equatable, Sendable {
     /// The store's clock: the time for which it has had a primary. Primaries measure it with their
     /// monotonic clocks, so a wrong time of day deletes nothing.
@@ -55,7 +55,7 @@ public struct StoreHeader: Equatable, Sendable {
     package var scheduleTime: ScheduleTime { .start + (time - .start) + scheduleLead }
 }
 
-/// A revision of a room that all its holders have had.
+/// A committed revision of a room: its owner and all its successors have had it.
 public struct SavedRoom: Equatable, Sendable {
     /// The size of the largest record that a room can have. A test compares it with the rooms' limit.
     package static let recordBytesMax = 48 << 10
@@ -79,7 +79,7 @@ public struct SavedRoom: Equatable, Sendable {
     }
 }
 
-/// The site's order to refuse a user's earlier tokens. It is never deleted, since a token may be valid for years.
+/// The site's request to refuse a user's earlier tokens. It is never deleted, since a token may be valid for years.
 public struct Revocation: Codable, Equatable, Sendable {
     /// The digest of the user's ID.
     public var user: UInt64

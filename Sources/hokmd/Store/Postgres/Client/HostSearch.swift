@@ -5,8 +5,8 @@ internal import StoreMessages
 /// Finds the first server of a URL that accepts writes. It blocks.
 ///
 /// libpq's own search, `target_session_attrs`, trusts the parameters that a server reports at the login. A pooler
-/// repeats those of an earlier session, also after a promotion and while its server is down. So libpq gets one
-/// address at a time, and a query decides.
+/// repeats the parameters of an earlier session, also after a promotion and while its server is down. So libpq gets
+/// one address at a time, and a query decides.
 enum HostSearch {
     private static let defaultPort = "5432"
 

@@ -58,7 +58,7 @@ final class PostgresConnection {
 
     /// Runs statements that have no parameters.
     ///
-    /// - Parameter time: a longer limit than that of the connection.
+    /// - Parameter time: a time limit for this script, if it needs more than the connection's limit.
     func execute(_ script: String, within time: Duration = .zero) throws(StoreFailure) {
         guard library.sendQuery(handle, script) == 1 else { throw failure }
         _ = try receive(within: max(time, timeLimit))

@@ -22,7 +22,7 @@ struct PostgresValue {
         Self(kind: .integer, encoded: number.map { encode(Int64(clamping: $0)) })
     }
 
-    /// All 64 bits of a number whose order does not matter.
+    /// All 64 bits of a number. It may become negative, so it must not be used for sorting.
     static func bits(_ number: UInt64) -> Self { .integer(Int64(bitPattern: number)) }
 
     static func text(_ text: String?) -> Self {

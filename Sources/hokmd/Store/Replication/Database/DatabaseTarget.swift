@@ -9,7 +9,7 @@ internal import StoreMessages
 struct DatabaseTarget: CommitTarget {
     private enum Step {
         case idle
-        /// The claim or the commit is due at this time.
+        /// The next attempt to acquire the database or to commit is due at this time.
         case due(Instant)
         case running(ticket: UInt64)
         case owned(StorePosition?)

@@ -31,8 +31,8 @@ extension StoreTurn {
     }
 }
 
-/// Probes the database each second, and exchanges reports with the primary. So a node's wrong password shows before
-/// that node is needed, and the next primary has a watermark with which it notices a rollback.
+/// Probes the database each second, and exchanges reports with the primary. So a wrong password on a node is
+/// noticed before that node is needed, and the next primary has a watermark with which it can detect a rollback.
 struct DatabaseWatch {
     private var probe: UInt64?
     /// Nil while the node has no view with a store.

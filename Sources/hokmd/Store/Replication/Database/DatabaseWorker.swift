@@ -13,14 +13,14 @@ enum DatabaseWork: Equatable {
 
 /// The counterpart of `StoreDisk` for a database. Its jobs block, and must run in their order.
 ///
-/// After any failure it claims the database anew. That fences its own write whose answer was lost, and the
-/// position then shows whether this write has committed.
+/// After any failure, the worker acquires the database again. This fences an earlier write of its own whose answer
+/// was lost, and the position then shows whether that write has committed.
 public struct DatabaseWorker {
     private let storage: any SharedStorage
     private var machine: StoreMachine
-    /// That of the latest job.
+    /// What the latest job required of the database.
     private var expectation: DatabaseExpectation?
-    /// Whether the storage's claim was accepted, and nothing has failed since.
+    /// Whether the worker has acquired the database and accepted its state, and nothing has failed since.
     private var trustsOwnership = false
     /// A probe passes on a database that is full, so it must not hide the failure of a commit.
     private var failures: (ofPrimary: StoreFailure?, ofProbe: StoreFailure?)

@@ -2,7 +2,7 @@ package import ClusterModel
 package import Core
 
 /// Why a cluster can't choose views or commit, and the one thing that its operator should do next. Alarms and
-/// commands print it, and have no advice of their own.
+/// commands print it, and add no advice of their own.
 ///
 /// The first row that applies wins. Where absent nodes would help, the operator is asked to bring them back,
 /// and `step` applies only if they are gone for good. After a step, a later row may apply.
@@ -48,7 +48,7 @@ package struct Diagnosis: Equatable, Sendable {
         var seesMajority: Bool
         /// See `ClusterSnapshot.formerMembers`.
         package var formerMembers: Set<NodeID> = []
-        /// That of this node's store.
+        /// Why this node's store can't commit; nil if it can.
         package var stall: StoreStall?
         /// Whether this node's data was in a database, which it no longer names.
         package var hasLeftDatabase = false

@@ -2,10 +2,10 @@ internal import ClusterModel
 internal import Core
 internal import StoreMessages
 
-/// What a primary asks for when all its batches have committed.
+/// The work that a primary requests from its state machine when all its earlier batches have committed.
 struct BatchProposal: Equatable, Sendable {
     let view: View
-    /// The position that the disk must have, and that of the new batch.
+    /// The position that the disk must have, and the position of the new batch.
     let base: StorePosition?
     let position: StorePosition
     let commands: [StoreCommand]
@@ -36,7 +36,7 @@ struct PreparedBatch: Equatable, Sendable {
     var site = SiteStatus()
 }
 
-/// How a primary gets on with the site, for metrics and alarms.
+/// The state of a primary's deliveries to the site, for metrics and alarms.
 public struct SiteStatus: Equatable, Sendable {
     public var lastFailure: String?
     /// The rest of the pause that the site has asked for.

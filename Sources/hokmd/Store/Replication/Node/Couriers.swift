@@ -2,7 +2,7 @@ internal import ClusterModel
 internal import Core
 internal import StoreMessages
 
-/// Decides which node posts the primary's events to the site, and posts those of other primaries.
+/// Decides which node posts the primary's events to the site, and posts events on behalf of other primaries.
 ///
 /// One node may be unable to reach the site, or have a wrong secret. So after a failure the next node with a
 /// webhook becomes the *courier*, and stays it until one of its own requests fails. The schedule stays with the

@@ -50,6 +50,6 @@ public struct StoreStall: Equatable, Sendable {
     let awaited: [NodeID]
     /// The nodes whose calls have failed or timed out lately.
     var failed: [NodeID] = []
-    /// Those of both lists to which no server relays.
+    /// The nodes in `awaited` and `failed` to which no server relays messages.
     var unlinked: [NodeID] = []
 }

@@ -3,8 +3,8 @@ internal import Core
 internal import DequeModule
 internal import StoreMessages
 
-/// A node's links to the servers. Only servers accept links, so they also relay the messages between
-/// nodes with disks.
+/// A node's links to the servers. Only servers accept links, so they also relay the messages between nodes that
+/// have disks.
 struct StoreLinks {
     struct Server {
         let link: LinkID

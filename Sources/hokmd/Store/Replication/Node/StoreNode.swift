@@ -3,8 +3,8 @@ public import Core
 internal import DequeModule
 public import StoreMessages
 
-/// The store on a node with a disk, as a state machine without I/O (docs/decisions/store.md). It
-/// follows the primary of the newest view, and is that primary if the view says so.
+/// The store on a node with a disk, as a state machine without I/O (docs/decisions/store.md). It follows the
+/// primary of the newest view, or acts as the primary if the view names this node.
 ///
 /// After each call the caller carries out the effects from `popEffect`. It calls `advance` at
 /// `nextDeadline`.
@@ -28,7 +28,7 @@ public struct StoreNode {
 
     /// Has the node commit to a database, with a `DatabaseWorker` for its jobs. Call it before any event.
     ///
-    /// - Parameter watermark: that of the node's former worker.
+    /// - Parameter watermark: the watermark that the node's previous worker has reached.
     public mutating func useDatabase(watermark: StorePosition?) {
         database = DatabaseWatch()
         turn.database.watermark = watermark

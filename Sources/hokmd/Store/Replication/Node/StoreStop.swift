@@ -2,8 +2,8 @@ internal import ClusterModel
 internal import Core
 internal import StoreMessages
 
-/// Decides when a replica that drains may stop: when another disk has its place or, if the cluster
-/// can't go on without it, when the servers have stored their rooms exactly.
+/// Decides when a draining replica may stop. It may stop when another disk has replaced it. If the cluster can't
+/// continue without it, it may stop when the servers have stored the exact state of their rooms.
 enum StoreStop: Equatable {
     case running
     /// Another disk stays. Only the caller limits this wait, since a resync can take minutes.

@@ -2,7 +2,7 @@ internal import ClusterModel
 internal import Core
 internal import StoreMessages
 
-/// Passes the calls of primaries to this node's disk, one at a time.
+/// The backup role of primary-backup replication: passes the calls of primaries to this node's disk, one at a time.
 ///
 /// It refuses calls of older views, and answers in the order of the disk. So once a new primary has
 /// this disk's position, a former one can't change it.

@@ -2,7 +2,8 @@ internal import ClusterModel
 internal import Core
 internal import StoreMessages
 
-/// A primary's side of one disk, which may be its own. It has one call at a time.
+/// The primary's state for one disk that it writes to, which may be its own. At most one call to that disk is in
+/// progress.
 struct Follower {
     private enum Step {
         case idle

@@ -1,7 +1,7 @@
 internal import ClusterModel
 internal import Core
 
-/// Decides which disks a primary wants as replicas, and which list comes next on the way there.
+/// Decides which disks a primary wants as replicas, and which list of replicas it requests next to get there.
 struct ReplicaChoice {
     private let list: StoreView
     private let roster: StoreRoster

@@ -2,7 +2,7 @@ internal import ClusterModel
 internal import Core
 internal import StoreMessages
 
-/// Decides from which disk a new primary continues.
+/// Decides which disk's data a new primary continues from.
 ///
 /// Each listed replica has all commits, unless its disk was damaged or rolled back. A rollback needs
 /// a restart, and shows only beside another replica or by the view's `floor`. So the less the answers

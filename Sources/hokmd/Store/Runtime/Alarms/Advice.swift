@@ -81,7 +81,7 @@ package struct Advice: Equatable, Sendable {
 private struct Wording {
     private let diagnosis: Diagnosis
     private let snapshot: ClusterSnapshot
-    /// That of this node's disk or database.
+    /// The present failure of this node's disk or database.
     private let failure: StoreFailure?
 
     init(_ diagnosis: Diagnosis, _ snapshot: ClusterSnapshot, failure: StoreFailure?) {

@@ -9,8 +9,8 @@ internal import StoreMessages
 internal import StoreSQLite
 internal import Synchronization
 
-/// Takes what a node has outside the store to the primary: `results.db`, `rooms.db`, and each `ForeignFile`. The
-/// site may still lack these results, and their IDs must stay used.
+/// Sends the primary the data that a node has outside the store: `results.db`, `rooms.db`, and each `ForeignFile`.
+/// The site may not have received these results yet, and their IDs must stay used.
 ///
 /// It blocks on a queue of its own. A file gets the ending `.old` only when a store in use has its data. After a
 /// crash the export begins again, which changes no stored entry.

@@ -17,7 +17,7 @@ package struct GetFormerRooms: AdminCall {
     package init() {}
 }
 
-/// Has the store's primary import the encoded rows of a node's former files.
+/// Asks the store's primary to import the encoded rows of a node's former files.
 package struct AdoptRows: BinaryCall {
     package static let topic: UInt8? = 253
 

@@ -21,7 +21,7 @@ package struct ImportReport: Codable, Equatable {
 
     /// Nil if the store is in use, and this node has nothing to add to it.
     ///
-    /// - Parameter obstacle: that of this node's `Importer`.
+    /// - Parameter obstacle: what this node's `Importer` waits for.
     package init?(_ snapshot: ClusterSnapshot, obstacle: String?) {
         guard let view = snapshot.view else { return nil }
         heldBy = snapshot.participants.filter { !$0.metadata.canLink }.map(\.name)

@@ -7,7 +7,7 @@ package import StoreMessages
 package import StoreSQLite
 internal import Synchronization
 
-/// Brings the data that a node has outside the store into it (docs/decisions/releases.md#import).
+/// Imports the data that a node has outside the store into the store (docs/decisions/releases.md#import).
 package final class Importer: Sendable {
     /// Returns nil if no server could restore the room. The store itself reads no record.
     package typealias RoomReader = @Sendable (FormerRoom) -> SavedRoom?

@@ -1,6 +1,6 @@
 internal import CSQLite
 
-/// Zeroes the unused middle of each page with rows, on its way into an SQLite file.
+/// Zeroes the unused space in the middle of each page that has rows, before the page is written to an SQLite file.
 ///
 /// `secure_delete` overwrites a row where it is when it is deleted. But SQLite may have moved the row
 /// before, and that leaves about one row in a thousand between a page's cell pointers and its cells

@@ -1,6 +1,6 @@
 package import StoreMessages
 
-/// Reads the rows of a table that damage has left readable.
+/// Reads the rows of a damaged table that are still readable.
 ///
 /// SQLite ends a scan at the first damaged page. The scan then continues at the next row ID that
 /// can be read, which an exponential search finds. The caller must verify each row's checksum.

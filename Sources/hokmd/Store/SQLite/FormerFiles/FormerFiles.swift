@@ -2,8 +2,9 @@ internal import Glibc
 internal import Platform
 package import StoreMessages
 
-/// The files in which the keepers and ledgers of releases 0.3.0 and 0.4.0 have stored a node's rooms and
-/// results. The importer only reads them, and renames them when the store has their data. Every call blocks.
+/// The files in which releases 0.3.0 and 0.4.0 stored a node's rooms and results. Those releases called a node that
+/// stored rooms a *keeper*, and the part that stored results a *ledger*. The importer only reads the files, and
+/// renames them when the store has their data. Every call blocks.
 package struct FormerFiles: Sendable {
     package static let roomsName = "rooms.db"
     package static let resultsName = "results.db"

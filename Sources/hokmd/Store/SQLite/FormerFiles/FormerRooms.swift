@@ -29,7 +29,7 @@ package struct MergedRooms {
     /// The servers that run no room any more. Rooms are restored without waiting for their leases.
     package let endedServers: Set<ServerInstance>
 
-    /// - Parameter lineage: that of the cluster. Records of other clusters are left out.
+    /// - Parameter lineage: the cluster's lineage. Records of other clusters are left out.
     package init(_ files: [FormerRooms], lineage: UInt64) {
         var newest: [RoomID: FormerRoom] = [:]
         for room in files.flatMap(\.records) where Lineage.areRelated(room.lineage, lineage) {

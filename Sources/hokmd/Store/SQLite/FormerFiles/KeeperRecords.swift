@@ -2,7 +2,7 @@ internal import ClusterModel
 package import Core
 internal import StoreMessages
 
-/// A room as a keeper has stored it, with what orders it among other records of that room.
+/// A room as a keeper of release 0.3.0 has stored it, with the fields that show which record of the room is newest.
 package struct FormerRoom: Equatable, Sendable {
     enum Kind: UInt8 {
         /// Players may have seen later moves of the same hand.

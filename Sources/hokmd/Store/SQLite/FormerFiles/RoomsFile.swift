@@ -79,8 +79,8 @@ package struct RoomsFile {
         if row != -2 { checksum ^= RecordSeal.fingerprint(of: sealed) }
     }
 
-    /// The rooms of a copy may have continued or ended since it was made. So may those of a file that release
-    /// 0.2.0 has ignored.
+    /// The rooms of a copy may have continued or ended since it was made. The same holds for the rooms of a file
+    /// that release 0.2.0 has ignored.
     private func requireOriginal(_ summary: [UInt64], in folder: String) throws(StoreProblem) {
         let marker = "\(folder)/\(FormerFiles.markerPrefix)\(String(summary[0], radix: 16))"
         let identity: FileIdentity?

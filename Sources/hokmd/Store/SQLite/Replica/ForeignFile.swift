@@ -1,8 +1,8 @@
 internal import Platform
 package import StoreMessages
 
-/// The `store.db` of a cluster that the node has left, or one with commits that its cluster has lost. It is
-/// named `store.db.foreign` until the present store has its entries. Every call blocks.
+/// The `store.db` of a cluster that the node has left, or one with commits that its cluster has lost. It is named
+/// `store.db.foreign` until its entries have been imported into the present store. Every call blocks.
 package enum ForeignFile {
     static let label = "foreign"
 

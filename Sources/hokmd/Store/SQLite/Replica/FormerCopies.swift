@@ -2,8 +2,9 @@ internal import Glibc
 package import Platform
 package import StoreMessages
 
-/// The databases that a node or a restore has put aside in a state directory. No node reads them again. They may
-/// be damaged, and have encrypted rooms, so an erasure can't edit them and deletes them. Every call blocks.
+/// The databases that a node or a restore has put aside in a state directory. No node reads them again. They may be
+/// damaged, and their rooms are encrypted, so an erasure can't edit them. It deletes them instead. Every call
+/// blocks.
 package struct FormerCopies: Sendable {
     private let folder: String
     /// The files that are known to have no data from before this erasure.
@@ -15,7 +16,8 @@ package struct FormerCopies: Sendable {
 
     package init(in folder: String) { self.folder = folder }
 
-    /// - Parameter erasure record: that of the store's latest erasure, or nil during an erasure. A file with it stays.
+    /// - Parameter erasure: the record of the store's latest erasure, or nil during an erasure. A file that has
+    ///   this record is kept.
     package mutating func discard(before erasure: Revocation?) throws(SystemError) {
         if clean.erasure != erasure { clean = (erasure, []) }
         let paths = try Self.files(in: folder, takesAll: false)

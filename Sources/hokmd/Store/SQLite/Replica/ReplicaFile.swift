@@ -41,7 +41,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
         }
     }
 
-    /// Seals an open file with the primary key. If that fails, `maintain` and writes try again.
+    /// Encrypts an open file with the active key. If that fails, `maintain` and writes try again.
     package func use(_ keyring: Keyring) {
         folder.keyring = keyring
         resealAt = .now

@@ -50,7 +50,8 @@ struct ResyncCheck {
         return found
     }
 
-    /// The time up to which results may have been deleted for space. Those of orders leave their IDs.
+    /// The time up to which results may have been deleted for space. The IDs of ordered matches remain after such a
+    /// deletion.
     private static func prunedUntil(in resync: StoreTables, entryBytesMax: Int) throws(StoreProblem)
         -> StoreTime
     {

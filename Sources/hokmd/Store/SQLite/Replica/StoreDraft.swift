@@ -99,7 +99,7 @@ final class StoreDraft {
             }
         }
         try copyEntries(of: old, header: summary?.header ?? StoreHeader())
-        // Without a position, the rows would pass for those of an empty disk.
+        // Without a position, a disk with these rows would be mistaken for an empty one.
         var position =
             summary?.state.position ?? StorePosition(lineage: 0, view: 0, number: 0, stamp: 0)
         position.stamp = .random(in: 1 ... .max)

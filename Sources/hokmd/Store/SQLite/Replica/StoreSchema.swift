@@ -55,7 +55,7 @@ enum StoreSchema {
         """
 }
 
-/// All that each commit changes, in one row. So a move writes this page and that of its room.
+/// The values that every commit changes, in one row. So a move writes only this row's page and its room's page.
 struct Summary {
     /// The number for the `CommitCounter`.
     var commit: UInt64 = 0

@@ -77,8 +77,8 @@ public final class WebSite: Sendable {
         "\(basePath)\(path)?v=\(file.version)"
     }
 
-    /// Adds the base path to each quoted URL that browsers request, and the version to those of
-    /// images. Browsers identify an installed app by its manifest, so that URL has no version.
+    /// Adds the base path to each quoted URL that browsers request, and the version to the URLs of images. Browsers
+    /// identify an installed app by its manifest, so that URL has no version.
     private func addingURLs(to source: [UInt8], of files: [String: WebFile]) -> String {
         var text = String(decoding: source, as: UTF8.self)
         for (path, file) in files where file.contentType.hasPrefix("image/") {

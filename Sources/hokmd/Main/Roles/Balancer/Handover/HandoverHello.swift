@@ -41,7 +41,7 @@ struct HandoverHello: Equatable {
 
 extension HandoverHello {
     init(_ settings: Settings) {
-        // The previous release compares these texts with its own, so those of the defaults can't change.
+        // The previous release compares these texts with its own, so the texts for the defaults must not change.
         let players = settings.playersAddress.map { _ in settings.players?.text ?? "0.0.0.0:8080" }
         options = [
             "mode": settings.mode.text, "name": settings.nodeName, "cluster": settings.cluster.text,

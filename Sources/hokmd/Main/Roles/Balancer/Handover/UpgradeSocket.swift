@@ -49,7 +49,7 @@ struct UpgradeSocket: Equatable {
         }
     }
 
-    /// Returns nil unless the process that the name claims listens there.
+    /// Returns nil unless the process whose ID is in the socket's name listens there.
     func connect() -> HandoverChannel? {
         let type = HandoverChannel.socketType | CInt(SOCK_NONBLOCK.rawValue)
         let channel = HandoverChannel(socket(AF_UNIX, type, 0), peer: "process \(process)")

@@ -19,7 +19,7 @@ enum SiteRecord: RecordPart {
         guard let site = room.site else { return }
         let placed = site.placed
         let pool = site.pool
-        // `StakeRecord` has that of a pool.
+        // For a pool's match, `StakeRecord` stores the countdown.
         let countdown = placed == nil ? nil : site.clock.end
         writer.flags([placed != nil, pool != nil, site.sheet != nil, countdown != nil])
         placed?.encode(into: &writer)

@@ -3,7 +3,7 @@ internal import PlayerProtocol
 
 /// Ends a hand whose remaining tricks must all go to the player on lead.
 enum Claims {
-    /// Sends `claimable` to the player on lead if a claim holds.
+    /// Sends `claimable` to the player on lead if that player can claim the remaining tricks.
     static func offer(in room: inout RoomState) {
         guard let turn = room.table.turn, turn.mark.ply % room.position.seatCount == 0,
             room.players[turn.seat] != nil, room.position.hand?.claim.isEmpty == false

@@ -54,7 +54,7 @@ enum Reports {
     ) throws(ErrorCode) {
         guard let name = person.name else { throw .badMessage }
         var isFirst = room.spectators.report(reported)
-        // Unlike that list, the mark of a seated player outlasts a failover.
+        // Unlike that list, the flag `isReported` of a seated player survives a failover.
         if let seat = room.players.seats(where: { $0.key == reported }).first {
             isFirst = room.players[seat]?.isReported == false
             room.players[seat]?.isReported = true

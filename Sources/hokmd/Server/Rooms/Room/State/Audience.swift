@@ -52,7 +52,7 @@ struct Audience {
         stopAwaiting(session)
     }
 
-    /// Removes the connections whose place a session takes, and closes those of other sessions.
+    /// Removes the connections whose place a session takes, and closes the ones that belong to other sessions.
     mutating func replace(where isReplaced: (Connection) -> Bool, by session: SessionID) {
         for other in connections.filter(isReplaced) {
             remove(other.session)

@@ -70,6 +70,6 @@ struct MatchEnding: Equatable {
     let winner: Team?
     /// One number for each team.
     let score: [Int]
-    /// Seconds since 1970. For a lost match it is that of the order, so that all servers agree.
+    /// Seconds since 1970. For a lost match it is the time of the order, so that all servers agree.
     let time: UInt64
 }

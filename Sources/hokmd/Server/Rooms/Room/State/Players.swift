@@ -171,7 +171,7 @@ struct Players {
     mutating func updateClocks(_ position: borrowing Position, now: Instant) {
         for index in places.indices {
             guard var player = places[index].player else { continue }
-            // Limited as in the record, so that overdue timeouts have one order on every server.
+            // Limited as in the record, so that overdue timeouts fire in the same sequence on every server.
             let offlineSince = max(now - RoomSettings.seatLapsesAfter, player.offlineSince ?? now)
             player.offlineSince = position.seats[index]?.isOnline == false ? offlineSince : nil
             // A player who was gone before the match gets the full time in it.

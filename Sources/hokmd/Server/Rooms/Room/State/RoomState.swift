@@ -369,7 +369,7 @@ extension Action {
 }
 
 extension Position {
-    /// The free seats, then those of bots.
+    /// The free seats, then the bots' seats.
     var seatsWithoutPlayer: [Seat] {
         freeSeats + Seat.all.filter { seats[$0.index]?.isBot == true }
     }

@@ -12,7 +12,7 @@ struct SeatBans {
     /// Each list keeps its latest entries: more than an evening needs, and few bytes in a record.
     static let entriesMax = 32
 
-    /// If not, an unknown key may be that of a player who has seen the cards of a seat.
+    /// If not, an unknown key may belong to a player who has seen the cards of a seat.
     var knowsAllFormerSeats: Bool { formerSeats.count < Self.entriesMax }
 
     mutating func addRemoved(_ key: UInt64) {

@@ -16,7 +16,7 @@ struct SiteState {
     struct User {
         let key: UInt64
         let id: String
-        /// That of the token with which the user has entered last.
+        /// The issue time (`iat`) of the token with which the user last entered.
         var issuedAt: UInt64?
         let digest: UInt64
 
@@ -172,7 +172,7 @@ extension RoomState {
         return shown
     }
 
-    /// Whether the site can read and cancel the present match. That of a pool has no sheet without a webhook.
+    /// Whether the site can read and cancel the present match. A pool's match has no sheet without a webhook.
     var hasOpenMatch: Bool {
         site?.sheet != nil
             || site?.pool != nil && site?.closing == nil && matchNumber == 1 && !position.isOver

@@ -8,7 +8,7 @@ internal import PlayerProtocol
 /// stores a generation in the same way.
 struct TokenIssuer {
     var sealer: SeatTokens
-    /// That of the present view.
+    /// The lineage of the present view.
     var lineage: UInt64 = 0
     /// Seconds since 1970, as of the latest frame.
     var wallClock: UInt64 = 0

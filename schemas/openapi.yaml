@@ -28,7 +28,7 @@ paths:
       operationId: orderMatch
       tags: [matches]
       summary: Orders a match.
-      description: Repeat the request after a 503 or a timeout. An ID opens one room, also through a failover.
+      description: Repeat the request after a 503 or a timeout. An ID opens only one room, even across a failover.
       parameters:
         - name: id
           in: path
@@ -48,7 +48,7 @@ paths:
       responses:
         "201": {$ref: "#/components/responses/Match", description: The order is stored.}
         "200": {$ref: "#/components/responses/Match", description: The same order was stored before.}
-        "409": {$ref: "#/components/responses/Refusal", description: The ID has another order.}
+        "409": {$ref: "#/components/responses/Refusal", description: A different order has this ID.}
         default: {$ref: "#/components/responses/Refusal"}
     get:
       operationId: getMatch
@@ -67,7 +67,7 @@ paths:
         - $ref: "#/components/parameters/MatchID"
       responses:
         "200": {$ref: "#/components/responses/Match"}
-        "409": {$ref: "#/components/responses/Refusal", description: The match has another result.}
+        "409": {$ref: "#/components/responses/Refusal", description: The match already has a different result.}
         default: {$ref: "#/components/responses/Refusal"}
   /v1/matches/{id}/record:
     get:
@@ -145,7 +145,7 @@ paths:
         - name: cursor
           in: query
           allowEmptyValue: true
-          description: That of the previous page.
+          description: The cursor from the previous page.
           schema: {type: string, maxLength: 200}
       responses:
         "200":
@@ -189,7 +189,7 @@ paths:
       tags: [matches]
       summary: A page of the store's orders, results and revocations, for `hokmd backup`. It needs the role `operate`.
       parameters:
-        - {name: cursor, in: query, description: That of the previous page., schema: {type: string}}
+        - {name: cursor, in: query, description: The cursor from the previous page., schema: {type: string}}
       responses:
         "200":
           description: The page. The last one is empty, and has no cursor.
@@ -417,7 +417,7 @@ paths:
     get:
       operationId: getHistory
       tags: [reports]
-      summary: The cluster's figures over time.
+      summary: The cluster's metrics over time.
       parameters:
         - name: range
           in: query
@@ -445,7 +445,7 @@ paths:
     get:
       operationId: getNodeHistory
       tags: [reports]
-      summary: A node's figures over time.
+      summary: A node's metrics over time.
       parameters:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9._-]{1,63}$"}}
         - name: range
@@ -615,7 +615,7 @@ paths:
     post:
       operationId: forget
       tags: [actions]
-      summary: Gives up a failed member.
+      summary: Removes a failed member that will not return.
       requestBody:
         required: true
         content:
@@ -656,7 +656,7 @@ paths:
             schema:
               type: object
               properties:
-                lost: {type: [string, "null"], minLength: 1, description: Names with commas.}
+                lost: {type: [string, "null"], minLength: 1, description: Comma-separated node names.}
                 database:
                   type: [boolean, "null"]
                   description: Instead, go on with a PostgreSQL database that the store has refused.
@@ -733,7 +733,7 @@ paths:
               type: object
               required: [policy]
               properties:
-                policy: {type: [string, "null"], minLength: 1, description: Null goes back to the file.}
+                policy: {type: [string, "null"], minLength: 1, description: Null returns to the policy that the file selects.}
                 until: {type: [string, "null"], format: date-time, minLength: 1}
                 by: {$ref: "#/components/schemas/By"}
       responses:
@@ -790,7 +790,7 @@ webhooks:
   match.ended:
     post:
       operationId: matchEnded
-      summary: A match has its one result.
+      summary: A match has ended. Each match has exactly one result.
       security: []
       parameters:
         - $ref: "#/components/parameters/WebhookID"
@@ -983,7 +983,7 @@ components:
           additionalProperties: false
           properties:
             target: {type: [integer, "null"], minimum: 1, maximum: 25, default: 7}
-            turn_seconds: {type: [integer, "null"], minimum: 0, maximum: 300, default: 30, description: 0 has no limit.}
+            turn_seconds: {type: [integer, "null"], minimum: 0, maximum: 300, default: 30, description: 0 means no limit.}
             players: {type: [integer, "null"], minimum: 2, maximum: 4, description: It must be the number of seats.}
             no_trump: {type: [boolean, "null"], default: false}
             redeal: {type: [boolean, "null"], default: false}
@@ -1030,8 +1030,8 @@ components:
         room: {type: string, description: "The code with which the users `join`."}
         state: {enum: [waiting, playing, ended]}
         ref: {$ref: "#/components/schemas/Ref"}
-        pool: {$ref: "#/components/schemas/Pool", description: Only before the end.}
-        seats: {type: array, items: {$ref: "#/components/schemas/Seat"}, description: Only before the end.}
+        pool: {$ref: "#/components/schemas/Pool", description: Present only until the match ends.}
+        seats: {type: array, items: {$ref: "#/components/schemas/Seat"}, description: Present only until the match ends.}
         result: {oneOf: [{$ref: "#/components/schemas/Result"}, {type: "null"}]}
     Result:
       type: object
@@ -1048,7 +1048,8 @@ components:
         seats: {type: array, items: {$ref: "#/components/schemas/Seat"}}
         hands: {type: array, items: {$ref: "#/components/schemas/Hand"}}
         record:
-          description: The moves in a compact form, for `hokmd verify`. A lost match has none, nor one of release 0.3.0.
+          description: >-
+            The moves in a compact form, for `hokmd verify`. Lost matches and matches of release 0.3.0 have none.
           type: [string, "null"]
     RecordHeader:
       type: object
@@ -1066,7 +1067,7 @@ components:
               type: {enum: [joined, left, offline, online, conceded, omitted], description: "`omitted` follows 500 entries."}
               seat: {type: [integer, "null"]}
               at: {type: [string, "null"], format: date-time}
-              hand: {type: integer, description: 0 before the first.}
+              hand: {type: integer, description: 0 before the first hand.}
               moves: {type: integer, description: The moves of that hand so far.}
         clocks:
           description: Each start and stop of a user's clock. It is missing if none has run.
@@ -1106,7 +1107,9 @@ components:
               by: {enum: [player, timeout, bot, claim], description: Who chose the move.}
               at: {type: string, format: date-time, description: When the move was made. Moves on release 0.5.0 have no time.}
     Pool:
-      description: The pool, perhaps empty, if `quick` formed the match from signed users. Null for a rematch too.
+      description: >-
+        The pool's name, which may be empty, if `quick` formed the match from signed users. Otherwise null, also for a
+        rematch.
       type: [string, "null"]
     Seat:
       type: object
@@ -1259,7 +1262,7 @@ components:
                  no_scaler, unaudited]
         reason: {type: string, description: One line for people.}
 
-    # The rest of this file has the operators' reports. docs/monitoring.md explains the figures.
+    # The rest of this file has the operators' reports. docs/monitoring.md explains the metrics.
     # Times are RFC 3339 in UTC, shares go from 0 to 1, and an unknown value is null.
     Status:
       type: object
@@ -1298,7 +1301,7 @@ components:
         seats: {type: integer}
         seats_per_server: {type: [integer, "null"]}
         commit_p99_seconds: {type: [number, "null"]}
-        commit_alarm_seconds: {type: number, description: The limit of commit_p99_seconds.}
+        commit_alarm_seconds: {type: number, description: The alarm threshold for commit_p99_seconds.}
         servers:
           type: object
           properties:
@@ -1336,7 +1339,7 @@ components:
             needed: {type: integer}
             wanted: {type: [integer, "null"], description: It is null unless the scaler adds and removes balancers.}
             bottleneck: {enum: [connections, cpu, null], description: It is null while the balancers suffice.}
-            usage: {type: number, description: The mean share of the tighter limit.}
+            usage: {type: number, description: The mean used share of the limit that is closest to being reached.}
         backup_age_seconds: {type: [integer, "null"], description: The age of the answering node's latest backup.}
         scaler_mode: {enum: [act, dry-run, "off", null]}
         policy_fallback: {type: [string, "null"], description: The policy that decides without a forecast.}
@@ -1350,7 +1353,7 @@ components:
             forecast: {type: [number, "null"]}
             budget: {type: [number, "null"]}
         matches_today:
-          description: Since midnight, or without an acting scaler since the node's start.
+          description: Counted since midnight. Without an acting scaler, it is counted since the node's start.
           type: object
           properties:
             started: {type: integer}
@@ -1359,7 +1362,7 @@ components:
             lost: {type: integer}
             ended: {type: integer}
         availability_today:
-          description: For the same time as matches_today.
+          description: Covers the same period as matches_today.
           type: object
           properties:
             share: {type: [number, "null"]}
@@ -1399,7 +1402,8 @@ components:
           type: [object, "null"]
           properties:
             any_one:
-              description: Of node, machine, zone and region, the kinds of which the cluster may lose any one.
+              description: >-
+                The kinds (node, machine, zone, region) for which the cluster survives the loss of any single one.
               type: array
               items: {type: string}
             except:
@@ -1459,9 +1463,9 @@ components:
         network_out: {$ref: "#/components/schemas/BytesPerSecond"}
         disk_read: {$ref: "#/components/schemas/BytesPerSecond"}
         disk_write: {$ref: "#/components/schemas/BytesPerSecond"}
-        silent_seconds: {type: [integer, "null"], description: Of a suspect or failed node.}
+        silent_seconds: {type: [integer, "null"], description: How long a suspect or failed node has been silent.}
         before:
-          description: The last figures of a suspect or failed node, which the totals lack without a quorum.
+          description: The last metrics of a suspect or failed node. Without a quorum, the totals omit them.
           type: [object, "null"]
           properties:
             rooms: {type: integer}
@@ -1515,9 +1519,9 @@ components:
       properties:
         total: {type: integer, description: In the cluster.}
         here: {type: integer}
-        rooms: {type: array, items: {$ref: "#/components/schemas/Room"}, description: Those of the node that is asked.}
+        rooms: {type: array, items: {$ref: "#/components/schemas/Room"}, description: The rooms of the node that is asked.}
         elsewhere:
-          description: The number on each other server, up to a second old.
+          description: The number of rooms on each other server, up to a second old.
           type: array
           items:
             type: object
@@ -1602,7 +1606,7 @@ components:
               node: {type: [string, "null"]}
               state: {type: string}
               age_seconds: {type: integer}
-        decisions: {type: array, items: {$ref: "#/components/schemas/Decision"}, description: "The last 100, or the changes asked for."}
+        decisions: {type: array, items: {$ref: "#/components/schemas/Decision"}, description: "The last 100 decisions, or the changes asked for."}
         more: {type: [boolean, "null"], description: "While it is true, pass the last `at` as `before`."}
         answered_by: {$ref: "#/components/schemas/AnsweredBy"}
 
@@ -1638,16 +1642,16 @@ components:
         state: {enum: [starting, ready, failed, draining, gone, superseded]}
         seconds: {type: number}
         rooms_moved: {type: [integer, "null"]}
-        reason: {type: [string, "null"], description: Of a failure.}
+        reason: {type: [string, "null"], description: The reason for a failure.}
 
     Rollout:
       type: object
       required: [version, strategy, rollout]
       properties:
-        version: {type: [string, "null"], description: That of new servers; null for the default.}
-        strategy: {type: string, description: That of the policy.}
+        version: {type: [string, "null"], description: The version of new servers; null for the default.}
+        strategy: {type: string, description: The policy's strategy.}
         rollout:
-          description: The latest one.
+          description: The latest rollout.
           type: [object, "null"]
           properties:
             id: {type: integer}
@@ -1665,7 +1669,7 @@ components:
             reason: {type: [string, "null"]}
             step: {type: integer}
             steps: {type: integer}
-            share: {type: [number, "null"], description: "Of new rooms; null for `rolling`."}
+            share: {type: [number, "null"], description: "The new version's share of new rooms; null for `rolling`."}
             old: {$ref: "#/components/schemas/RolloutSide"}
             new: {$ref: "#/components/schemas/RolloutSide"}
             unmanaged: {$ref: "#/components/schemas/Names", description: The servers that the scaler did not launch.}
@@ -1702,11 +1706,11 @@ components:
         cpu_max: {$ref: "#/components/schemas/Maxima"}
         commit_p99_seconds: {$ref: "#/components/schemas/Maxima"}
         seats: {$ref: "#/components/schemas/Series", description: The minimum in each step.}
-        week_ago: {$ref: "#/components/schemas/Series", description: The players of then.}
+        week_ago: {$ref: "#/components/schemas/Series", description: The players at the same time a week ago.}
         forecast:
           description: >-
-            The players for two hours: those of a week ago, or at first of a day ago, scaled by the last hour. It is not
-            the policy's forecast.
+            An estimate of the players for two hours. It repeats the numbers of a week ago (of a day ago during the
+            first week), scaled by the last hour. It is not the policy's forecast.
           type: [object, "null"]
           properties:
             start: {type: string, format: date-time}
@@ -1728,7 +1732,7 @@ components:
             turned_away_connection_limit: {type: integer}
             turned_away_address_limit: {type: integer}
             turned_away_origin: {type: integer}
-            turned_away_reason: {type: [string, "null"], description: The most frequent one.}
+            turned_away_reason: {type: [string, "null"], description: The most frequent reason.}
             resumes: {type: integer}
             resumes_done: {type: integer}
             resumes_failed: {type: integer}
@@ -1757,7 +1761,7 @@ components:
       required: [minutes, more]
       properties:
         minutes:
-          description: "The last 4,320 before `before`, each as [seconds since 1970, players, waiting, cost]."
+          description: "The last 4,320 minutes before `before`, each as [seconds since 1970, players, waiting, cost]."
           type: array
           items: {type: array, items: {type: [number, "null"]}, minItems: 4, maxItems: 4}
         more: {type: boolean}
@@ -1786,7 +1790,7 @@ components:
         answered_by: {$ref: "#/components/schemas/AnsweredBy"}
 
     Events:
-      description: Each node keeps its last 256 events for scalers that come into reach.
+      description: Each node keeps its last 256 events for scalers that become reachable later.
       type: object
       required: [source, events]
       properties:
@@ -1834,7 +1838,7 @@ components:
         week_before: {type: [number, "null"]}
         fixed_per_day: {type: [number, "null"]}
         per_1000_player_hours: {type: [number, "null"]}
-        per_1000_matches: {type: [number, "null"], description: Completed ones.}
+        per_1000_matches: {type: [number, "null"], description: Counts only completed matches.}
         revenue_per_1000_matches: {type: [number, "null"]}
         revenue_week: {type: [number, "null"]}
         revenue_field: {type: [string, "null"], description: "The policy's field of `ref`. With it, revenue needs `results`."}
@@ -1844,7 +1848,7 @@ components:
           properties:
             completed: {type: integer}
             completed_without_amount: {type: integer}
-            amount: {type: number, description: Of the results that have a winner.}
+            amount: {type: number, description: The sum over the results that have a winner.}
         days:
           description: Oldest first.
           type: array
@@ -1880,12 +1884,12 @@ components:
         begins_at: {type: [string, "null"], format: date-time, description: Set until there is enough history.}
         currency: {type: [string, "null"]}
         spent: {type: [number, "null"]}
-        deviation: {type: [number, "null"], description: Of the backtest from `spent`.}
+        deviation: {type: [number, "null"], description: How much the backtest differs from `spent`.}
         suggestion: {type: [string, "null"]}
-        start: {type: [string, "null"], format: date-time, description: With step_seconds the axis of `seats`.}
+        start: {type: [string, "null"], format: date-time, description: The start of the time axis of `seats`. Its step is step_seconds.}
         step_seconds: {type: integer}
         policies:
-          description: The one in force is first. The figures after wanted_now are null before the first run.
+          description: The policy in force is first. The fields after wanted_now are null before the first run.
           type: array
           items:
             type: object

@@ -165,7 +165,7 @@ bench-durability: bench-dependencies release
 bench-site: bench release
 	artifacts/hokmd-bench site --binary $(PROGRAM) $(FLAGS)
 
-# A restore, a backup and a refill of 300,000 results, and the moves meanwhile.
+# A restore, a backup and a resync of 300,000 results, and the moves meanwhile.
 .PHONY: bench-backup
 bench-backup: check-dependencies release
 	Tools/bench/cluster/backup $(PROGRAM) $(FLAGS)

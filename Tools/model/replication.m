@@ -251,7 +251,7 @@ end;
 
 ruleset p: Node do
   -- Each listed replica has all commits, unless its disk is damaged. So one verified replica is enough, or any two
-  -- with data. The primary may wait for more answers. That saves the refill of a replica which is one batch ahead.
+  -- with data. The primary may wait for more answers. That saves the resync of a replica which is one batch ahead.
   rule "the primary settles on the newest data, and sends an empty batch"
     primary[p].phase = Settling & (Uses(NeverSettleOnEmpty) -> primary[p].data.view != 0)
     & (Uses(AskPeerAfterRestart) -> replica[p].isVerified | primary[p].witnesses >= 2 | AllAnswered(p))

@@ -39,7 +39,7 @@ guards:
   # as many as the version before), is drained, and the version before launched again.
   badRelease: {watch: 10m, errors: 5%, then: rollback}
 
-# Figures: cpu, memory, errors, requests, response_time_p99, players, rooms, rooms_created,
+# Metrics: cpu, memory, errors, requests, response_time_p99, players, rooms, rooms_created,
 # queue_length, connections, disk_read, disk_write, network_in, network_out, and `instances`.
 # `capacity` is the most players that one server should carry, by playersPerInstance.
 # avg, max, min, sum, p95 are over the servers; rate is a second over all of them, and for errors

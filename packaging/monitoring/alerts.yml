@@ -205,7 +205,7 @@ groups:
         labels: {severity: info}
         annotations:
           summary: All servers are on one machine or in one zone
-          description: Its failure stops every room. If games must go on then, add servers elsewhere.
+          description: Its failure stops every room. If games must survive that, add servers elsewhere.
 
       - alert: HokmdServerReplaced
         expr: max by (job, namespace, cluster) (hokmd_alarm_active{alarm="server_replaced"}) > 0

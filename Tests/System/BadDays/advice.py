@@ -57,7 +57,8 @@ def test_all_nodes_blame_the_disk_that_fails_and_advise_forget(world: World) -> 
     with broken_disk(full, "full"), broken_disk(dead, "full"):
         assert primary.order("waiting")[0] == 503
         names = ", ".join(sorted([full.name, dead.name]))
-        dead.wait_for_alarm(f"The store waits for {names}, whose disk is slow or failing. Free or repair the disk of {names}.")
+        dead.wait_for_alarm(
+            f"The store waits for {names}, whose disk is slow or failing. Free or repair the disk of {names}.")
         dead.kill()
         full.follow_advice("results_waiting", f"forget {dead.name}")
         world.site.wait_for(primary.finish("later", 1))

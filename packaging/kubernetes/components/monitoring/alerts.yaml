@@ -209,7 +209,7 @@ spec:
         severity: info
     - alert: HokmdSingleLocation
       annotations:
-        description: Its failure stops every room. If games must go on then, add servers
+        description: Its failure stops every room. If games must survive that, add servers
           elsewhere.
         summary: All servers are on one machine or in one zone
       expr: max by (job, namespace, cluster) (hokmd_alarm_active{alarm="single_location"})

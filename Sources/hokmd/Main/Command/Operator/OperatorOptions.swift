@@ -68,7 +68,10 @@ struct OperatorOptions: ParsableArguments {
             address = try HostPort(text: text)
         } catch { throw Failure(.badUsage, "\(name): \(error.reason)") }
         guard address.port > 0 else {
-            throw Failure(.badUsage, "\(name): cannot connect to port 0")
+            throw Failure(
+                .badUsage,
+                "\(name) has port 0, which lets a node choose a free port; "
+                    + "name the port from that node's log with --admin HOST:PORT")
         }
         return address
     }

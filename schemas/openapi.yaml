@@ -1578,6 +1578,10 @@ components:
         retired:
           type: [array, "null"]
           items: {type: object, properties: {id: {type: string}, expires: {type: string, format: date-time}}}
+        unsaved:
+          description: The members whose key file can't be written and lacks the active key.
+          type: [array, "null"]
+          items: {type: string}
 
     Scaling:
       description: >-

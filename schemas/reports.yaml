@@ -37,7 +37,7 @@ Status:
     seats: {type: integer}
     seats_per_server: {type: [integer, "null"]}
     commit_p99_seconds: {type: [number, "null"]}
-    commit_alarm_seconds: {type: number, description: The limit of commit_p99_seconds.}
+    commit_alarm_seconds: {type: number, description: The alarm threshold for commit_p99_seconds.}
     servers:
       type: object
       properties:
@@ -75,7 +75,7 @@ Status:
         needed: {type: integer}
         wanted: {type: [integer, "null"], description: It is null unless the scaler adds and removes balancers.}
         bottleneck: {enum: [connections, cpu, null], description: It is null while the balancers suffice.}
-        usage: {type: number, description: The mean share of the tighter limit.}
+        usage: {type: number, description: The mean used share of the limit that is closest to being reached.}
     backup_age_seconds: {type: [integer, "null"], description: The age of the answering node's latest backup.}
     scaler_mode: {enum: [act, dry-run, "off", null]}
     policy_fallback: {type: [string, "null"], description: The policy that decides without a forecast.}
@@ -89,7 +89,7 @@ Status:
         forecast: {type: [number, "null"]}
         budget: {type: [number, "null"]}
     matches_today:
-      description: Since midnight, or without an acting scaler since the node's start.
+      description: Counted since midnight. Without an acting scaler, it is counted since the node's start.
       type: object
       properties:
         started: {type: integer}
@@ -98,7 +98,7 @@ Status:
         lost: {type: integer}
         ended: {type: integer}
     availability_today:
-      description: For the same time as matches_today.
+      description: Covers the same period as matches_today.
       type: object
       properties:
         share: {type: [number, "null"]}
@@ -138,7 +138,8 @@ Status:
       type: [object, "null"]
       properties:
         any_one:
-          description: Of node, machine, zone and region, the kinds of which the cluster may lose any one.
+          description: >-
+            The kinds (node, machine, zone, region) for which the cluster survives the loss of any single one.
           type: array
           items: {type: string}
         except:
@@ -198,9 +199,9 @@ Node:
     network_out: {$ref: "#/BytesPerSecond"}
     disk_read: {$ref: "#/BytesPerSecond"}
     disk_write: {$ref: "#/BytesPerSecond"}
-    silent_seconds: {type: [integer, "null"], description: Of a suspect or failed node.}
+    silent_seconds: {type: [integer, "null"], description: How long a suspect or failed node has been silent.}
     before:
-      description: The last figures of a suspect or failed node, which the totals lack without a quorum.
+      description: The last metrics of a suspect or failed node. Without a quorum, the totals omit them.
       type: [object, "null"]
       properties:
         rooms: {type: integer}
@@ -254,9 +255,9 @@ Rooms:
   properties:
     total: {type: integer, description: In the cluster.}
     here: {type: integer}
-    rooms: {type: array, items: {$ref: "#/Room"}, description: Those of the node that is asked.}
+    rooms: {type: array, items: {$ref: "#/Room"}, description: The rooms of the node that is asked.}
     elsewhere:
-      description: The number on each other server, up to a second old.
+      description: The number of rooms on each other server, up to a second old.
       type: array
       items:
         type: object
@@ -313,6 +314,10 @@ Keys:
     retired:
       type: [array, "null"]
       items: {type: object, properties: {id: {type: string}, expires: {type: string, format: date-time}}}
+    unsaved:
+      description: The members whose key file can't be written and lacks the active key.
+      type: [array, "null"]
+      items: {type: string}
 
 Scaling:
   description: >-
@@ -341,7 +346,7 @@ Scaling:
           node: {type: [string, "null"]}
           state: {type: string}
           age_seconds: {type: integer}
-    decisions: {type: array, items: {$ref: "#/Decision"}, description: "The last 100, or the changes asked for."}
+    decisions: {type: array, items: {$ref: "#/Decision"}, description: "The last 100 decisions, or the changes asked for."}
     more: {type: [boolean, "null"], description: "While it is true, pass the last `at` as `before`."}
     answered_by: {$ref: "#/AnsweredBy"}
 
@@ -377,16 +382,16 @@ DecisionResult:
     state: {enum: [starting, ready, failed, draining, gone, superseded]}
     seconds: {type: number}
     rooms_moved: {type: [integer, "null"]}
-    reason: {type: [string, "null"], description: Of a failure.}
+    reason: {type: [string, "null"], description: The reason for a failure.}
 
 Rollout:
   type: object
   required: [version, strategy, rollout]
   properties:
-    version: {type: [string, "null"], description: That of new servers; null for the default.}
-    strategy: {type: string, description: That of the policy.}
+    version: {type: [string, "null"], description: The version of new servers; null for the default.}
+    strategy: {type: string, description: The policy's strategy.}
     rollout:
-      description: The latest one.
+      description: The latest rollout.
       type: [object, "null"]
       properties:
         id: {type: integer}
@@ -404,7 +409,7 @@ Rollout:
         reason: {type: [string, "null"]}
         step: {type: integer}
         steps: {type: integer}
-        share: {type: [number, "null"], description: "Of new rooms; null for `rolling`."}
+        share: {type: [number, "null"], description: "The new version's share of new rooms; null for `rolling`."}
         old: {$ref: "#/RolloutSide"}
         new: {$ref: "#/RolloutSide"}
         unmanaged: {$ref: "#/Names", description: The servers that the scaler did not launch.}
@@ -441,11 +446,11 @@ History:
     cpu_max: {$ref: "#/Maxima"}
     commit_p99_seconds: {$ref: "#/Maxima"}
     seats: {$ref: "#/Series", description: The minimum in each step.}
-    week_ago: {$ref: "#/Series", description: The players of then.}
+    week_ago: {$ref: "#/Series", description: The players at the same time a week ago.}
     forecast:
       description: >-
-        The players for two hours: those of a week ago, or at first of a day ago, scaled by the last hour. It is not
-        the policy's forecast.
+        An estimate of the players for two hours. It repeats the numbers of a week ago (of a day ago during the
+        first week), scaled by the last hour. It is not the policy's forecast.
       type: [object, "null"]
       properties:
         start: {type: string, format: date-time}
@@ -467,7 +472,7 @@ History:
         turned_away_connection_limit: {type: integer}
         turned_away_address_limit: {type: integer}
         turned_away_origin: {type: integer}
-        turned_away_reason: {type: [string, "null"], description: The most frequent one.}
+        turned_away_reason: {type: [string, "null"], description: The most frequent reason.}
         resumes: {type: integer}
         resumes_done: {type: integer}
         resumes_failed: {type: integer}
@@ -496,7 +501,7 @@ Minutes:
   required: [minutes, more]
   properties:
     minutes:
-      description: "The last 4,320 before `before`, each as [seconds since 1970, players, waiting, cost]."
+      description: "The last 4,320 minutes before `before`, each as [seconds since 1970, players, waiting, cost]."
       type: array
       items: {type: array, items: {type: [number, "null"]}, minItems: 4, maxItems: 4}
     more: {type: boolean}
@@ -525,7 +530,7 @@ NodeHistory:
     answered_by: {$ref: "#/AnsweredBy"}
 
 Events:
-  description: Each node keeps its last 256 events for scalers that come into reach.
+  description: Each node keeps its last 256 events for scalers that become reachable later.
   type: object
   required: [source, events]
   properties:
@@ -573,7 +578,7 @@ Costs:
     week_before: {type: [number, "null"]}
     fixed_per_day: {type: [number, "null"]}
     per_1000_player_hours: {type: [number, "null"]}
-    per_1000_matches: {type: [number, "null"], description: Completed ones.}
+    per_1000_matches: {type: [number, "null"], description: Counts only completed matches.}
     revenue_per_1000_matches: {type: [number, "null"]}
     revenue_week: {type: [number, "null"]}
     revenue_field: {type: [string, "null"], description: "The policy's field of `ref`. With it, revenue needs `results`."}
@@ -583,7 +588,7 @@ Costs:
       properties:
         completed: {type: integer}
         completed_without_amount: {type: integer}
-        amount: {type: number, description: Of the results that have a winner.}
+        amount: {type: number, description: The sum over the results that have a winner.}
     days:
       description: Oldest first.
       type: array
@@ -619,12 +624,12 @@ Policies:
     begins_at: {type: [string, "null"], format: date-time, description: Set until there is enough history.}
     currency: {type: [string, "null"]}
     spent: {type: [number, "null"]}
-    deviation: {type: [number, "null"], description: Of the backtest from `spent`.}
+    deviation: {type: [number, "null"], description: How much the backtest differs from `spent`.}
     suggestion: {type: [string, "null"]}
-    start: {type: [string, "null"], format: date-time, description: With step_seconds the axis of `seats`.}
+    start: {type: [string, "null"], format: date-time, description: The start of the time axis of `seats`. Its step is step_seconds.}
     step_seconds: {type: integer}
     policies:
-      description: The one in force is first. The figures after wanted_now are null before the first run.
+      description: The policy in force is first. The fields after wanted_now are null before the first run.
       type: array
       items:
         type: object

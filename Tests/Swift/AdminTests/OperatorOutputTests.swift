@@ -185,8 +185,8 @@ import Text
             ], retired: [.init(id: "00000001", expires: "2023-11-14T22:13:20.000Z")])
         #expect(
             KeysCommand.lines(try value(report), plain) == [
-                "KEY       USE", "01ab23cd  seals", "99887766  accepted",
-                "00000001  removed; opens seat tokens until 2023-11-14T22:13:20.000Z",
+                "KEY       USE", "01ab23cd  active", "99887766  accepted",
+                "00000001  removed; its seat tokens are valid until 2023-11-14T22:13:20.000Z",
             ])
     }
 

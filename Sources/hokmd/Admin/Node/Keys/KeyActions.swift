@@ -26,7 +26,7 @@ struct KeyActions {
                     id: Key.text(of: $0.id),
                     expires: RFC3339.text(nanoseconds: Int64(clamping: $0.expires) &* 1_000_000_000)
                 )
-            })
+            }, unsaved: report.keyFileStale.map(gossip.snapshot.name(of:)).sorted())
     }
 
     func addKey(_ text: String) async throws(AdminRefusal) -> String {
@@ -37,7 +37,7 @@ struct KeyActions {
     }
 
     func useKey(_ id: String) async throws(AdminRefusal) -> String {
-        try await change(.use(try number(id)), "key \(id) seals from now on")
+        try await change(.use(try number(id)), "key \(id) is active")
     }
 
     func removeKey(_ id: String) async throws(AdminRefusal) -> String {
@@ -141,8 +141,8 @@ extension KeyAnswer.Outcome {
         switch self {
         case .done: "done"
         case .unknownKey: "there is no such key"
-        case .isPrimary: "packets are sealed with this key: use another first"
-        case .full: "the keyring is full: remove one first"
+        case .isPrimary: "this is the active key: use another key first"
+        case .full: "the keyring is full: remove a key first"
         case .inUse: "the key was used within the last minute: try again later"
         case .badKey: "the key is invalid, or was removed with --now"
         case .keyFileStale:

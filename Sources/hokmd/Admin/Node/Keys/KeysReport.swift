@@ -18,4 +18,6 @@ package struct KeysReport: CallAnswer, Codable {
 
     package var keys: [Key]
     package var retired: [RetiredKey]?
+    /// The members whose key file can't be written and lacks the active key.
+    package var unsaved: [String]?
 }

@@ -6,14 +6,19 @@ import NodeAdmin
 /// The nodes that a backup names, as far as they still answer at their addresses.
 struct FormerNodes {
     private let manifest: BackupFile.Manifest
+    private let hasKey: Bool
     private let answers: [Address: NodeProbe.Answer]
 
     /// It blocks for up to two seconds.
     ///
-    /// - Parameter local: the settings of this machine's service, which the restore replaces.
-    init(of backup: CheckedBackup, local: Settings?) throws(Failure) {
+    /// - Parameters:
+    ///   - seed: a further address of the cluster, which the operator has named.
+    ///   - local: the settings of this machine's service, which the restore replaces.
+    init(of backup: CheckedBackup, seed: String?, local: Settings?) throws(Failure) {
         manifest = backup.manifest
-        let addresses = (manifest.members + [manifest.address].compactMap(\.self)).compactMap {
+        hasKey = backup.keyring != nil
+        let addresses = (manifest.members + [manifest.address, seed].compactMap(\.self)).compactMap
+        {
             (try? HostPort(text: $0)).flatMap { Address(host: $0.host, port: UInt16($0.port)) }
         }
         let own: MembersReport? = local.flatMap {
@@ -26,6 +31,11 @@ struct FormerNodes {
         answers = NodeProbe.answers(
             at: Set(addresses.filter { !replaced.contains("\($0)") }), cluster: manifest.cluster,
             keyring: keyring)
+    }
+
+    /// Whether the cluster runs, but no longer accepts the key in the backup.
+    var refuseKey: Bool {
+        hasKey && !answers.isEmpty && answers.values.allSatisfy { $0 == .refusal }
     }
 
     /// Throws if the restored node would have a twin, or would found a cluster beside its former one.

@@ -53,7 +53,8 @@ struct RestoreCommand: ParsableCommand {
                 "\(manifest.node) has no state-dir, so it can't found a cluster with the results in "
                     + "\(file); use the backup of a node that has one")
         }
-        try FormerNodes(of: backup, local: present?.settings).requireAbsent(isFounding: isFounding)
+        let formerNodes = try FormerNodes(of: backup, seed: join, local: present?.settings)
+        try formerNodes.requireAbsent(isFounding: isFounding)
         let options = options(manifest, seeds: isFounding ? [] : seeds, saved: saved?.settings)
         let new = try saved?.setting(options)
 
@@ -67,6 +68,8 @@ struct RestoreCommand: ParsableCommand {
         if let new { try backup.configuration?.item.restore(Array(new.text.utf8)) }
         if isFounding { try list(backup.openOrders, of: manifest) }
 
+        if present != nil { try Program.run(["systemctl", "daemon-reload"]) }
+        guard !formerNodes.refuseKey else { throw needsInvitation(manifest, new) }
         guard let new, present != nil else {
             let flags =
                 new.map { ["--config", $0.path] }
@@ -76,7 +79,6 @@ struct RestoreCommand: ParsableCommand {
             return print(
                 "restored \(manifest.node); start it with: hokmd \(flags.joined(separator: " "))")
         }
-        try Program.run(["systemctl", "daemon-reload"])
         try Program.run(["systemctl", "--quiet", "enable", PackageService.unit])
         try PackageService.start(with: [])
         try PackageService.waitUntilReady(
@@ -85,6 +87,19 @@ struct RestoreCommand: ParsableCommand {
         print(
             "\(manifest.node) has \(isFounding ? "founded" : "rejoined") \(manifest.cluster), from the backup of \(manifest.time)"
         )
+    }
+
+    /// An invitation brings the cluster's present key, and the node keeps its name and its other files.
+    private func needsInvitation(_ manifest: BackupFile.Manifest, _ file: ConfigurationFile?)
+        -> Failure
+    {
+        var flags = "--mode \((file?.settings ?? Settings()).mode.text) --force"
+        if !manifest.isService { flags += " --config \(file?.path ?? "FILE")" }
+        return Failure(
+            .unavailable,
+            "\(manifest.node) is restored, but its cluster no longer accepts the key in this backup. "
+                + "Run hokmd invite on a machine of the cluster. Then run the printed line here, "
+                + "and add these words to it: \(flags)")
     }
 
     /// What to do about a node that has not become ready.

@@ -7,11 +7,12 @@ struct KeysCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "keys", abstract: "Changes the cluster keys without a restart.",
         discussion: """
-            To change to a new key: `keys add` it, then `keys use` its id, then `keys remove` the \
-            old one. Each step is sent to every member, and reports those that did not apply it. \
-            Players keep their seats.
+            `keys rotate` changes the key in one command. To change to a key of your own, `keys add` \
+            it, then `keys use` its id, and then `keys remove` the old key. Each step is sent to \
+            every member, and reports the members that did not apply it.
             """,
-        subcommands: [List.self, Add.self, Use.self, Remove.self], defaultSubcommand: List.self)
+        subcommands: [List.self, KeyRotationCommand.self, Add.self, Use.self, Remove.self],
+        defaultSubcommand: List.self)
 
     struct List: ParsableCommand {
         static let configuration = CommandConfiguration(
@@ -101,12 +102,12 @@ struct KeysCommand: ParsableCommand {
         var table = TextTable(["KEY", "USE"])
         for key in report.keys {
             table.rows.append([
-                .init(key.id), key.primary ? .init("seals", .good) : .init("accepted"),
+                .init(key.id), key.primary ? .init("active", .good) : .init("accepted"),
             ])
         }
         for key in report.retired ?? [] {
             table.rows.append([
-                .init(key.id), .init("removed; opens seat tokens until \(key.expires)"),
+                .init(key.id), .init("removed; its seat tokens are valid until \(key.expires)"),
             ])
         }
         return table.lines(style)

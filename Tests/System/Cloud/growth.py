@@ -95,7 +95,7 @@ class Growth:
         for machine, mode in zip(self.fixed[1:], ("all", "scaler"), strict=True):
             machine.configure(capacity=CAPACITY, connections_max=CONNECTIONS)
             line = follow(self.first, "clusters.md", "invite").splitlines()[-1]
-            machine.run("sh", "-c", line.replace("--mode server", f"--mode {mode}"))
+            machine.run("sh", "-c", f"{line} --mode {mode}")
 
     def secure(self):
         """Only the first machine orders a certificate, and the authority asks the second one."""

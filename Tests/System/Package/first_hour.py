@@ -64,7 +64,8 @@ def scale(machine):
 
 def join(first, second):
     line = follow(first, "clusters.md", "invite").splitlines()[-1]
-    assert line.startswith(f"sudo hokmd join {FIRST}:7946 "), line
+    assert line.startswith(f"sudo hokmd join {FIRST}:7946 ") and line.endswith(" --mode all"), line
+    line += " --mode server"
     assert "accepted" not in (text := first.run("hokmd", "keys", "list")), text
     assert "on the new machine" in (text := first.run("sh", "-c", line, fails=True)), text
     began = time.monotonic()

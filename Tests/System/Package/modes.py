@@ -40,23 +40,40 @@ class Guided:
         balancer, server, scaler = self.hosts
         for host, mode in (server, "server"), (scaler, "scaler"):
             line = balancer.follow("clusters.md", "invite").splitlines()[-1]
-            host.run("sh", "-c", line.replace("--mode server", f"--mode {mode}"))
+            host.run("sh", "-c", line.replace("--mode all", f"--mode {mode}"))
         balancer.follow("clusters.md", "balancer")
-        scaler.follow("clusters.md", "act")
+        scaler.follow("scaling.md", "act")
         until("the scaler starts a server", scaler.machine, lambda: len(launched(scaler.machine)) == 1)
         self.expect_calm("policy predictive")
+        assert re.search(r"(?m)^n1 +alive +ready +balancer ", text := balancer.run("hokmd", "members")), text
 
-    def replace(self, index: int) -> None:
+    def send_backup(self, host: Host) -> bytes:
+        """Returns the decrypted file that the timer has sent. The machine stands for the other one too."""
+        host.run("sh", "-ec", """
+            age-keygen -o /backup.key && age-keygen -y /backup.key >/root/backup.recipient
+            useradd --create-home archive && mkdir -p /root/.ssh /home/archive/.ssh
+            ssh-keygen -q -N '' -f /root/.ssh/id_rsa && cp /root/.ssh/id_rsa.pub /home/archive/.ssh/authorized_keys
+            echo 127.0.0.1 backup.example >>/etc/hosts && ssh-keyscan backup.example >/root/.ssh/known_hosts""")
+        host.follow("operating.md", "offsite")
+        host.run("sh", "-c", "age -d -i /backup.key -o /sent.backup /home/archive/*.backup.age")
+        return (host.root / "sent.backup").read_bytes()
+
+    def replace(self, index: int, rotates: bool) -> None:
         lost = self.hosts[index]
-        lost.follow("operating.md", "backup")
-        backup = (lost.root / BACKUP).read_bytes()
+        backup = self.send_backup(lost)
+        if rotates:
+            lost.run("hokmd", "keys", "rotate")
         lost.lose()
         witness = self.hosts[index - 1]
         until("the loss is reported", witness.machine,
               lambda: f"node failed: {lost.name}" in witness.run("hokmd", "status"))
         host = self.hosts[index] = self.new_host(f"new{index}", lost.host)
         (host.root / BACKUP).write_bytes(backup)
-        assert f"{lost.name} has rejoined" in (text := host.follow("operating.md", "restore")), text
+        text = host.follow("operating.md", "restore", fails=rotates)
+        if rotates:
+            line = witness.follow("clusters.md", "invite").splitlines()[-1]
+            text = host.run("sh", "-c", f"{line} {text.partition('these words to it: ')[2]}")
+        assert f"{lost.name} has {'joined' if rotates else 'rejoined'}" in text, text
         host.name = lost.name
         self.expect_calm("policy buffer")
         assert host.run("hokmd", "rooms").strip() == "no rooms"
@@ -66,7 +83,7 @@ class Guided:
         self.hosts[2].follow("scaling.md", "switch")
         self.expect_calm("policy buffer")
         for index in range(3):
-            self.replace(index)
+            self.replace(index, rotates=index == 2)
         print(self.hosts[0].run("hokmd", "status"))
         print("modes: the guides lead to three modes, another policy, and back from each loss", flush=True)
         # This is faster than a shutdown.

@@ -72,7 +72,7 @@ class Year:
 
     def join(self, host: Host, *flags: str) -> str:
         line = self.hosts[0].follow("clusters.md", "invite").splitlines()[-1]
-        return str(host.run("sh", "-c", " ".join([line.replace("--mode server", "--mode all"), *flags])))
+        return str(host.run("sh", "-c", " ".join([line, "--mode all", *flags])))
 
     def expect_all_well(self) -> None:
         def is_well(host: Host) -> bool:

@@ -67,7 +67,8 @@ final class InvitationHandler: Sendable {
         let address = gossip.snapshot.own.address
         // Shells expand the brackets of an IPv6 address.
         let word = address.isIPv4 ? "\(address)" : "'\(address)'"
-        return "sudo hokmd join \(word) \(secret.base64) --mode server"
+        let mode = settings.mode == .all ? Mode.all : .server
+        return "sudo hokmd join \(word) \(secret.base64) --mode \(mode.text)"
     }
 
     /// Returns nil for a packet that is no request of a new node.
@@ -141,5 +142,4 @@ final class InvitationHandler: Sendable {
     }
 
     private var now: Instant { gossip.timeScale.instant(.now()) }
-
 }

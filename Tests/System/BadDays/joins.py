@@ -68,6 +68,13 @@ def test_a_joined_balancer_admits_no_guest_and_a_difference_raises_an_alarm(worl
     wait("the alarm ends", lambda: "differ" not in first.alarms())
 
 
+def test_only_a_node_with_a_scaler_passes_dry_run_on(world):
+    first = ConfiguredNode(world).run()
+    server = join(world, first, "server", dry_run="false")
+    assert "dry-run: true" in server.configuration.read_text()
+    assert "dry-run: false" in join(world, server, "balancer", dry_run="false").configuration.read_text()
+
+
 def test_a_reload_fails_if_a_change_needs_a_restart(world):
     node = ConfiguredNode(world).run()
     reload = ("upgrade", "--or-reload", "--pid", str(node.process.pid))

@@ -45,7 +45,7 @@ class Guided:
         scaler.follow("scaling.md", "act")
         until("the scaler starts a server", scaler.machine, lambda: len(launched(scaler.machine)) == 1)
         self.expect_calm("policy predictive")
-        assert re.search(r"(?m)^n1 +alive +ready +balancer ", text := balancer.run("hokmd", "members")), text
+        assert re.search(r"(?m)^n1 \* +alive +ready +balancer ", text := balancer.run("hokmd", "members")), text
 
     def send_backup(self, host: Host) -> bytes:
         """Returns the decrypted file that the timer has sent. The machine stands for the other one too."""

@@ -126,13 +126,12 @@ final class InvitationHandler: Sendable {
         if let refusal { return .refused(refusal) }
 
         var grant = InvitationGrant(keyring: keyring)
-        var present = settings
-        // A reload changes this option.
-        present.dryRun = scaler?.status?.isDryRun ?? settings.dryRun
-        let shared = SharedSettings(settings: present)
+        let shared = SharedSettings(settings: settings)
         guard let values = try? await NIOThreadPool.singleton.runIfActive({ shared.forInvitation })
         else { return .refused("the node is stopping") }
         (grant.options, grant.files) = values
+        // A reload changes this option, and it means nothing on a node without a scaler.
+        grant.options["dry-run"] = scaler?.status.map { "\($0.isDryRun)" }
         grant.configured = SharedSettings.sent.filter { !settings.hasDefault($0) }.map(\.name)
         grant.members = gossip.snapshot.present.filter {
             $0.name != gossip.snapshot.own.name && !$0.isLaunched

@@ -17,8 +17,8 @@ struct FormerNodes {
     init(of backup: CheckedBackup, seed: String?, local: Settings?) throws(Failure) {
         manifest = backup.manifest
         hasKey = backup.keyring != nil
-        let addresses = (manifest.members + [manifest.address, seed].compactMap(\.self)).compactMap
-        {
+        let named = manifest.members + [manifest.address, seed].compactMap(\.self)
+        let addresses = named.compactMap {
             (try? HostPort(text: $0)).flatMap { Address(host: $0.host, port: UInt16($0.port)) }
         }
         let own: MembersReport? = local.flatMap {

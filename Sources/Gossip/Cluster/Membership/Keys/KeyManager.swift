@@ -4,9 +4,6 @@ internal import Keys
 /// Changes this node's keyring: by an operator's command, from the key file, or to catch up with a member that has
 /// newer keys.
 struct KeyManager: Sendable {
-    /// How long a key must have been unused before it may be removed.
-    private static let keyIdle: Duration = .seconds(60)
-
     private static let keyOperationMax: Duration = .seconds(10)
 
     private static let keyRetry: Duration = .milliseconds(500)
@@ -90,7 +87,7 @@ struct KeyManager: Sendable {
             case .use(let id, let generation):
                 try node.keyring.use(id, generation: generation)
             case .remove(let id):
-                if let used = node.keyUses[id], used.duration(to: node.now) < Self.keyIdle,
+                if let used = node.keyUses[id], used.duration(to: node.now) < KeyChange.idleTime,
                     node.keyring.key(id) != nil, node.keyring.primary.id != id
                 {
                     outcome = .inUse

@@ -143,4 +143,7 @@ public enum KeyChange: Sendable {
     /// it. If a member's answer still lists the key, the member has not received the revocation
     /// yet, and the caller must try again.
     case revoke(UInt32)
+
+    /// How long a key must have been unused before it may be removed.
+    package static let idleTime = Duration.seconds(60)
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Gossip
 import Keys
 import NodeAdmin
 
@@ -15,8 +16,8 @@ struct KeyRotationCommand: ParsableCommand {
 
     @OptionGroup var options: OperatorOptions
 
-    /// A node refuses to remove a key for a minute after the last packet with it.
-    private static let idleTime = Duration.seconds(63)
+    /// Packets with the old key may still be on their way when the wait begins.
+    private static let waitTime = KeyChange.idleTime + .seconds(3)
 
     func run() throws {
         let client = try options.client(isAction: true)
@@ -57,7 +58,7 @@ struct KeyRotationCommand: ParsableCommand {
         let call = RemoveKey { $0.id = id }
         guard (try? options.perform(call)) == nil else { return }
         Failure.printError("waiting a minute, until no node uses key \(id) any more")
-        Program.pause(Self.idleTime)
+        Program.pause(Self.waitTime)
         do { try options.perform(call) } catch {
             throw Failure(.failed, "\(error.reason); then finish with hokmd keys remove \(id)")
         }

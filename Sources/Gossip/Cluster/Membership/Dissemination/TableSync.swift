@@ -135,13 +135,7 @@ struct TableSync: Sendable {
             else { continue }
             offered.append(id)
         }
-        if !wanted.isEmpty {
-            for start in stride(from: 0, to: wanted.count, by: 64) {
-                reply(
-                    to: source, .pull(Array(wanted[start..<min(start + 64, wanted.count)])),
-                    node: &node)
-            }
-        }
+        for batch in wanted.batches(of: 64) { reply(to: source, .pull(batch), node: &node) }
         if !offered.isEmpty {
             node.enqueue(
                 OutgoingPacket(

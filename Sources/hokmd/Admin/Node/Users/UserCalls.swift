@@ -175,9 +175,8 @@ struct EraseEvents: NodeCall {
             }
         }
         var count = 0
-        for first in stride(from: 0, to: commands.count, by: Self.eventsPerCommit) {
-            let batch = commands[first...].prefix(Self.eventsPerCommit)
-            count += try await store.submit(Array(batch)).count { $0 == .done }
+        for batch in commands.batches(of: Self.eventsPerCommit) {
+            count += try await store.submit(batch).count { $0 == .done }
         }
         let last = events.count == Self.eventsPerStep ? events.last : nil
         if last == nil, count == commands.count {

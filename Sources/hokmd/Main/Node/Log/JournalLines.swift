@@ -71,9 +71,8 @@ struct JournalLines {
             "count": "\(Set(all.map(\.1)).count)",
         ]
         head["peer"] = peer.map { "\($0)" }
-        for first in stride(from: 0, to: all.count, by: Self.codesPerLineMax) {
-            let part = Dictionary(grouping: all[first...].prefix(Self.codesPerLineMax), by: \.0)
-            let lists = part.mapValues {
+        for batch in all.batches(of: Self.codesPerLineMax) {
+            let lists = Dictionary(grouping: batch, by: \.0).mapValues {
                 Logger.MetadataValue.string($0.map(\.1).sorted().joined(separator: ","))
             }
             log.notice("rooms interrupted", metadata: head.merging(lists) { $1 })

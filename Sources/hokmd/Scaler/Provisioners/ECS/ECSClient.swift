@@ -97,8 +97,7 @@ struct ECSClient: Sendable {
         _ arns: [String], until deadline: NIODeadline
     ) async throws(ProvisionerError) -> [ECSTask] {
         var tasks: [ECSTask] = []
-        for start in stride(from: 0, to: arns.count, by: Self.batchMax) {
-            let batch = arns[start...].prefix(Self.batchMax).map(JSONValue.string)
+        for batch in arns.map(JSONValue.string).batches(of: Self.batchMax) {
             tasks += try ECSTask.all(
                 in: await send("DescribeTasks", ["tasks": .array(batch)], until: deadline))
         }

@@ -21,16 +21,12 @@ extension RoomFrame: BatchedFrame {
         switch self {
         case .output(let sessions, let version, let message)
         where sessions.count > SessionLimits.audienceMax:
-            Self.split(sessions).map { .output($0, version: version, message: message) }
+            sessions.batches(of: SessionLimits.audienceMax).map {
+                .output($0, version: version, message: message)
+            }
         case .paused(let sessions, let isPaused) where sessions.count > SessionLimits.audienceMax:
-            Self.split(sessions).map { .paused($0, isPaused) }
+            sessions.batches(of: SessionLimits.audienceMax).map { .paused($0, isPaused) }
         default: nil
-        }
-    }
-
-    private static func split(_ sessions: [SessionID]) -> [[SessionID]] {
-        stride(from: 0, to: sessions.count, by: SessionLimits.audienceMax).map {
-            Array(sessions[$0..<min($0 + SessionLimits.audienceMax, sessions.count)])
         }
     }
 

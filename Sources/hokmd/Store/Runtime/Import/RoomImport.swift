@@ -121,9 +121,8 @@ final class RoomImport: Sendable {
             ServerInstance(id: $0.node, instance: $0.instance)
         }
         commands += departed.filter(merged.endedServers.contains).map { .stopped($0) }
-        for first in stride(from: 0, to: commands.count, by: Self.commandsMax) {
-            try await store.submit(
-                Array(commands[first...].prefix(Self.commandsMax)), in: view.number)
+        for batch in commands.batches(of: Self.commandsMax) {
+            try await store.submit(batch, in: view.number)
         }
         log.notice(
             "rooms imported",

@@ -99,7 +99,6 @@ struct ActionTracker: Sendable {
         guard runningCalls[kind, default: 0] < ScalerLimits.callsAtOnce else { return }
         runningCalls[kind, default: 0] += 1
         pending.stage = .performing(since: context.now)
-        pending.sentAt = context.now
         pending.place = ""
         pending.outcome = nil
         context.effects.append(.perform(pending.action))

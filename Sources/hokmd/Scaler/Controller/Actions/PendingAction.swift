@@ -17,8 +17,6 @@ struct PendingAction: Equatable, Sendable {
 
     var action: ScalerAction
     var stage: Stage
-    /// When the latest attempt was sent.
-    var sentAt: Moment?
     /// Where the server runs, according to the provisioner.
     var place = ""
     /// The last reported outcome of this attempt.
@@ -52,7 +50,6 @@ struct PendingAction: Equatable, Sendable {
     var isAccepted: Bool { if case .accepted = stage { true } else { false } }
 
     mutating func mapTimes(_ map: (Moment) -> Moment) {
-        sentAt = sentAt.map(map)
         switch stage {
         case .auditing(let since): stage = .auditing(since: map(since))
         case .performing(let since): stage = .performing(since: map(since))

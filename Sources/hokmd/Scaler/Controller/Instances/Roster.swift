@@ -279,10 +279,6 @@ struct Roster: Sendable {
         if let member = members[id.name], instances[index].copyState(of: member) {
             context.mustShare = true
         }
-        // The time for a start begins with the last attempt that may have created the server.
-        if let sentAt = actions[.launch, id]?.sentAt, !inventory.everListed.contains(id) {
-            instances[index].launchedAt = sentAt
-        }
         let instance = instances[index]
         let crash: Event? = instance.phase == .ready ? .crashed(instance) : nil
         let lifecycle = InstanceLifecycle(
@@ -392,7 +388,10 @@ struct Roster: Sendable {
                 id, version: instance.release ?? instance.version, reason: instance.reason,
                 maySend: isWanted, evidence, &context)
         }
-        if !instance.isRequested, exists || actions[id]?.wasPerformed ?? false {
+        // The time for a start begins with the last attempt that may have created the server.
+        let isSentNow = actions[id]?.stage == .performing(since: context.now)
+        let isFirstSign = !instance.isRequested && (exists || isSentNow)
+        if isFirstSign || isSentNow && !inventory.everListed.contains(instance.id) {
             instances[index].isRequested = true
             instances[index].launchedAt = context.now
         }

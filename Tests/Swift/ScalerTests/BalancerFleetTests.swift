@@ -113,6 +113,10 @@ import Testing
         ("", ["203.0.113.1", "203.0.113.2"]),
         (", addresses: {m3: 203.0.113.3}", ["203.0.113.1", "203.0.113.2", "203.0.113.3"]),
         (", addresses: {m1: 10.0.0.1, m2: 10.0.0.2}", ["10.0.0.1", "10.0.0.2", "10.0.0.3"]),
+        (
+            ", addresses: {m1: 203.0.113.1, m3: 10.0.0.3}",
+            ["10.0.0.3", "203.0.113.1", "203.0.113.2"]
+        ),
     ])
     func `a private address is published only beside private ones of the operator`(
         addresses: String, expected: [String]

@@ -84,14 +84,15 @@ struct PlayerEntry: Sendable {
         failure = reason.map { (Instance.bounded($0), (failure?.count ?? 0) + 1, now) }
     }
 
-    /// A private address would send players nowhere, unless the operator's own ones show that they are in that network.
+    /// A private address would send players nowhere, unless all of the operator's own addresses are private too.
     private func addresses(of node: ClusterState.Server, _ plan: DNSPlan, _ listing: Listing?)
         -> [Address]
     {
         if let named = plan.addresses[node.name] ?? plan.addresses[node.machine] { return named }
         let listed = listing?.instances[InstanceID(node.name)]?.addresses ?? []
         let known = listed.isEmpty ? [node.address].compactMap(\.self) : listed
-        let isPrivateEntry = plan.addresses.values.joined().contains { !$0.isPublic }
+        let own = plan.addresses.values.joined()
+        let isPrivateEntry = !own.isEmpty && !own.contains(where: \.isPublic)
         return known.filter { $0.isPublic != isPrivateEntry }
     }
 }

@@ -275,6 +275,19 @@ import Testing
         #expect(fixture.takeActions().count > 2)
     }
 
+    @Test func `a dry run records a standing decision once per interval`() throws {
+        var fixture = ScalerFixture(try testPolicy(mode: "dry-run"))
+        fixture.addBalancer("m1", at: "203.0.113.1")
+        fixture.players = 400
+        fixture.run(120)
+        _ = fixture.takeEffects()
+        fixture.run(Int(ScalerSettings().recordEvery.inSeconds))
+        let recorded = fixture.takeEffects().compactMap {
+            if case .record(let made) = $0 { made } else { nil }
+        }
+        #expect(recorded.map { $0.target != $0.current } == [true])
+    }
+
     @Test func `a dry run stays one whatever the policy says`() throws {
         var settings = ScalerSettings()
         settings.isDryRun = true

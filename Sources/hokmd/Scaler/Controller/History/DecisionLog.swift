@@ -21,8 +21,10 @@ struct DecisionLog: Sendable {
         if decision.target != decision.current || present == decision.current || hasNewMode {
             reason = decision.line
         }
+        // A dry run repeats its change in each decision, since no server follows it.
+        let makesChange = decision.outcome.acts && decision.target != decision.current
         if let last = recorded.last, let recordedAt, decision.time - recordedAt < interval,
-            decision.target == decision.current, decision.target == last.target,
+            !makesChange, decision.target == last.target,
             decision.outcome.acts == last.outcome.acts,
             decision.outcome.alerts == last.outcome.alerts,
             decision.outcome.limits.map(\.step) == last.outcome.limits.map(\.step)

@@ -1,4 +1,4 @@
--- How three nodes replicate the store: a primary and backups, listed by agreed views. README.md has the rules.
+-- How three nodes replicate the store: a primary and secondaries, listed by agreed views. README.md has the rules.
 --
 -- The stored data is the result of one match, of which the first wins. The primary of each view tries to store
 -- another result, so a lost or forked commit shows as a second result.

@@ -3,7 +3,7 @@ package enum ReplicaMessage: Equatable, Sendable {
     case call(ReplicaCall)
     /// - Parameter progress: nil if the disk has failed.
     case answer(ticket: UInt64, instance: UInt64, progress: ReplicaProgress?)
-    /// The last primary has stopped, so its backups may stop too.
+    /// The last primary has stopped, so its secondaries may stop too.
     case closed
     case report(DatabaseReport)
     /// Asks a node with a `webhook-url` to post an event to the site.

@@ -11,7 +11,7 @@ public import StoreMessages
 public struct StoreNode {
     private var turn: StoreTurn
     private var view: View?
-    private var backup = Backup()
+    private var secondary = Secondary()
     private var primary: Primary?
     private var site = SiteStatus()
     private var couriers = Couriers()
@@ -209,7 +209,7 @@ public struct StoreNode {
         case .call(let call):
             // A node with a database confirms no batch of the built-in store.
             guard database == nil else { return }
-            backup.receive(.init(call: call, node: node, link: link), in: &turn)
+            secondary.receive(.init(call: call, node: node, link: link), in: &turn)
         case .answer(let ticket, let instance, let progress):
             primary?.answered(
                 ticket, by: ServerInstance(id: node, instance: instance), with: progress, in: &turn)
@@ -258,7 +258,7 @@ public struct StoreNode {
         turn.health.finished(hasFailed: result.failure != nil, now: now)
         if case .prepared(let prepared) = result.value { carryOut(prepared) }
         database?.finished(result, in: &turn)
-        backup.finished(result, in: &turn)
+        secondary.finished(result, in: &turn)
         primary?.finished(result, in: &turn)
         advance(to: now)
     }

@@ -119,15 +119,16 @@ struct ReplicaChoice {
         hasAllDesired: Bool
     ) {
         var isTooLong: Bool { next.replicas.count > StoreView.replicasMax }
-        // A primary that hands its role over stays listed as a backup, and its successor removes it one view later.
+        // A primary that hands its role over stays listed as a secondary, and its successor removes it one view later.
         // The successor may have died just after it synced the latest batch. A list without this disk would then
         // lack a running replica, whereas a request from the successor proves that it runs. The primary goes at
         // once only if its own disk blocks commits, or if the list has no room for it.
         let mayRemovePrimary = blocking.contains(primary) || isTooLong
-        let backups = next.replicas.dropFirst().map(\.node).reversed().filter {
+        let secondaries = next.replicas.dropFirst().map(\.node).reversed().filter {
             $0 != primary || mayRemovePrimary
         }
-        let unwanted = backups.filter(blocking.contains) + backups.filter { !desired.contains($0) }
+        let unwanted =
+            secondaries.filter(blocking.contains) + secondaries.filter { !desired.contains($0) }
         for node in unwanted where blocking.contains(node) || hasAllDesired || isTooLong {
             if canSpare(node, in: next, synced: synced) {
                 next.replicas.removeAll { $0.node == node }

@@ -2,11 +2,11 @@ internal import ClusterModel
 internal import Core
 internal import StoreMessages
 
-/// The backup role of primary-backup replication: passes the calls of primaries to this node's disk, one at a time.
+/// The role of a secondary replica: passes the calls of primaries to this node's disk, one at a time.
 ///
 /// It refuses calls of older views, and answers in the order of the disk. So once a new primary has
 /// this disk's position, a former one can't change it.
-struct Backup {
+struct Secondary {
     struct Caller {
         let call: ReplicaCall
         let node: NodeID

@@ -35,7 +35,7 @@ struct GossipStart: Sendable {
         try state?.checkFormat(for: options.metadata.version)
         let owner = StateOwner(
             name: options.name, cluster: options.cluster, hasKeyFile: options.keyFile != nil)
-        if let former = try state?.claim(for: owner, keyring: options.keyring) {
+        if let former = try state?.takeOwnership(for: owner, keyring: options.keyring) {
             log.warning(
                 "state of another member put aside",
                 metadata: [

@@ -95,7 +95,7 @@ final class StateDirectory: Sendable {
     /// State without an owner counts as this node's own.
     ///
     /// - Returns: the former owner; nil if the state belongs to this node.
-    func claim(for owner: StateOwner, keyring: Keyring) throws(GossipError) -> StateOwner? {
+    func takeOwnership(for owner: StateOwner, keyring: Keyring) throws(GossipError) -> StateOwner? {
         let stored: StateOwner?
         do { stored = try StateOwner(of: path) } catch {
             throw .stateDirectory(path: path + "/owner", errno: error.number)

@@ -67,24 +67,24 @@ import Testing
     @Test func `a checksum finds what the cipher does`() throws {
         let key = try #require(Key(bytes: [UInt8](repeating: 1, count: 32)))
         let other = try #require(Key(bytes: [UInt8](repeating: 2, count: 32)))
-        var seal = Seal(cluster: "c", sum: Checksum.sum)
+        var cipher = PacketCipher(cluster: "c", sum: Checksum.sum)
         var random = Randomness(seed: 1)
         var (packet, plain): ([UInt8], [UInt8]) = ([], [])
         for count in [0, 3, 8, 50] {
             let text = [UInt8](repeating: 7, count: count)
             let header = PacketHeader(
                 keyID: key.id, sender: NodeID(name: "a"), instance: 2, sequence: 3)
-            seal.seal(text, header: header, key: key, using: &random, into: &packet)
+            cipher.seal(text, header: header, key: key, using: &random, into: &packet)
             #expect(packet.count == count + PacketHeader.overheadBytes)
-            #expect(seal.open(packet.span.bytes, key: key, into: &plain) && plain == text)
-            #expect(!seal.open(packet.span.bytes, key: other, into: &plain))
+            #expect(cipher.open(packet.span.bytes, key: key, into: &plain) && plain == text)
+            #expect(!cipher.open(packet.span.bytes, key: other, into: &plain))
             for bit in 0..<8 * packet.count {
                 packet[bit / 8] ^= 1 << (bit % 8)
-                #expect(!seal.open(packet.span.bytes, key: key, into: &plain))
+                #expect(!cipher.open(packet.span.bytes, key: key, into: &plain))
                 packet[bit / 8] ^= 1 << (bit % 8)
             }
             packet.removeLast()
-            #expect(!seal.open(packet.span.bytes, key: key, into: &plain))
+            #expect(!cipher.open(packet.span.bytes, key: key, into: &plain))
         }
     }
 

@@ -35,13 +35,13 @@ enum PacketFuzz {
         var machine = prepared[0]
         var now = machine.now
         var random = Randomness(seed: 1)
-        var seal = Seal(cluster: "sim")
+        var cipher = PacketCipher(cluster: "sim")
         var packet: [UInt8] = []
         for (number, isStream) in [(1, false), (2, true)] as [(UInt64, Bool)] {
             let header = PacketHeader(
                 keyID: key.id, sender: sender.id, instance: sender.incarnation.instance,
                 sequence: 1 << 40 + number)
-            seal.seal(bytes, header: header, key: key, using: &random, into: &packet)
+            cipher.seal(bytes, header: header, key: key, using: &random, into: &packet)
             if isStream {
                 var reply: [UInt8] = []
                 _ = machine.receive(

@@ -37,12 +37,12 @@ extension World {
         member.incarnation.counter += 1
         var writer = WireWriter(reserving: 256)
         Message.record(member).encode(into: &writer)
-        var seal = Seal(cluster: "sim", sum: sum)
+        var cipher = PacketCipher(cluster: "sim", sum: sum)
         var packet: [UInt8] = []
         let header = PacketHeader(
             keyID: key.id, sender: nodes[liar].id,
             instance: nodes[liar].swim.own.incarnation.instance, sequence: 1 << 40)
-        seal.seal(writer.bytes, header: header, key: key, using: &random, into: &packet)
+        cipher.seal(writer.bytes, header: header, key: key, using: &random, into: &packet)
         arrive(packet, from: nodes[liar].address, to: nodes[listener].address)
     }
 

@@ -66,18 +66,18 @@ private enum Direction: String {
     case answer = "invitation answer 1"
 
     func seal(_ plain: [UInt8], with key: Key) -> [UInt8] {
-        var seal = Seal(cluster: rawValue)
+        var cipher = PacketCipher(cluster: rawValue)
         var generator = Randomness.system()
         var packet = [UInt8]()
         let header = PacketHeader(
             keyID: key.id, sender: NodeID(rawValue: 0), instance: 0, sequence: 0)
-        seal.seal(plain, header: header, key: key, using: &generator, into: &packet)
+        cipher.seal(plain, header: header, key: key, using: &generator, into: &packet)
         return packet
     }
 
     func open(_ packet: [UInt8], with key: Key) -> [UInt8]? {
-        var seal = Seal(cluster: rawValue)
+        var cipher = PacketCipher(cluster: rawValue)
         var plain = [UInt8]()
-        return seal.open(packet.span.bytes, key: key, into: &plain) ? plain : nil
+        return cipher.open(packet.span.bytes, key: key, into: &plain) ? plain : nil
     }
 }

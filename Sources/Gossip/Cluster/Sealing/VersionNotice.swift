@@ -32,8 +32,8 @@ package struct VersionNotice: Equatable, Sendable {
             keyID: key.id, sender: NodeID(name: node), instance: 0, sequence: 0)
         header.version = Self.packetVersion
         var packet: [UInt8] = []
-        var seal = Seal(cluster: cluster)
-        seal.seal(encode(), header: header, key: key, using: &generator, into: &packet)
+        var cipher = PacketCipher(cluster: cluster)
+        cipher.seal(encode(), header: header, key: key, using: &generator, into: &packet)
         return packet
     }
 }
@@ -59,9 +59,9 @@ extension VersionNotice {
             let header = PacketHeader(packet: packet.span.bytes, version: packetVersion),
             let key = keyring.key(header.keyID)
         else { return nil }
-        var seal = Seal(cluster: cluster)
+        var cipher = PacketCipher(cluster: cluster)
         var plain: [UInt8] = []
-        guard seal.open(packet.span.bytes, key: key, into: &plain) else { return nil }
+        guard cipher.open(packet.span.bytes, key: key, into: &plain) else { return nil }
         return (try? VersionNotice(decoding: plain)).map { ($0, key) }
     }
 }

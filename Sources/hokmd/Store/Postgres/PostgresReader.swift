@@ -110,7 +110,7 @@ package struct PostgresReader: StoreReader {
                 "SELECT code, sealed FROM hokmd.rooms WHERE code > $1 ORDER BY code LIMIT $2",
                 [.integer(code), limit]
             ).map { row throws(StoreFailure) in
-                try .room(RoomID(row), store.seals.open(row.bytes(1), of: RoomID(row)))
+                try .room(RoomID(row), store.ciphers.open(row.bytes(1), of: RoomID(row)))
             }
         }
         if found.isEmpty, let user {

@@ -3,7 +3,7 @@
 /// | table | rows |
 /// |---|---|
 /// | `store` | one, with the fencing token and the `PostgresSummary` |
-/// | `rooms` | a `SavedRoom` under a `RecordSeal` |
+/// | `rooms` | a `SavedRoom` sealed by a `RecordCipher` |
 /// | `entries` | a `StoredEntry` in `ref`, `data` and `rest`; the other columns repeat parts of it for the indexes |
 /// | `revocations` | a `Revocation` with a checksum |
 /// | `mentions`, `match_facts`, `seat_facts` | `DerivedRows` |

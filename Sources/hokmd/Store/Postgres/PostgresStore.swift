@@ -9,7 +9,7 @@ package final class PostgresStore: SharedStorage {
     package private(set) var bytes = 0
     /// As it was last read or written.
     private(set) var record = StoreRecord()
-    private(set) var seals = RoomSeals()
+    private(set) var ciphers = RoomCiphers()
     private var isOwner = false
     private var cache = RowCache()
     /// Whether a room may be sealed with another key than the primary one.
@@ -25,7 +25,7 @@ package final class PostgresStore: SharedStorage {
     package init(_ session: PostgresSession, sizeMax: Int, keyring: Keyring) {
         self.session = session
         self.sizeMax = sizeMax
-        seals.use(keyring)
+        ciphers.use(keyring)
     }
 
     // MARK: Ownership
@@ -137,7 +137,7 @@ package final class PostgresStore: SharedStorage {
 
     package func room(_ code: RoomID) throws(StoreFailure) -> SavedRoom? {
         guard case .room(let sealed)? = try value(.room(code.number)) else { return nil }
-        return try seals.open(sealed, of: code)
+        return try ciphers.open(sealed, of: code)
     }
 
     package func entry(_ key: String) throws(StoreFailure) -> StoredEntry? {
@@ -222,7 +222,7 @@ package final class PostgresStore: SharedStorage {
             case .revocation(let revocation): changes.put(revocation)
             case .room(let code, let room):
                 let sealed = try room.map { room throws(StoreFailure) in
-                    try seals.seal(room, of: code)
+                    try ciphers.seal(room, of: code)
                 }
                 if case .room? = try value(row.key) { summary.usage.rooms -= 1 }
                 if room != nil { summary.usage.rooms += 1 }
@@ -270,18 +270,18 @@ package final class PostgresStore: SharedStorage {
     // MARK: Keys
 
     package func use(_ keyring: Keyring) {
-        seals.use(keyring)
+        ciphers.use(keyring)
         needsReseal = true
     }
 
     package func unreadableRooms() throws(StoreFailure) -> [RoomID] {
-        try rooms(notSealedWith: seals.prefixes)
+        try rooms(notSealedWith: ciphers.prefixes)
     }
 
     /// Encrypts all rooms with the active key, if this node owns the database.
     package func reseal() throws(StoreFailure) {
         guard needsReseal, isOwner else { return }
-        var codes = try rooms(notSealedWith: Array(seals.prefixes.prefix(1)))[...]
+        var codes = try rooms(notSealedWith: Array(ciphers.prefixes.prefix(1)))[...]
         while case let page = codes.prefix(Self.roomsPerReseal), !page.isEmpty {
             try prefetch(page.map { .room($0.number) })
             let rows = try page.map { code throws(StoreFailure) in

@@ -117,7 +117,7 @@ import Testing
         for index in 0..<2 { network.start(index) }
         network.run(for: .seconds(2))
         let peer = network.nodes[1].machine.own
-        var seal = Seal(cluster: "c")
+        var cipher = PacketCipher(cluster: "c")
         var packet: [UInt8] = []
         for (number, source) in [(1, Network.address(7)), (2, peer.address)]
             as [(UInt64, Address)]
@@ -127,7 +127,7 @@ import Testing
             let header = PacketHeader(
                 keyID: Network.key.id, sender: peer.id, instance: peer.incarnation.instance,
                 sequence: 1 << 40 + number)
-            seal.seal(
+            cipher.seal(
                 writer.bytes, header: header, key: Network.key, using: &network.random,
                 into: &packet)
             network.nodes[0].machine.receive(packet.span.bytes, from: source, now: network.now)

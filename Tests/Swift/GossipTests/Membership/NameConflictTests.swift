@@ -112,7 +112,7 @@ import Testing
         for index in 0..<3 { network.start(index) }
         network.run(for: .seconds(2))
         let source = network.nodes[0].machine.own
-        var seal = Seal(cluster: "c")
+        var cipher = PacketCipher(cluster: "c")
         var packet: [UInt8] = []
         for number in 0..<100 as Range<UInt64> {
             var writer = WireWriter()
@@ -121,7 +121,7 @@ import Testing
             let header = PacketHeader(
                 keyID: Network.key.id, sender: source.id, instance: source.incarnation.instance,
                 sequence: 1 << 40 + number)
-            seal.seal(
+            cipher.seal(
                 writer.bytes, header: header, key: Network.key, using: &network.random,
                 into: &packet)
             network.nodes[1].machine.receive(

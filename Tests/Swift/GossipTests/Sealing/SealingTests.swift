@@ -8,21 +8,21 @@ import Testing
     private let key = Key(bytes: [UInt8](repeating: 1, count: 32))!
 
     private func sealed(_ plain: [UInt8], cluster: String = "c") -> [UInt8] {
-        var seal = Seal(cluster: cluster)
+        var cipher = PacketCipher(cluster: cluster)
         var generator = Randomness(seed: 1)
         var packet: [UInt8] = []
         let header = PacketHeader(
             keyID: key.id, sender: NodeID(name: "a"), instance: 2, sequence: 3)
-        seal.seal(plain, header: header, key: key, using: &generator, into: &packet)
+        cipher.seal(plain, header: header, key: key, using: &generator, into: &packet)
         return packet
     }
 
     private func opened(
         _ packet: [UInt8], cluster: String = "c", key: Key? = nil
     ) -> [UInt8]? {
-        var seal = Seal(cluster: cluster)
+        var cipher = PacketCipher(cluster: cluster)
         var plain: [UInt8] = []
-        let isGenuine = seal.open(packet.span.bytes, key: key ?? self.key, into: &plain)
+        let isGenuine = cipher.open(packet.span.bytes, key: key ?? self.key, into: &plain)
         return isGenuine ? plain : nil
     }
 

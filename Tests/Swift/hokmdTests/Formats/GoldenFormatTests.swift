@@ -16,14 +16,14 @@ import Testing
 
     @Test func `packets keep their seal and their messages`() throws {
         let key = try files.keyring().primary
-        var seal = Seal(cluster: "hokm")
+        var cipher = PacketCipher(cluster: "hokm")
         var members: [Gossip.Member] = []
         var viewMessages = 0
         for (node, packet) in try files.entries(of: "packets") {
             let header = PacketHeader(packet: packet.span.bytes)
             #expect(header?.sender == NodeID(name: node) && header?.keyID == key.id)
             var plain: [UInt8] = []
-            let isAuthentic = seal.open(packet.span.bytes, key: key, into: &plain)
+            let isAuthentic = cipher.open(packet.span.bytes, key: key, into: &plain)
             try #require(isAuthentic)
             for message in try messages(in: plain) {
                 if case .record(let member) = message { members.append(member) }

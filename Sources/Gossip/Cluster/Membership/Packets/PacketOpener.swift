@@ -18,7 +18,7 @@ struct PacketOpener: Sendable {
         }
     }
 
-    private var seal: Seal
+    private var cipher: PacketCipher
     private let challenge: Challenge
     private var challengeBudget = ChallengeBudget()
     /// The content of the packet that was opened last. The buffer is reused.
@@ -27,8 +27,8 @@ struct PacketOpener: Sendable {
     /// another cluster.
     private(set) var foreign: (address: Address, keyID: UInt32)?
 
-    init(seal: Seal, using generator: inout Randomness) {
-        self.seal = seal
+    init(cipher: PacketCipher, using generator: inout Randomness) {
+        self.cipher = cipher
         challenge = Challenge(using: &generator)
     }
 
@@ -60,7 +60,7 @@ struct PacketOpener: Sendable {
             node.counters[.packetsReplayed] += 1
             return .dropped
         }
-        guard let key = node.keyring.key(header.keyID), seal.open(packet, key: key, into: &plain)
+        guard let key = node.keyring.key(header.keyID), cipher.open(packet, key: key, into: &plain)
         else {
             node.counters[.packetsForeign] += 1
             foreign = (address, header.keyID)

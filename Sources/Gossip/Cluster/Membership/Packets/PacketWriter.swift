@@ -3,13 +3,13 @@ internal import Keys
 
 /// Encodes and seals outgoing packets, and fills their free space with news.
 struct PacketWriter: Sendable {
-    private var seal: Seal
+    private var cipher: PacketCipher
     /// The content of the current packet. Both buffers are reused from packet to packet.
     private var writer = WireWriter(reserving: GossipLimits.packetBytesMax)
     /// One message, which is added to the packet if it fits.
     private var piece = WireWriter(reserving: GossipLimits.packetBytesMax)
 
-    init(seal: Seal) { self.seal = seal }
+    init(cipher: PacketCipher) { self.cipher = cipher }
 
     /// Takes the next packet to send. Its sealed bytes replace the content of `buffer`.
     mutating func writeNext(into buffer: inout [UInt8], node: inout MembershipState) -> Outbound? {
@@ -48,7 +48,7 @@ struct PacketWriter: Sendable {
         let header = PacketHeader(
             keyID: key.id, sender: node.id, instance: node.table.ownIncarnation.instance,
             sequence: sequence == 0 ? node.outgoing.nextSequence() : sequence)
-        seal.seal(writer.bytes, header: header, key: key, using: &node.generator, into: &buffer)
+        cipher.seal(writer.bytes, header: header, key: key, using: &node.generator, into: &buffer)
     }
 
     /// Writes the packet's content into `writer`. Returns false if it is empty.

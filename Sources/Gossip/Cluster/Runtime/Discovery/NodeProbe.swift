@@ -46,8 +46,8 @@ package enum NodeProbe {
         let header = PacketHeader(
             keyID: key.id, sender: NodeID(rawValue: generator.next()), instance: 1, sequence: 1)
         var packet: [UInt8] = []
-        var seal = Seal(cluster: cluster)
-        seal.seal(writer.bytes, header: header, key: key, using: &generator, into: &packet)
+        var cipher = PacketCipher(cluster: cluster)
+        cipher.seal(writer.bytes, header: header, key: key, using: &generator, into: &packet)
         return packet
     }
 }

@@ -17,7 +17,7 @@ package struct RoomsFile {
     private var summary: [UInt64]?
     private var commits: UInt64 = 0
     private var checksum: UInt64 = 0
-    private var seal: RecordSeal?
+    private var cipher: RecordCipher?
     private var hasRoomOfOtherKey = false
 
     /// "Hokm" in ASCII.
@@ -51,7 +51,7 @@ package struct RoomsFile {
                 loss = error
             }
         }
-        if seal == nil, hasRoomOfOtherKey { throw .otherKey }
+        if cipher == nil, hasRoomOfOtherKey { throw .otherKey }
         guard let summary else {
             loss = loss ?? .damaged
             return
@@ -64,9 +64,9 @@ package struct RoomsFile {
     private mutating func add(_ row: Int64, _ sealed: UnsafeRawBufferPointer, _ keyring: Keyring)
         throws(StoreProblem)
     {
-        let seal = if let seal { seal } else { try RecordSeal(of: sealed, in: keyring) }
-        let value = try seal.open(sealed, row: row)
-        self.seal = seal
+        let cipher = if let cipher { cipher } else { try RecordCipher(of: sealed, in: keyring) }
+        let value = try cipher.open(sealed, row: row)
+        self.cipher = cipher
         func number(_ index: Int) -> UInt64 {
             value.dropFirst(8 * index).prefix(8).reversed().reduce(0) { $0 << 8 | UInt64($1) }
         }
@@ -76,7 +76,7 @@ package struct RoomsFile {
         case -1: rooms.header = try KeeperHeader(stored: value)
         default: rooms.records.append(try FormerRoom(stored: value))
         }
-        if row != -2 { checksum ^= RecordSeal.fingerprint(of: sealed) }
+        if row != -2 { checksum ^= RecordCipher.fingerprint(of: sealed) }
     }
 
     /// The rooms of a copy may have continued or ended since it was made. The same holds for the rooms of a file

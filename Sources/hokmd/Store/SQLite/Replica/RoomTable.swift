@@ -74,10 +74,10 @@ struct RoomTable {
     ///
     /// - Returns: the number of rooms that are lost.
     static func salvage(
-        _ old: Database, seals: [RecordSeal], keep: (StoreRow) throws(StoreProblem) -> Void
+        _ old: Database, ciphers: [RecordCipher], keep: (StoreRow) throws(StoreProblem) -> Void
     ) throws(StoreProblem) -> Int {
         func open(_ row: Database.Row) -> [UInt8]? {
-            seals.compactMap { try? $0.open(row.bytes(1), row: row.integer(0)) }.first
+            ciphers.compactMap { try? $0.open(row.bytes(1), row: row.integer(0)) }.first
         }
         var bases = [Int64: [UInt8]]()
         var lost = 0

@@ -109,7 +109,7 @@ final class StoreConnection {
         } catch {
             // This fails if SQLite has rolled the transaction back by itself.
             try? tables.run("ROLLBACK")
-            // A new seal, since a copy of the former one would repeat its nonces.
+            // A new cipher, since a copy of the former one would repeat its nonces.
             tables.summary = before
             tables.sealing = nil
             if let key { try tables.use(key) }

@@ -90,8 +90,8 @@ final class StoreDraft {
                     summary = summary ?? (try? Summary(checked: $0.bytes(1)))
                 }
             }
-            let seals = try (keys ?? []).map { key throws(StoreProblem) in try RecordSeal(key) }
-            let unreadableRooms = try RoomTable.salvage(old, seals: seals, keep: put)
+            let ciphers = try (keys ?? []).map { key throws(StoreProblem) in try RecordCipher(key) }
+            let unreadableRooms = try RoomTable.salvage(old, ciphers: ciphers, keep: put)
             if let keys, unreadableRooms > 0, tables.summary.usage.rooms == 0,
                 !keys.contains(where: { $0.id == summary?.keyID })
             {

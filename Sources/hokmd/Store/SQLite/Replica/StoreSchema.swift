@@ -10,9 +10,9 @@ internal import StoreMessages
 /// |---|---|---|
 /// | `summary` | the `Summary`; a second row has the latest commit after which the file was wiped | checksum |
 /// | `spare` | the same at the latest change of view or key, in case the other page is damaged | checksum |
-/// | `rooms` | a room of the `RoomTable`, under the number of its code | `RecordSeal` |
-/// | `bases` | an earlier record of an exact room, under `basesStart` plus that number | `RecordSeal` |
-/// | `log` | a `StoreBatch`, under `logStart` plus its number | `RecordSeal` |
+/// | `rooms` | a room of the `RoomTable`, under the number of its code | `RecordCipher` |
+/// | `bases` | an earlier record of an exact room, under `basesStart` plus that number | `RecordCipher` |
+/// | `log` | a `StoreBatch`, under `logStart` plus its number | `RecordCipher` |
 /// | `entries` | a `StoredEntry`; orders and pruned results have no `event` | checksum |
 /// | `revocations` | a `Revocation`, under its user | checksum |
 /// | `users` | none; it is the `UserIndex` of `entries` | |

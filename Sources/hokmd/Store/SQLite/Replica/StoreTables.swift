@@ -11,7 +11,7 @@ final class StoreTables {
     /// With the changes of the running transaction.
     var summary = Summary()
     /// Nil while this node lacks the key.
-    var sealing: (key: Key, seal: RecordSeal)?
+    var sealing: (key: Key, cipher: RecordCipher)?
     /// Whether every writer of the file has overwritten what it deleted. Release 0.4.0 does not.
     var isWiped = false
     let codec = CopyCodec()
@@ -26,7 +26,7 @@ final class StoreTables {
     var hasRoomsKey: Bool { sealing != nil || summary.usage.rooms == 0 }
 
     func use(_ key: Key) throws(StoreProblem) {
-        sealing = (key, try RecordSeal(key))
+        sealing = (key, try RecordCipher(key))
         summary.keyID = key.id
     }
 
@@ -154,7 +154,7 @@ final class StoreTables {
     /// Opens the seal of a row of `rooms`, `bases` or `log`.
     func unseal(_ row: Database.Row) throws(StoreProblem) -> [UInt8] {
         guard let sealing else { throw .otherKey }
-        return try sealing.seal.open(row.bytes(1), row: row.integer(0))
+        return try sealing.cipher.open(row.bytes(1), row: row.integer(0))
     }
 
     // MARK: Writing, in the caller's transaction
@@ -216,7 +216,7 @@ final class StoreTables {
 
     /// Seals all rooms and batches with another key. A file without rooms does not need the former.
     func reseal(with key: Key) throws(StoreProblem) {
-        let former = sealing?.seal
+        let former = sealing?.cipher
         guard hasRoomsKey else { throw .otherKey }
         if former == nil { try emptyLog() }
         try use(key)
@@ -243,7 +243,7 @@ final class StoreTables {
     /// - Returns: the size with the seal.
     @discardableResult
     func seal(_ value: [UInt8], id: Int64, into table: String) throws(StoreProblem) -> Int {
-        guard let sealed = sealing?.seal.seal(value, row: id) else { throw .otherKey }
+        guard let sealed = sealing?.cipher.seal(value, row: id) else { throw .otherKey }
         try run("REPLACE INTO \(table) VALUES (?, ?)", [.integer(id), .blob(sealed)])
         return sealed.count
     }

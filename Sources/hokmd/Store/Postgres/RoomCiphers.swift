@@ -5,30 +5,30 @@ internal import StoreMessages
 /// Seals and opens the rooms of a database.
 ///
 /// It keeps each key that the process has had, because a key may leave the keyring while the database is down.
-struct RoomSeals {
-    /// One seal for each cluster key. The first one belongs to the active key.
-    private var seals: [RecordSeal] = []
+struct RoomCiphers {
+    /// One cipher for each cluster key. The first one belongs to the active key.
+    private var ciphers: [RecordCipher] = []
 
     /// What the records of each key begin with, in the same order.
-    var prefixes: [[UInt8]] { seals.map(\.prefix) }
+    var prefixes: [[UInt8]] { ciphers.map(\.prefix) }
 
     mutating func use(_ keyring: Keyring) {
-        for seal in (keyring.keys + [keyring.primary]).compactMap({ try? RecordSeal($0) }) {
-            seals = [seal] + seals.filter { $0.keyID != seal.keyID }
+        for cipher in (keyring.keys + [keyring.primary]).compactMap({ try? RecordCipher($0) }) {
+            ciphers = [cipher] + ciphers.filter { $0.keyID != cipher.keyID }
         }
     }
 
     mutating func seal(_ room: SavedRoom, of code: RoomID) throws(StoreFailure) -> [UInt8] {
-        guard !seals.isEmpty else { throw DatabaseObjection.otherKey.failure }
-        return seals[0].seal(room.plainBytes, row: Int64(code.number))
+        guard !ciphers.isEmpty else { throw DatabaseObjection.otherKey.failure }
+        return ciphers[0].seal(room.plainBytes, row: Int64(code.number))
     }
 
     func open(_ sealed: [UInt8], of code: RoomID) throws(StoreFailure) -> SavedRoom {
-        guard let seal = seals.first(where: { sealed.starts(with: $0.prefix) }) else {
+        guard let cipher = ciphers.first(where: { sealed.starts(with: $0.prefix) }) else {
             throw DatabaseObjection.otherKey.failure
         }
         let room = sealed.withUnsafeBytes {
-            try? SavedRoom(plain: seal.open($0, row: Int64(code.number)))
+            try? SavedRoom(plain: cipher.open($0, row: Int64(code.number)))
         }
         guard let room else { throw .damaged("rooms", "\(code.number)") }
         return room

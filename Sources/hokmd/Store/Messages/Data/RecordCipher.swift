@@ -5,7 +5,7 @@ package import Keys
 ///
 /// A sealed record is the id of the cluster key (4 bytes, little-endian), the nonce (24), the
 /// ciphertext and the tag (16). The associated data is the number of its row (8, little-endian).
-package struct RecordSeal {
+package struct RecordCipher {
     package let keyID: UInt32
     /// The bytes with which each record of this key begins.
     package var prefix: [UInt8] { withUnsafeBytes(of: keyID.littleEndian) { Array($0) } }

@@ -3,7 +3,7 @@ public import Core
 public import Keys
 
 /// Seals and opens packets with XChaCha20-Poly1305. Its only state is buffers that it reuses.
-public struct Seal: Sendable {
+public struct PacketCipher: Sendable {
     private var associated: [UInt8]
     private let sum: PacketSum?
 

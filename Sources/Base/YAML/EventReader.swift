@@ -69,7 +69,7 @@ struct EventReader: ~Copyable {
     }
 
     private func scalar(
-        _ scalar: yaml_event_s.__Unnamed_union_data.__Unnamed_struct_scalar, at mark: Mark
+        _ scalar: yaml_event_s.__Unnamed_union_data.__Unnamed_struct_scalar, at mark: SourcePosition
     ) throws(YAMLError) -> YAMLEvent {
         let bytes = UnsafeBufferPointer(start: scalar.value, count: scalar.length)
         guard var text = String(validating: bytes, as: UTF8.self) else {
@@ -79,15 +79,16 @@ struct EventReader: ~Copyable {
         let isPlain = scalar.style == YAML_PLAIN_SCALAR_STYLE
         if isPlain, let space = MisplacedSpace.last(in: text.unicodeScalars) {
             let column = mark.column + space.column - 1
-            throw YAMLError(at: Mark(file: file, line: mark.line, column: column), space.reason)
+            throw YAMLError(
+                at: SourcePosition(file: file, line: mark.line, column: column), space.reason)
         }
         return YAMLEvent(
             kind: .scalar(text, isPlain ? .plain : .quoted),
             mark: mark, hasAnchor: scalar.anchor != nil, hasTag: scalar.tag != nil)
     }
 
-    private func mark(_ raw: yaml_mark_t) -> Mark {
-        Mark(file: file, line: raw.line + 1, column: raw.column + 1)
+    private func mark(_ raw: yaml_mark_t) -> SourcePosition {
+        SourcePosition(file: file, line: raw.line + 1, column: raw.column + 1)
     }
 
     private func problem() -> YAMLError {
@@ -97,7 +98,8 @@ struct EventReader: ~Copyable {
         case YAML_READER_ERROR:
             return YAMLError(at: markOfByte(state.problem_offset), reason)
         case YAML_MEMORY_ERROR:
-            return YAMLError(at: Mark(file: file, line: 1, column: 1), "no memory to read it")
+            return YAMLError(
+                at: SourcePosition(file: file, line: 1, column: 1), "no memory to read it")
         default:
             return syntaxProblem(reason, state)
         }
@@ -107,7 +109,7 @@ struct EventReader: ~Copyable {
         let mark = mark(state.problem_mark)
         let text = String(decoding: input, as: UTF8.self).unicodeScalars
         if let space = MisplacedSpace.last(in: text, lineMax: mark.line) {
-            let place = Mark(file: file, line: space.line, column: space.column)
+            let place = SourcePosition(file: file, line: space.line, column: space.column)
             return YAMLError(at: place, space.reason)
         }
         if reason.hasSuffix("cannot start any token"),
@@ -127,7 +129,7 @@ struct EventReader: ~Copyable {
 
     /// Converts a byte offset to a position. For invalid characters, libyaml reports only the
     /// offset.
-    private func markOfByte(_ offset: Int) -> Mark {
+    private func markOfByte(_ offset: Int) -> SourcePosition {
         var line = 1
         var column = 1
         for byte in input.prefix(offset) {
@@ -138,7 +140,7 @@ struct EventReader: ~Copyable {
                 column += 1
             }
         }
-        return Mark(file: file, line: line, column: column)
+        return SourcePosition(file: file, line: line, column: column)
     }
 }
 
@@ -158,7 +160,7 @@ struct YAMLEvent {
     }
 
     let kind: Kind
-    let mark: Mark
+    let mark: SourcePosition
     var hasAnchor = false
     var hasTag = false
 }

@@ -1,10 +1,10 @@
 /// The reason why a file is invalid, for the person who wrote it.
 package struct YAMLError: Error, Hashable, CustomStringConvertible {
-    package let mark: Mark
+    package let mark: SourcePosition
     /// One line without a full stop. Text from the file is shortened and escaped.
     package let reason: String
 
-    package init(at mark: Mark, _ reason: String) {
+    package init(at mark: SourcePosition, _ reason: String) {
         self.mark = mark
         self.reason = reason
     }
@@ -12,8 +12,8 @@ package struct YAMLError: Error, Hashable, CustomStringConvertible {
     package var description: String { "\(mark): \(reason)" }
 }
 
-/// A position in a YAML file, as shown in error messages.
-package struct Mark: Hashable, Sendable, CustomStringConvertible {
+/// A position in a YAML file, as shown in error messages. libyaml calls it a mark.
+package struct SourcePosition: Hashable, Sendable, CustomStringConvertible {
     /// The name of the file as given by the caller.
     package let file: String
     /// The line, counted from 1.

@@ -7,7 +7,7 @@ internal import Text
 /// file. The caller decides how to interpret a plain scalar, so `07` can be a name, and `no` is
 /// false only where a Boolean value is expected.
 package struct YAMLNode: Equatable, Sendable {
-    package let mark: Mark
+    package let mark: SourcePosition
     package let content: Content
 
     package enum Content: Equatable, Sendable {
@@ -26,17 +26,17 @@ package struct YAMLNode: Equatable, Sendable {
 
     package struct Entry: Equatable, Sendable {
         package let key: String
-        package let keyMark: Mark
+        package let keyMark: SourcePosition
         package let value: YAMLNode
 
-        package init(key: String, keyMark: Mark, value: YAMLNode) {
+        package init(key: String, keyMark: SourcePosition, value: YAMLNode) {
             self.key = key
             self.keyMark = keyMark
             self.value = value
         }
     }
 
-    package init(mark: Mark, content: Content) {
+    package init(mark: SourcePosition, content: Content) {
         self.mark = mark
         self.content = content
     }
@@ -50,7 +50,7 @@ package struct YAMLNode: Equatable, Sendable {
     ) throws(YAMLError) -> YAMLNode? {
         guard bytes.count <= limits.bytesMax else {
             throw YAMLError(
-                at: Mark(file: file, line: 1, column: 1),
+                at: SourcePosition(file: file, line: 1, column: 1),
                 "\(bytes.count) bytes, above the limit of \(limits.bytesMax)")
         }
         let text: [UInt8]
@@ -58,7 +58,8 @@ package struct YAMLNode: Equatable, Sendable {
             text = try TextDecoder.decode(bytes.withUnsafeBufferPointer { Array($0) })
         } catch {
             throw YAMLError(
-                at: Mark(file: file, line: error.line, column: error.column), error.reason)
+                at: SourcePosition(file: file, line: error.line, column: error.column), error.reason
+            )
         }
         var builder = TreeBuilder(EventReader(text, file: file), limits: limits)
         return try builder.stream()

@@ -5,11 +5,11 @@ import YAML
     @Test func `every node knows its line and column`() throws {
         let root = try #require(
             try YAMLNode.parse("a: 1\nb:\n  - x\n  -   {c: d}\n", file: "f.yaml"))
-        #expect(root.mark == Mark(file: "f.yaml", line: 1, column: 1))
+        #expect(root.mark == SourcePosition(file: "f.yaml", line: 1, column: 1))
         let list = try #require(root["b"]).sequence()
-        #expect(list[0].mark == Mark(file: "f.yaml", line: 3, column: 5))
+        #expect(list[0].mark == SourcePosition(file: "f.yaml", line: 3, column: 5))
         let inner = try list[1].mapping()
-        #expect(inner[0].keyMark == Mark(file: "f.yaml", line: 4, column: 8))
+        #expect(inner[0].keyMark == SourcePosition(file: "f.yaml", line: 4, column: 8))
         #expect(inner[0].value.mark.description == "f.yaml:4:11")
     }
 

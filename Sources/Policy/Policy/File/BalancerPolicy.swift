@@ -12,7 +12,7 @@ package enum Tier: String, Sendable {
 
 /// The section `balancers` of a policy file.
 package struct BalancerPolicy: Equatable, Sendable {
-    package var mark: Mark?
+    package var mark: SourcePosition?
     var limits: InstanceLimits
     /// The share of its connections and of its CPU that a balancer may use after another one has failed.
     package var target = CapacityLearner.usageMax

@@ -10,7 +10,7 @@ struct BodyDecoder {
     private let limits: InstanceLimits
     private let zones: [String: Zone]
     /// The references to policies, with their positions.
-    private(set) var uses: [(name: String, mark: Mark)] = []
+    private(set) var uses: [(name: String, mark: SourcePosition)] = []
     private(set) var conflicts: [PolicyConflict] = []
     private var ruleIDs: Set<String> = []
     /// The name of the policy that is being decoded.

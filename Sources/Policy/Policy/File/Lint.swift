@@ -24,7 +24,7 @@ struct Lint {
         checkStartTime()
     }
 
-    private mutating func warn(at mark: Mark, _ reason: String, isFatal: Bool = false) {
+    private mutating func warn(at mark: SourcePosition, _ reason: String, isFatal: Bool = false) {
         warnings.append(PolicyWarning(mark: mark, reason: reason, isFatal: isFatal))
     }
 
@@ -37,7 +37,7 @@ struct Lint {
                 + "after \(limit.text): raise guards.failedAction.readyWithin")
     }
 
-    private mutating func check(_ body: PolicyBody, at mark: Mark, node: YAMLNode?) {
+    private mutating func check(_ body: PolicyBody, at mark: SourcePosition, node: YAMLNode?) {
         switch body {
         case .thresholds(let thresholds): check(thresholds)
         case .target(let target): check(target, at: node?["targets"]?.mark ?? mark)
@@ -114,7 +114,7 @@ struct Lint {
                 + "\(percent(low / high)) of it: this ratchets towards the maximum")
     }
 
-    private mutating func check(_ target: TargetTracking, at mark: Mark) {
+    private mutating func check(_ target: TargetTracking, at mark: SourcePosition) {
         guard let players = policy.capacity.playersPerInstance else { return }
         let perInstance = Expression.arithmetic(.over, .metric(.players, .sum), .instances)
         for one in target.targets where one.metric == perInstance && one.value > players {
@@ -125,7 +125,8 @@ struct Lint {
         }
     }
 
-    private mutating func check(_ predictive: Predictive, at mark: Mark, node: YAMLNode?) {
+    private mutating func check(_ predictive: Predictive, at mark: SourcePosition, node: YAMLNode?)
+    {
         let context = EvaluationContext(
             metrics: ClusterMetrics(ready: 1), startTimeSeconds: startTime.inSeconds, quorum: 1)
         if let lead = predictive.leadOut.reading(in: context).value,
@@ -153,7 +154,7 @@ struct Lint {
         }
     }
 
-    private mutating func check(_ links: [ChainLink], at mark: Mark) {
+    private mutating func check(_ links: [ChainLink], at mark: SourcePosition) {
         guard let first = links.firstIndex(where: { $0.schedule == nil }), first + 1 < links.count
         else { return }
         warn(
@@ -208,7 +209,7 @@ func number(_ value: Double) -> String {
 
 /// A setting that is valid but probably not intended.
 package struct PolicyWarning: Hashable, Sendable, CustomStringConvertible {
-    package let mark: Mark
+    package let mark: SourcePosition
     package let reason: String
     /// Whether the problem is so serious that the file is refused.
     let isFatal: Bool

@@ -3,7 +3,7 @@ package import YAML
 /// A policy of the file with its name and position.
 package struct NamedPolicy: Equatable, Sendable {
     package let name: String
-    package let mark: Mark
+    package let mark: SourcePosition
     package let body: PolicyBody
 }
 
@@ -31,7 +31,7 @@ package struct Rule: Equatable, Sendable {
     /// Identifies the rule within the file: `thresholds/cpu-emergency`.
     package let id: String
     package let name: String
-    package let mark: Mark
+    package let mark: SourcePosition
     package let condition: Condition
     /// How long the condition must hold.
     package let hold: Duration

@@ -15,7 +15,7 @@ extension ScalingPolicy {
         provisioner: ProvisionerChoice? = nil, zone: (String) -> [UInt8]?
     ) throws(YAMLError) {
         guard let root = try YAMLNode.parse(bytes, file: file)?.rejoiningCalls() else {
-            throw YAMLError(at: Mark(file: file, line: 1, column: 1), "the file is empty")
+            throw YAMLError(at: SourcePosition(file: file, line: 1, column: 1), "the file is empty")
         }
         let zones = try PolicyZones(root, hasZones: hasZones, zone: zone)
         self = try PolicyDecoder(root: root, zones: zones).policy(with: provisioner)

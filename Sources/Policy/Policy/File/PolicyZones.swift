@@ -27,7 +27,7 @@ struct PolicyZones {
     }
 
     private func read(
-        _ name: String, _ mark: Mark, _ zone: (String) -> [UInt8]?
+        _ name: String, _ mark: SourcePosition, _ zone: (String) -> [UInt8]?
     ) throws(YAMLError) -> Zone {
         // The name becomes part of a file path, so it must not lead to another directory.
         let isGood =

@@ -31,7 +31,7 @@ package struct RolloutPolicy: Equatable, Sendable {
 
     /// The version that the servers should run. A change starts a rollout.
     package var version: String?
-    package var versionMark: Mark?
+    package var versionMark: SourcePosition?
     package var strategy = Strategy.rolling
     /// How many servers a step of a rolling release replaces.
     package var surge = 1

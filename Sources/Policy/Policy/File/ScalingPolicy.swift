@@ -35,7 +35,7 @@ package struct ScalingPolicy: Equatable, Sendable {
 /// is selected.
 struct PolicyConflict: Equatable, Sendable {
     let policy: String
-    let mark: Mark
+    let mark: SourcePosition
     let reason: String
 }
 

@@ -68,10 +68,10 @@ extension YAMLNode {
     }
 
     /// Converts an offset within this text to a position in the file.
-    private func place(_ offset: Int) -> Mark {
+    private func place(_ offset: Int) -> SourcePosition {
         guard case .scalar(_, let style) = content else { return mark }
         let column = mark.column + offset + (style == .quoted ? 1 : 0)
-        return Mark(file: mark.file, line: mark.line, column: column)
+        return SourcePosition(file: mark.file, line: mark.line, column: column)
     }
 
     /// Returns the value of a key, or throws an error if the key is missing.

@@ -85,7 +85,7 @@ extension Settings {
         let former = root[Self.formerOption] == nil ? [] : [Self.formerOption]
         for entry in try root.mapping(allowedKeys: known.map(\.name) + former) {
             guard let setting = known.first(where: { $0.name == entry.key }) else { continue }
-            var values: [(text: String, mark: Mark)] = []
+            var values: [(text: String, mark: SourcePosition)] = []
             for node in try setting.nodes(of: entry.value) {
                 values += setting.values(in: try node.string()).map { ($0, node.mark) }
             }

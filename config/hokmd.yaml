@@ -16,29 +16,30 @@
 # --cluster CLUSTER, HOKMD_CLUSTER
 # cluster: hokm
 
-# The `gossip` address of a node to join through; several may be given. They are tried until one
-# answers, and host names are resolved again for each attempt. Default: none: this node founds a
-# cluster.
+# The `gossip` addresses of nodes of the cluster to join. The node tries them until one answers, and
+# resolves host names again for each attempt. Default: none: this node founds a cluster.
 # --join HOST:PORT, HOKMD_JOIN
 # join: [HOST:PORT]
 
 # The UDP and TCP address on which nodes find each other. Port 0 picks a free port. Without a
-# `key-file` it is on loopback only. Default: [::]:7946, which is all addresses of IPv6 and IPv4.
+# `key-file`, the node listens on loopback only. Default: [::]:7946, which is all addresses of IPv6
+# and IPv4.
 # --gossip HOST:PORT, HOKMD_GOSSIP
 # gossip: HOST:PORT
 
-# The TCP address on which a server accepts links from other nodes. Without a `key-file` it is on
-# loopback only. Default: [::]:7947.
+# The TCP address on which a server accepts links from other nodes. Without a `key-file`, the server
+# listens on loopback only. Default: [::]:7947.
 # --link HOST:PORT, HOKMD_LINK
 # link: HOST:PORT
 
-# The ports for the further servers of this machine, such as those that the scaler launches. Each
-# takes two, for `gossip` and `link`.
+# The ports for additional servers on this machine, such as those that the scaler launches. Each
+# server uses two, for `gossip` and `link`.
 # --server-ports FIRST-LAST, HOKMD_SERVER_PORTS
 # server-ports: 7700-7799
 
-# The host at which other nodes reach this one, if it differs from the listening address. A name is
-# looked up every 10 s. Default: the address at which the first other machine reaches this node.
+# The host at which other nodes reach this one, if it differs from the listening address. A host
+# name is resolved every 10 s. Default: the address at which the first other machine reaches this
+# node.
 # --advertise HOST, HOKMD_ADVERTISE
 # advertise: HOST
 
@@ -57,13 +58,13 @@
 # --machine MACHINE, HOKMD_MACHINE
 # machine: MACHINE
 
-# The failure domain, such as a rack or a data centre: a room's copy is kept in another zone if
-# there is one.
+# The node's failure domain, such as a rack or a data centre. A room's copy is kept in another zone
+# if there is one.
 # --zone ZONE, HOKMD_ZONE
 # zone: ZONE
 
-# The part of the world that this node is in: rooms run in the region of the balancer that opened
-# them. Region and zone together may have 31 characters.
+# The node's geographic region. Rooms run in the region of the balancer that opened them. Region and
+# zone together may have 31 characters.
 # --region REGION, HOKMD_REGION
 # region: REGION
 
@@ -77,26 +78,26 @@
 # --spot true|false, HOKMD_SPOT
 # spot: false
 
-# The file with the cluster's keys, one per line; the first one encrypts. `hokmd keygen` creates it.
-# Only its owner may read it, and its group if root owns it. SIGHUP reloads it. Default: none:
-# loopback only.
+# The file with the cluster's keys, one per line. The node encrypts with the first key. `hokmd
+# keygen` creates the file. It must be readable only by its owner, or also by its group if root owns
+# it. SIGHUP reloads it. Default: none: loopback only.
 # --key-file FILE, HOKMD_KEY_FILE
 # key-file: FILE
 
-# The folder in which a node stores its votes, the cluster's rooms and the data to rejoin. Without
-# it, the node is a new voter after each start.
+# The folder in which a node stores its votes, the cluster's rooms and the addresses that it needs
+# to rejoin. Without it, the node is a new voter after each start.
 # --state-dir DIR, HOKMD_STATE_DIR
 # state-dir: DIR
 
-# When rooms are written to a `state-dir` of the cluster. `auto` stores a room after each hand, and
-# after each move if it is a match of an order or a pool, or while no other machine has a copy.
-# `move` stores each move, and games wait while no disk works. `off` stores nothing.
+# When rooms are written to a `state-dir` of the cluster. `auto` stores a room after each hand. It
+# stores each move if the match belongs to an order or a pool, or while no other machine has a copy
+# of the room. `move` stores each move, and games wait while no disk works. `off` stores nothing.
 # --durability auto|move|off, HOKMD_DURABILITY
 # durability: auto
 
-# The number of nodes that must meet to create a new cluster: more than half of those that start
-# together. With 0, a node without `join` creates one alone, and a node with `join` never does. From
-# 0 to 200.
+# The number of nodes that must meet to create a new cluster. Set it to more than half of the nodes
+# that start together. With 0, a node without `join` creates one alone, and a node with `join` never
+# does. From 0 to 200.
 # --bootstrap-expect N, HOKMD_BOOTSTRAP_EXPECT
 # bootstrap-expect: 0
 
@@ -105,25 +106,25 @@
 # --players HOST:PORT, HOKMD_PLAYERS
 # players: HOST:PORT
 
-# The address for operators, scrapers and health probes: `hokmd status`, `/metrics`, `/readyz`.
-# Beyond loopback it needs a token and TLS. Port 0 picks a free port.
+# The address for operators, scrapers and health probes: `hokmd status`, `/metrics`, `/readyz`. An
+# address other than loopback needs a token and TLS. Port 0 picks a free port.
 # --admin HOST:PORT, HOKMD_ADMIN
 # admin: 127.0.0.1:7801
 
 # A file with the admin port's token on one line, or with a line `NAME:ROLE:TOKEN` for each
-# operator, protected like the key file. Clients must send the token as `Authorization: Bearer …`.
-# Default: no token.
+# operator. It needs the same permissions as `key-file`. Clients must send the token as
+# `Authorization: Bearer …`. Default: no token.
 # --admin-token-file FILE, HOKMD_ADMIN_TOKEN_FILE
 # admin-token-file: FILE
 
 # The file that records operators' actions. Each entry is chained to the previous one with the key
-# in `FILE.key`; `hokmd audit verify` checks it. While it cannot be written, actions are refused.
-# Launched servers write to their scaler's.
+# in `FILE.key`; `hokmd audit verify` checks the chain. The node refuses actions while it cannot
+# write the file. Launched servers write to their scaler's audit log.
 # --audit-log FILE, HOKMD_AUDIT_LOG
 # audit-log: FILE
 
-# How many older files of the audit log are kept, 16 MiB each. Beyond that the oldest is deleted,
-# and the log records this. From 1 to 10000.
+# How many older files of the audit log are kept, 16 MiB each. If there are more, the node deletes
+# the oldest and records that in the audit log. From 1 to 10000.
 # --audit-files N, HOKMD_AUDIT_FILES
 # audit-files: 64
 
@@ -133,12 +134,12 @@
 # --policy FILE, HOKMD_POLICY
 # policy: FILE
 
-# The scaler records its decisions but does not carry them out, whatever the policy's mode. SIGHUP
-# reloads it.
+# Makes the scaler record its decisions without carrying them out, whatever the policy's mode.
+# SIGHUP reloads it.
 # --dry-run true|false, HOKMD_DRY_RUN
 # dry-run: false
 
-# The player port's certificate with its chain, as PEM; the port then speaks HTTPS and wss only.
+# The player port's certificate with its chain, as PEM. The port then accepts only HTTPS and wss.
 # Changed files are reloaded within seconds. If they are invalid, the previous certificate stays in
 # use. Default: no TLS.
 # --tls-cert FILE, HOKMD_TLS_CERT
@@ -148,7 +149,8 @@
 # --tls-key FILE, HOKMD_TLS_KEY
 # tls-key: FILE
 
-# A balancer's plain HTTP address, which redirects to `players`. It has the same limits and proxies.
+# A balancer's plain HTTP address, which redirects to `players`. The limits and the trusted proxies
+# of `players` also apply to it.
 # --redirect HOST:PORT, HOKMD_REDIRECT
 # redirect: HOST:PORT
 
@@ -157,20 +159,20 @@
 # --acme-webroot DIR, HOKMD_ACME_WEBROOT
 # acme-webroot: DIR
 
-# Whether the player port uses `tls-cert`. With `--players-tls=false` only the admin port does: for
-# a node behind a proxy that ends TLS.
+# Whether the player port uses `tls-cert`. With `false`, only the admin port uses it, which suits a
+# node behind a proxy that terminates TLS.
 # --players-tls true|false, HOKMD_PLAYERS_TLS
 # players-tls: true
 
-# The number of event loops for players' connections, each with a thread. 0: one for each core that
-# the process may use, in a container as many as its CPU limit allows. From 0 to 256.
+# The number of event loops for players' connections, each with a thread. 0 means one for each core
+# that the process may use, within a container's CPU limit. From 0 to 256.
 # --loops N, HOKMD_LOOPS
 # loops: 0
 
 # The maximum number of players on this server who are connected or have just lost their connection.
-# Further players get no seat on it. If absent players hold further seats, the server makes space by
-# ending the room that has been empty for longest. `auto` derives the number at the start from the
-# node's CPU and memory.
+# Further players get no seat on it. If the server needs seats that absent players hold, it ends the
+# room that has been empty for longest. `auto` derives the number at startup from the node's CPU and
+# memory.
 # --capacity N|auto, HOKMD_CAPACITY
 # capacity: auto
 
@@ -191,8 +193,8 @@
 # --weight N, HOKMD_WEIGHT
 # weight: 100
 
-# Join without taking rooms, until the scaler assigns some or no other server is left. The scaler
-# sets this for the servers that it launches in a rollout.
+# Makes the server join without taking rooms, until the scaler assigns some or no other server is
+# left. The scaler sets this for the servers that it launches in a rollout.
 # --standby true|false, HOKMD_STANDBY
 # standby: false
 
@@ -206,13 +208,13 @@
 # --connections-per-address-max N, HOKMD_CONNECTIONS_PER_ADDRESS_MAX
 # connections-per-address-max: 256
 
-# How many rooms one address may open in a minute, with `create` or `quick`; one that its player
-# leaves is not counted. `auto`: 256, or `connections-per-address-max` if that is higher.
+# How many rooms one address may open in a minute, with `create` or `quick`. A room no longer counts
+# once its player has left it. `auto` means 256, or `connections-per-address-max` if that is higher.
 # --rooms-per-address-max N|auto|off, HOKMD_ROOMS_PER_ADDRESS_MAX
 # rooms-per-address-max: auto
 
-# How many codes of rooms that do not exist one address may try in a minute. `auto`: 64, or a
-# quarter of `connections-per-address-max` if that is higher.
+# How many unknown room codes one address may try in a minute. `auto` means 64, or a quarter of
+# `connections-per-address-max` if that is higher.
 # --wrong-codes-per-address-max N|auto|off, HOKMD_WRONG_CODES_PER_ADDRESS_MAX
 # wrong-codes-per-address-max: auto
 
@@ -227,16 +229,16 @@
 # --allow-origin ORIGIN, HOKMD_ALLOW_ORIGIN
 # allow-origin: [ORIGIN]
 
-# A network whose proxies are trusted to report the player's address, as in 10.0.0.0/8: by PROXY
-# protocol version 1 or 2 in front of the connection's bytes, or by `X-Forwarded-For`. From anywhere
-# else a PROXY protocol header is refused, and `X-Forwarded-For` is ignored.
+# A network whose proxies are trusted to report the player's address, such as 10.0.0.0/8. They may
+# use the PROXY protocol, version 1 or 2, or `X-Forwarded-For`. From any other address, a PROXY
+# protocol header is refused, and `X-Forwarded-For` is ignored.
 # --proxy-protocol-from NETWORK, HOKMD_PROXY_PROTOCOL_FROM
 # proxy-protocol-from: [NETWORK]
 
-# Whether connections from `proxy-protocol-from` begin with a PROXY protocol header. `required`:
-# those without one are refused. `never`: those with one are refused, and `X-Forwarded-For` names
-# the player. `optional`: the first bytes decide, so a client behind a proxy that only forwards TCP
-# can name any address. Default: none: `proxy-protocol-from` needs it.
+# Whether connections from `proxy-protocol-from` begin with a PROXY protocol header. `required`
+# refuses connections without the header. `never` refuses connections with it, and takes the
+# player's address from `X-Forwarded-For`. `optional` accepts both, so a client behind a proxy that
+# only forwards TCP can forge its address. Default: none: `proxy-protocol-from` needs it.
 # --proxy-protocol optional|required|never, HOKMD_PROXY_PROTOCOL
 # proxy-protocol: optional|required|never
 
@@ -245,9 +247,9 @@
 # --hold TIME, HOKMD_HOLD
 # hold: 30s
 
-# The time over which a stopping node closes the sockets if no other balancer can take its players,
-# so that they do not all reconnect at once. At most 1s in mode `all`. A player who can move has 4s
-# for that, or this time if it is shorter. From 0 to 10m.
+# The time over which a stopping node closes its players' connections if no other balancer can take
+# them, so that they do not all reconnect at once. Mode `all` uses at most 1s. A client that can
+# move to another balancer gets 4s to do so, or this time if it is shorter. From 0 to 10m.
 # --drain-spread TIME, HOKMD_DRAIN_SPREAD
 # drain-spread: 10s
 
@@ -255,14 +257,14 @@
 # --bots easy|normal|strong, HOKMD_BOTS
 # bots: normal
 
-# How long a bot waits before a move: a random time in this range. Use `0` in tests: below 220ms,
-# rooms also don't wait for pages to show each step.
+# How long a bot waits before a move: a random time in this range. Use `0` in tests. Below 220ms,
+# rooms also skip the pauses in which the web client shows each move.
 # --bot-think TIME..TIME, HOKMD_BOT_THINK
 # bot-think: 500ms..1400ms
 
-# Adds `GET /v1/echo`, a WebSocket that sends back what it gets, up to 16 MiB a message: for
-# conformance suites and load generators, not for the open network. With `?room=CODE` a message, of
-# less than 1 MiB, passes through the server that owns the room's code.
+# Adds `GET /v1/echo`, a WebSocket that returns each message of up to 16 MiB. It is meant for
+# conformance suites and load generators, so do not enable it on a public port. With `?room=CODE`,
+# each message must be smaller than 1 MiB and passes through the server that owns the room's code.
 # --echo true|false, HOKMD_ECHO
 # echo: false
 
@@ -283,16 +285,16 @@
 # --auth-keys-file FILE, HOKMD_AUTH_KEYS_FILE
 # auth-keys-file: FILE
 
-# The URL of a JWKS with further public keys. A node with a `state-dir` keeps a copy through
-# restarts.
+# The URL of a JWKS with further public keys. A node with a `state-dir` stores a copy, which it can
+# use after a restart.
 # --auth-keys-url URL, HOKMD_AUTH_KEYS_URL
 # auth-keys-url: URL
 
-# The claim that has the user's ID. Default: `sub`.
+# The token's claim that contains the user's ID. Default: `sub`.
 # --auth-user-claim TEXT, HOKMD_AUTH_USER_CLAIM
 # auth-user-claim: TEXT
 
-# The claim that has the user's name. Default: `name`.
+# The token's claim that contains the user's name. Default: `name`.
 # --auth-name-claim TEXT, HOKMD_AUTH_NAME_CLAIM
 # auth-name-claim: TEXT
 
@@ -320,24 +322,26 @@
 # --webhook-url URL, HOKMD_WEBHOOK_URL
 # webhook-url: URL
 
-# The file with the `whsec_…` secrets that sign webhooks, one per line, protected like the key file.
+# The file with the `whsec_…` secrets that sign webhooks, one per line. It needs the same
+# permissions as `key-file`.
 # --webhook-secret-file FILE, HOKMD_WEBHOOK_SECRET_FILE
 # webhook-secret-file: FILE
 
-# The file with the value of the webhooks' `Authorization` header, protected like the key file.
+# The file with the value of the webhooks' `Authorization` header. It needs the same permissions as
+# `key-file`.
 # --webhook-authorization-file FILE, HOKMD_WEBHOOK_AUTHORIZATION_FILE
 # webhook-authorization-file: FILE
 
-# Further events to post. Default: only `match.ended`.
+# The events to post to `webhook-url` besides `match.ended`. Default: only `match.ended`.
 # --webhook-events match.ended|match.started|player.reported|scaling|alarm, HOKMD_WEBHOOK_EVENTS
 # webhook-events: [match.ended|match.started|player.reported|scaling|alarm]
 
-# The disk space for results, in `state-dir` or in PostgreSQL. From 1MiB to 1TiB.
+# The maximum disk space for results, in `state-dir` or in PostgreSQL. From 1MiB to 1TiB.
 # --results-size SIZE, HOKMD_RESULTS_SIZE
 # results-size: 1GiB
 
-# The file with the libpq URL of a PostgreSQL database that stores the rooms, orders and results,
-# protected like the key file. Set it on every node with a `state-dir`. `hokmd store import` moves
-# existing data. Default: the built-in store.
+# The file with the libpq URL of a PostgreSQL database that stores the rooms, orders and results.
+# The file needs the same permissions as `key-file`. Set the option on every node with a
+# `state-dir`. `hokmd store import` moves existing data. Default: the built-in store.
 # --store-url-file FILE, HOKMD_STORE_URL_FILE
 # store-url-file: FILE

@@ -80,26 +80,26 @@ struct Settings: Sendable {
             "The name of the node's cluster. Nodes with another cluster name are ignored."),
         Setting(
             "join", list: \.join, absent: "none: this node founds a cluster", inherited: .assigned,
-            "The `gossip` address of a node to join through; several may be given. They are tried until one answers, and host names are resolved again for each attempt."
+            "The `gossip` addresses of nodes of the cluster to join. The node tries them until one answers, and resolves host names again for each attempt."
         ),
         Setting(
             "gossip", optional: \.gossip,
             absent: "[::]:7946, which is all addresses of IPv6 and IPv4", inherited: .assigned,
-            "The UDP and TCP address on which nodes find each other. Port 0 picks a free port. Without a `key-file` it is on loopback only."
+            "The UDP and TCP address on which nodes find each other. Port 0 picks a free port. Without a `key-file`, the node listens on loopback only."
         ),
         Setting(
             "link", optional: \.link, absent: "[::]:7947", inherited: .assigned,
-            "The TCP address on which a server accepts links from other nodes. Without a `key-file` it is on loopback only."
+            "The TCP address on which a server accepts links from other nodes. Without a `key-file`, the server listens on loopback only."
         ),
         Setting(
             "server-ports", \.serverPorts, inherited: .onThisMachine,
-            "The ports for the further servers of this machine, such as those that the scaler launches. Each takes two, for `gossip` and `link`."
+            "The ports for additional servers on this machine, such as those that the scaler launches. Each server uses two, for `gossip` and `link`."
         ),
         Setting(
             "advertise", optional: \.advertise,
             absent: "the address at which the first other machine reaches this node",
             inherited: .onThisMachine,
-            "The host at which other nodes reach this one, if it differs from the listening address. A name is looked up every 10 s."
+            "The host at which other nodes reach this one, if it differs from the listening address. A host name is resolved every 10 s."
         ),
         Setting(
             "advertise-gossip-port", optional: \.advertiseGossipPort,
@@ -119,11 +119,11 @@ struct Settings: Sendable {
         ),
         Setting(
             "zone", optional: \.zone, absent: "none", inherited: .onThisMachine,
-            "The failure domain, such as a rack or a data centre: a room's copy is kept in another zone if there is one."
+            "The node's failure domain, such as a rack or a data centre. A room's copy is kept in another zone if there is one."
         ),
         Setting(
             "region", optional: \.region, absent: "none", inherited: .onThisMachine,
-            "The part of the world that this node is in: rooms run in the region of the balancer that opened them. Region and zone together may have 31 characters."
+            "The node's geographic region. Rooms run in the region of the balancer that opened them. Region and zone together may have 31 characters."
         ),
         Setting(
             "region-copies", \.regionCopies, inherited: .onThisMachine,
@@ -136,19 +136,19 @@ struct Settings: Sendable {
         Setting(
             "key-file", optional: \.keyFile, absent: "none: loopback only",
             inherited: .onThisMachine,
-            "The file with the cluster's keys, one per line; the first one encrypts. `hokmd keygen` creates it. Only its owner may read it, and its group if root owns it. SIGHUP reloads it."
+            "The file with the cluster's keys, one per line. The node encrypts with the first key. `hokmd keygen` creates the file. It must be readable only by its owner, or also by its group if root owns it. SIGHUP reloads it."
         ),
         Setting(
             "state-dir", optional: \.stateDirectory, absent: "none", inherited: .never,
-            "The folder in which a node stores its votes, the cluster's rooms and the data to rejoin. Without it, the node is a new voter after each start."
+            "The folder in which a node stores its votes, the cluster's rooms and the addresses that it needs to rejoin. Without it, the node is a new voter after each start."
         ),
         Setting(
             "durability", \.rooms.durability, inherited: .always,
-            "When rooms are written to a `state-dir` of the cluster. `auto` stores a room after each hand, and after each move if it is a match of an order or a pool, or while no other machine has a copy. `move` stores each move, and games wait while no disk works. `off` stores nothing."
+            "When rooms are written to a `state-dir` of the cluster. `auto` stores a room after each hand. It stores each move if the match belongs to an order or a pool, or while no other machine has a copy of the room. `move` stores each move, and games wait while no disk works. `off` stores nothing."
         ),
         Setting(
             "bootstrap-expect", \.bootstrapExpect, in: 0...200, inherited: .never,
-            "The number of nodes that must meet to create a new cluster: more than half of those that start together. With 0, a node without `join` creates one alone, and a node with `join` never does."
+            "The number of nodes that must meet to create a new cluster. Set it to more than half of the nodes that start together. With 0, a node without `join` creates one alone, and a node with `join` never does."
         ),
         Setting(
             "players", optional: \.players, absent: "[::]:8080 in the modes all and balancer",
@@ -157,19 +157,19 @@ struct Settings: Sendable {
         ),
         Setting(
             "admin", \.admin, inherited: .assigned,
-            "The address for operators, scrapers and health probes: `hokmd status`, `/metrics`, `/readyz`. Beyond loopback it needs a token and TLS. Port 0 picks a free port."
+            "The address for operators, scrapers and health probes: `hokmd status`, `/metrics`, `/readyz`. An address other than loopback needs a token and TLS. Port 0 picks a free port."
         ),
         Setting(
             "admin-token-file", optional: \.adminTokenFile, absent: "no token", inherited: .always,
-            "A file with the admin port's token on one line, or with a line `NAME:ROLE:TOKEN` for each operator, protected like the key file. Clients must send the token as `Authorization: Bearer …`."
+            "A file with the admin port's token on one line, or with a line `NAME:ROLE:TOKEN` for each operator. It needs the same permissions as `key-file`. Clients must send the token as `Authorization: Bearer …`."
         ),
         Setting(
             "audit-log", optional: \.auditLog, absent: "none", inherited: .always,
-            "The file that records operators' actions. Each entry is chained to the previous one with the key in `FILE.key`; `hokmd audit verify` checks it. While it cannot be written, actions are refused. Launched servers write to their scaler's."
+            "The file that records operators' actions. Each entry is chained to the previous one with the key in `FILE.key`; `hokmd audit verify` checks the chain. The node refuses actions while it cannot write the file. Launched servers write to their scaler's audit log."
         ),
         Setting(
             "audit-files", \.auditFiles, in: 1...10_000, inherited: .never,
-            "How many older files of the audit log are kept, 16 MiB each. Beyond that the oldest is deleted, and the log records this."
+            "How many older files of the audit log are kept, 16 MiB each. If there are more, the node deletes the oldest and records that in the audit log."
         ),
         Setting(
             "policy", optional: \.policy, absent: "the built-in policy, with all examples",
@@ -178,18 +178,18 @@ struct Settings: Sendable {
         ),
         Setting(
             "dry-run", \.dryRun, inherited: .never,
-            "The scaler records its decisions but does not carry them out, whatever the policy's mode. SIGHUP reloads it."
+            "Makes the scaler record its decisions without carrying them out, whatever the policy's mode. SIGHUP reloads it."
         ),
         Setting(
             "tls-cert", optional: \.tlsCertificate, absent: "no TLS", inherited: .never,
-            "The player port's certificate with its chain, as PEM; the port then speaks HTTPS and wss only. Changed files are reloaded within seconds. If they are invalid, the previous certificate stays in use."
+            "The player port's certificate with its chain, as PEM. The port then accepts only HTTPS and wss. Changed files are reloaded within seconds. If they are invalid, the previous certificate stays in use."
         ),
         Setting(
             "tls-key", optional: \.tlsKey, absent: "no TLS", inherited: .never,
             "The private key of `tls-cert`, as PEM."),
         Setting(
             "redirect", optional: \.redirect, absent: "none", inherited: .never,
-            "A balancer's plain HTTP address, which redirects to `players`. It has the same limits and proxies."
+            "A balancer's plain HTTP address, which redirects to `players`. The limits and the trusted proxies of `players` also apply to it."
         ),
         Setting(
             "acme-webroot", optional: \.acmeWebroot, absent: "none", inherited: .never,
@@ -197,15 +197,15 @@ struct Settings: Sendable {
         ),
         Setting(
             "players-tls", \.playersTLS, inherited: .never,
-            "Whether the player port uses `tls-cert`. With `--players-tls=false` only the admin port does: for a node behind a proxy that ends TLS."
+            "Whether the player port uses `tls-cert`. With `false`, only the admin port uses it, which suits a node behind a proxy that terminates TLS."
         ),
         Setting(
             "loops", \.loops, in: 0...256, inherited: .always,
-            "The number of event loops for players' connections, each with a thread. 0: one for each core that the process may use, in a container as many as its CPU limit allows."
+            "The number of event loops for players' connections, each with a thread. 0 means one for each core that the process may use, within a container's CPU limit."
         ),
         Setting(
             "capacity", \.capacity, inherited: .always,
-            "The maximum number of players on this server who are connected or have just lost their connection. Further players get no seat on it. If absent players hold further seats, the server makes space by ending the room that has been empty for longest. `auto` derives the number at the start from the node's CPU and memory."
+            "The maximum number of players on this server who are connected or have just lost their connection. Further players get no seat on it. If the server needs seats that absent players hold, it ends the room that has been empty for longest. `auto` derives the number at startup from the node's CPU and memory."
         ),
         Setting(
             "overload-delay", \.rooms.overload.delayMax, in: .zero...(.milliseconds(40)),
@@ -226,7 +226,7 @@ struct Settings: Sendable {
         ),
         Setting(
             "standby", \.rooms.startsOnStandby, inherited: .assigned,
-            "Join without taking rooms, until the scaler assigns some or no other server is left. The scaler sets this for the servers that it launches in a rollout."
+            "Makes the server join without taking rooms, until the scaler assigns some or no other server is left. The scaler sets this for the servers that it launches in a rollout."
         ),
         Setting(
             "connections-max", \.gatewayLimits.connectionsMax, in: 1...1_000_000, inherited: .never,
@@ -239,12 +239,12 @@ struct Settings: Sendable {
         ),
         Setting(
             "rooms-per-address-max", \.gatewayLimits.roomsPerAddressMax.quota, inherited: .never,
-            "How many rooms one address may open in a minute, with `create` or `quick`; one that its player leaves is not counted. `auto`: 256, or `connections-per-address-max` if that is higher."
+            "How many rooms one address may open in a minute, with `create` or `quick`. A room no longer counts once its player has left it. `auto` means 256, or `connections-per-address-max` if that is higher."
         ),
         Setting(
             "wrong-codes-per-address-max", \.gatewayLimits.wrongCodesPerAddressMax.quota,
             inherited: .never,
-            "How many codes of rooms that do not exist one address may try in a minute. `auto`: 64, or a quarter of `connections-per-address-max` if that is higher."
+            "How many unknown room codes one address may try in a minute. `auto` means 64, or a quarter of `connections-per-address-max` if that is higher."
         ),
         Setting(
             "word-filter", optional: \.wordFilter, absent: "no filter", inherited: .never,
@@ -256,12 +256,12 @@ struct Settings: Sendable {
         ),
         Setting(
             "proxy-protocol-from", list: \.gatewayLimits.proxies, absent: "none", inherited: .never,
-            "A network whose proxies are trusted to report the player's address, as in 10.0.0.0/8: by PROXY protocol version 1 or 2 in front of the connection's bytes, or by `X-Forwarded-For`. From anywhere else a PROXY protocol header is refused, and `X-Forwarded-For` is ignored."
+            "A network whose proxies are trusted to report the player's address, such as 10.0.0.0/8. They may use the PROXY protocol, version 1 or 2, or `X-Forwarded-For`. From any other address, a PROXY protocol header is refused, and `X-Forwarded-For` is ignored."
         ),
         Setting(
             "proxy-protocol", optional: \.gatewayLimits.proxyProtocol,
             absent: "none: `proxy-protocol-from` needs it", inherited: .never,
-            "Whether connections from `proxy-protocol-from` begin with a PROXY protocol header. `required`: those without one are refused. `never`: those with one are refused, and `X-Forwarded-For` names the player. `optional`: the first bytes decide, so a client behind a proxy that only forwards TCP can name any address."
+            "Whether connections from `proxy-protocol-from` begin with a PROXY protocol header. `required` refuses connections without the header. `never` refuses connections with it, and takes the player's address from `X-Forwarded-For`. `optional` accepts both, so a client behind a proxy that only forwards TCP can forge its address."
         ),
         Setting(
             "hold", \.gatewayLimits.holdTimeMax, in: .seconds(1)...(.seconds(600)),
@@ -270,18 +270,18 @@ struct Settings: Sendable {
         ),
         Setting(
             "drain-spread", \.drainSpread, in: .zero...(.seconds(600)), inherited: .never,
-            "The time over which a stopping node closes the sockets if no other balancer can take its players, so that they do not all reconnect at once. At most 1s in mode `all`. A player who can move has 4s for that, or this time if it is shorter."
+            "The time over which a stopping node closes its players' connections if no other balancer can take them, so that they do not all reconnect at once. Mode `all` uses at most 1s. A client that can move to another balancer gets 4s to do so, or this time if it is shorter."
         ),
         Setting(
             "bots", \.rooms.botStrength, inherited: .always,
             "The strength of the bots that fill free seats."),
         Setting(
             "bot-think", \.rooms.botThinkTime.asSetting, inherited: .always,
-            "How long a bot waits before a move: a random time in this range. Use `0` in tests: below 220ms, rooms also don't wait for pages to show each step."
+            "How long a bot waits before a move: a random time in this range. Use `0` in tests. Below 220ms, rooms also skip the pauses in which the web client shows each move."
         ),
         Setting(
             "echo", \.echo, inherited: .never,
-            "Adds `GET /v1/echo`, a WebSocket that sends back what it gets, up to 16 MiB a message: for conformance suites and load generators, not for the open network. With `?room=CODE` a message, of less than 1 MiB, passes through the server that owns the room's code."
+            "Adds `GET /v1/echo`, a WebSocket that returns each message of up to 16 MiB. It is meant for conformance suites and load generators, so do not enable it on a public port. With `?room=CODE`, each message must be smaller than 1 MiB and passes through the server that owns the room's code."
         ),
         Setting(
             "log-level", \.logLevel, inherited: .always,

@@ -34,14 +34,14 @@ extension Settings {
         ),
         Setting(
             "auth-keys-url", optional: \.site.authKeysURL, absent: "none", inherited: .never,
-            "The URL of a JWKS with further public keys. A node with a `state-dir` keeps a copy through restarts."
+            "The URL of a JWKS with further public keys. A node with a `state-dir` stores a copy, which it can use after a restart."
         ),
         Setting(
             "auth-user-claim", optional: \.site.authUserClaim, absent: "`sub`", inherited: .never,
-            "The claim that has the user's ID."),
+            "The token's claim that contains the user's ID."),
         Setting(
             "auth-name-claim", optional: \.site.authNameClaim, absent: "`name`", inherited: .never,
-            "The claim that has the user's name."),
+            "The token's claim that contains the user's name."),
         Setting(
             "auth-issuer", optional: \.site.authIssuer, absent: "any", inherited: .never,
             "The `iss` that a token must have."),
@@ -64,24 +64,25 @@ extension Settings {
         Setting(
             "webhook-secret-file", optional: \.site.webhookSecretFile, absent: "none",
             inherited: .never,
-            "The file with the `whsec_…` secrets that sign webhooks, one per line, protected like the key file."
+            "The file with the `whsec_…` secrets that sign webhooks, one per line. It needs the same permissions as `key-file`."
         ),
         Setting(
             "webhook-authorization-file", optional: \.site.webhookAuthorizationFile, absent: "none",
             inherited: .never,
-            "The file with the value of the webhooks' `Authorization` header, protected like the key file."
+            "The file with the value of the webhooks' `Authorization` header. It needs the same permissions as `key-file`."
         ),
         Setting(
             "webhook-events", list: \.site.webhookEvents, absent: "only `match.ended`",
-            inherited: .never, "Further events to post."),
+            inherited: .never, "The events to post to `webhook-url` besides `match.ended`."),
         Setting(
             "results-size", \.site.resultsSize,
             in: ByteSize(bytes: 1 << 20)...ByteSize(bytes: 1 << 40),
-            inherited: .never, "The disk space for results, in `state-dir` or in PostgreSQL."),
+            inherited: .never,
+            "The maximum disk space for results, in `state-dir` or in PostgreSQL."),
         Setting(
             "store-url-file", optional: \.site.storeURLFile, absent: "the built-in store",
             inherited: .never,
-            "The file with the libpq URL of a PostgreSQL database that stores the rooms, orders and results, protected like the key file. Set it on every node with a `state-dir`. `hokmd store import` moves existing data."
+            "The file with the libpq URL of a PostgreSQL database that stores the rooms, orders and results. The file needs the same permissions as `key-file`. Set the option on every node with a `state-dir`. `hokmd store import` moves existing data."
         ),
     ]
 

@@ -8,11 +8,12 @@ internal import YAML
 struct UpgradeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "upgrade",
-        abstract: "Restarts a balancer of this machine while its players play on.",
+        abstract: "Restarts a balancer of this machine without interrupting its players.",
         discussion: """
-            The balancer starts its program file again, which reads the configuration and takes over. \
-            If that fails, the old process goes on and the exit code is 1. It is 69 if no balancer \
-            can hand over. Run this as root or as the balancer's user.
+            The balancer starts a new process from its executable, which reads the configuration \
+            and takes over. If that fails, the old process continues and the exit code is 1. The \
+            exit code is 69 if no balancer can hand over. Run this as root or as the balancer's \
+            user.
             """)
 
     @Option(help: "The balancer's node name, if several run here.")
@@ -26,7 +27,7 @@ struct UpgradeCommand: AsyncParsableCommand {
 
     @Flag(
         help:
-            "Reload the process of --pid if it does not hand over; fail if a change needs a restart."
+            "Reload the process of --pid if it can't hand over. Fail if a change needs a restart."
     )
     var orReload = false
 

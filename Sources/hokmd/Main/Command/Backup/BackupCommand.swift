@@ -16,8 +16,8 @@ struct BackupCommand: ParsableCommand {
         abstract: "Saves this machine's node, with the cluster's orders and results, in one file.",
         discussion: """
             The file has the configuration, the keys, the certificates, the audit log and the \
-            history, so keep it secret. It has no running games. It replaces an earlier backup of \
-            the same name when it is complete. `hokmd verify` checks it.
+            history, so keep it secret. It has no running games. An earlier backup of the same \
+            name is replaced only when the new one is complete. `hokmd verify` checks it.
             """)
 
     @Argument(

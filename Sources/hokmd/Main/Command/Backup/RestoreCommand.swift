@@ -12,16 +12,16 @@ import Text
 struct RestoreCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restore",
-        abstract: "Makes this machine the node of a backup, and rejoins its cluster.",
+        abstract: "Restores a node from a backup on this machine, and rejoins its cluster.",
         discussion: """
-            Writes the files to the paths that they had, and starts the package's service. It founds \
+            Writes the files to their original paths, and starts the package's service. It founds \
             a cluster only with --found, or if the backup is that of a single node.
             """)
 
-    @Argument(help: "A file of hokmd backup, or - for standard input.", completion: .file())
+    @Argument(help: "A file that hokmd backup wrote, or - for standard input.", completion: .file())
     var file: String
 
-    @Flag(help: "Found the cluster anew, because all its machines are lost.")
+    @Flag(help: "Create the cluster again, because all its machines are lost.")
     var found = false
 
     @Option(
@@ -30,7 +30,7 @@ struct RestoreCommand: ParsableCommand {
             valueName: "HOST:PORT"))
     var join: String?
 
-    @Flag(help: "Give up this machine's present cluster, games and results.")
+    @Flag(help: "Discard this machine's current cluster, games and results.")
     var force = false
 
     func validate() throws {

@@ -8,7 +8,7 @@ struct CrowdOptions: ParsableArguments {
 
     @Option(
         name: .customLong("fallback-url"),
-        help: "Where players go when a connection fails; repeatable.")
+        help: "The URL that players try when a connection fails; repeatable.")
     var fallbacks: [LoadTarget] = []
 
     @Option(
@@ -23,7 +23,7 @@ struct CrowdOptions: ParsableArguments {
     var sources: [SocketAddress] = []
 
     @Option(
-        help: "Divide the players among processes; by default as few as have enough descriptors.")
+        help: "The number of processes; by default as many as the limit on open files requires.")
     var processes: Int?
 
     @Option(help: .private)

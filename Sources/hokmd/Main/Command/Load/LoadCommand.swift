@@ -17,15 +17,16 @@ struct LoadCommand: ParsableCommand {
             with 0 if the test passed, 1 if a limit was exceeded or the referee found a fault, and \
             69 if no hokmd server answers. Ctrl-C ends a run early and prints its report.
 
-            The report times, to three digits, the connection with TLS, the request for a seat, \
-            and each move until each player sees it, failovers included. A room is lost, with all \
-            its moves, if the cluster ends it or refuses its tokens during the match, or if no \
-            player can resume at the end. By default one lost room or closed socket fails the \
-            test.
+            The report has three latencies, to three significant digits: connecting, including \
+            TLS; getting a seat; and the time from a move until each player sees it, including \
+            failovers. A room is lost, with all its moves, if the cluster ends it or refuses its \
+            tokens during the match, or if no player can resume at the end. By default one lost \
+            room or closed socket fails the test.
 
-            SSL_CERT_FILE names other authorities for wss. One --think time stands for half to \
-            one and a half times of it. --json has a sample for each second, with the \
-            latencies of the slowest process. Progress goes to standard error.
+            Set SSL_CERT_FILE to trust other certificate authorities for wss. If --think is a \
+            single time, players wait between 0.5 and 1.5 times as long. --json has a sample for \
+            each second, with the latencies of the slowest process. Progress goes to standard \
+            error.
             """,
         subcommands: [
             LoadRampCommand.self, LoadBurstCommand.self, LoadTriggersCommand.self,

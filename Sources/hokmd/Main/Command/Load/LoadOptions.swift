@@ -47,7 +47,7 @@ struct TargetOptions: ParsableArguments {
     @Option(
         name: .customLong("url"),
         help:
-            "Where players connect: ws:// or wss://; with a base-path, up to /v1/play. Repeatable.")
+            "The ws:// or wss:// URL; repeatable. With a base-path, give the path up to /v1/play.")
     var urls = [LoadTarget(HostPort(host: "127.0.0.1", port: 8080))]
 
     @Flag(help: "With wss: accept any certificate.")
@@ -72,12 +72,12 @@ struct ReportOptions: ParsableArguments {
 
     @Option(
         name: .customLong("max-lost"),
-        help: "Fail if more acknowledged moves or rooms are lost.")
+        help: "Fail if more than this many acknowledged moves or rooms are lost.")
     var lostMax = 0
 
     @Option(
         name: .customLong("max-closed"),
-        help: "Fail if the server closes more players' sockets.")
+        help: "Fail if the server closes more than this many players' sockets.")
     var closedMax = 0
 
     @Flag(help: "Print the report as JSON.")

@@ -4,7 +4,7 @@ import Load
 
 /// Options that make simulated players resemble the visitors of a site.
 struct VisitorOptions: ParsableArguments {
-    @Flag(help: "Behave like the web page: send its pings, and come and go.")
+    @Flag(help: "Behave like the web client: send its pings, and leave and return.")
     var page = false
 
     @Option(
@@ -13,13 +13,13 @@ struct VisitorOptions: ParsableArguments {
             valueName: "FILE"))
     var authKeysFile: String?
 
-    @Option(help: ArgumentHelp("The iss of the users' tokens.", valueName: "text"))
+    @Option(help: ArgumentHelp("The iss claim of the users' tokens.", valueName: "text"))
     var authIssuer: String?
 
-    @Option(help: ArgumentHelp("The aud of the users' tokens.", valueName: "text"))
+    @Option(help: ArgumentHelp("The aud claim of the users' tokens.", valueName: "text"))
     var authAudience: String?
 
-    @Flag(help: "Play matches with a stake, each in a pool of its own. They store every move.")
+    @Flag(help: "Play matches with a stake, each in its own pool. Each move is stored.")
     var staked = false
 
     func validate() throws {

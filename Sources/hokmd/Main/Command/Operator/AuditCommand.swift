@@ -18,7 +18,7 @@ struct AuditCommand: ParsableCommand {
                 With one FILE, the older files beside it are read as well (FILE.1, FILE-20261224), and \
                 the log must reach the entry in FILE.head. With several, only those are read, in any \
                 order, and the log may begin with any entry. `--head` names the last entry from another \
-                source, such as the daemon's log.
+                source, such as the node's log.
                 """)
 
         @Argument(help: "The log's files. Pass a compressed one as <(zcat FILE.gz)")

@@ -17,7 +17,8 @@ struct AuditFilter: ParsableArguments {
     @Option(help: "Only entries with this text in a value, such as a node's name.")
     var match: String?
 
-    @Option(help: "Only entries from this time on: 2027-03-21, 2027-03-21T18:00Z, or 2h ago as 2h.")
+    @Option(
+        help: "Only entries since this time: 2027-03-21, 2027-03-21T18:00Z, or an age such as 2h.")
     var since: MomentArgument?
 
     @Option(help: "Only entries before this time.")

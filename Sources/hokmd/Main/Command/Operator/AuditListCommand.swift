@@ -19,7 +19,7 @@ struct AuditListCommand: ParsableCommand {
     @Option(help: "Only this many of the newest matching entries.")
     var last: Int?
 
-    @Flag(help: "Print the entries as they are stored, a line of JSON each.")
+    @Flag(help: "Print the entries as they are stored, one line of JSON each.")
     var json = false
 
     func validate() throws {

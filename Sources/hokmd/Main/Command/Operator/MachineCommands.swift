@@ -44,11 +44,11 @@ struct ForgetCommand: ParsableCommand {
 struct RecoverCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "recover",
-        abstract: "Continues a cluster that has lost most of its voters for good.",
+        abstract: "Recovers a cluster that has permanently lost its quorum.",
         discussion: """
             Without --lost it changes nothing and names the missing voters. First make sure that \
-            they are switched off: behind a cut network they continue the same rooms, and all \
-            that was played there is discarded when the network returns.
+            they are switched off. If only the network is partitioned, they continue the same \
+            rooms, and the moves played there are discarded when the partition ends.
             """)
 
     @Option(
@@ -58,7 +58,8 @@ struct RecoverCommand: ParsableCommand {
     var lost: [String] = []
     @Flag(
         help:
-            "Instead, go on with a PostgreSQL database that lacks commits or is another cluster's.")
+            "Instead, accept a PostgreSQL database that lacks commits or belongs to another cluster."
+    )
     var database = false
     @OptionGroup var options: OperatorOptions
 

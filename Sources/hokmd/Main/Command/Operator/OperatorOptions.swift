@@ -6,7 +6,7 @@ import Glibc
 
 /// Options that select the node for an operator's command, and the output format.
 struct OperatorOptions: ParsableArguments {
-    @Option(help: "The daemon's admin port; also HOKMD_ADMIN. (default: 127.0.0.1:7801)")
+    @Option(help: "The node's admin port; also HOKMD_ADMIN. (default: 127.0.0.1:7801)")
     var admin: String?
 
     @Option(
@@ -16,7 +16,7 @@ struct OperatorOptions: ParsableArguments {
 
     @Option(
         name: .customLong("operator"),
-        help: "Your name: selects your line of the token file, or is recorded as claimed.")
+        help: "Your name. It selects your line of the token file, or is recorded as unverified.")
     var operatorName: String?
 
     @Flag(help: "Print JSON.")

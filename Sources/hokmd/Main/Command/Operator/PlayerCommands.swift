@@ -11,7 +11,7 @@ extension CommandGroup {
 /// `hokmd announce`: shows a line of text to every player in a room.
 struct AnnounceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "announce", abstract: "Shows a line to every player at a table.")
+        commandName: "announce", abstract: "Shows a message to all players at all tables.")
 
     @Argument(help: "The text to show.")
     var text: String

@@ -5,7 +5,7 @@ import NodeAdmin
 struct RolloutCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "rollout",
-        abstract: "Replaces the launched servers by another version, while games go on.",
+        abstract: "Replaces the launched servers with another version, while games continue.",
         discussion: "Any node accepts these commands. The acting scaler carries them out.",
         subcommands: [Start.self, Status.self, Pause.self, Resume.self, Undo.self],
         defaultSubcommand: Status.self)
@@ -29,11 +29,11 @@ struct RolloutCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "start", abstract: "Begins to replace the servers.",
             discussion: """
-                A version that does worse than the old one is rolled back. With --wait, the exit \
-                code is 1 then.
+                A version that does worse than the old one is rolled back. With --wait, the \
+                command then exits with 1.
                 """)
 
-        @Option(help: "The version: an image's tag, or what the provisioner takes instead.")
+        @Option(help: "The version as the provisioner expects it, such as an image's tag.")
         var version: String
         @Option(help: "rolling, canary or blue-green; by default the policy file's strategy.")
         var strategy: String?
@@ -65,7 +65,7 @@ struct RolloutCommand: ParsableCommand {
 
     struct Pause: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "pause", abstract: "Holds the rollout at its present step.")
+            commandName: "pause", abstract: "Pauses the rollout at its current step.")
 
         @OptionGroup var options: OperatorOptions
 

@@ -6,7 +6,7 @@ import Text
 struct RoomsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "rooms",
-        abstract: "Lists the rooms, or tells what happened in one. Cards are never shown.")
+        abstract: "Lists the rooms, or shows what happened in one. Cards are never shown.")
 
     @Argument(help: "The code of a room, or the ID of a match.")
     var code: String?

@@ -10,7 +10,7 @@ struct UsersCommand: ParsableCommand {
     struct Remove: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "remove",
-            abstract: "Takes a user from all tables, and refuses the user's earlier tokens.")
+            abstract: "Removes a user from all tables, and refuses the user's earlier tokens.")
         @Argument(help: "The ID of the user.")
         var user: String
         @OptionGroup var options: OperatorOptions
@@ -20,7 +20,7 @@ struct UsersCommand: ParsableCommand {
 
     struct Erase: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "erase", abstract: "Takes a user's ID, name and chat out of the store.")
+            commandName: "erase", abstract: "Deletes a user's ID, name and chat from the store.")
         @Argument(help: "The ID of the user.")
         var user: String
         @OptionGroup var options: OperatorOptions

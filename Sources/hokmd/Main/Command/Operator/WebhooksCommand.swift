@@ -30,7 +30,8 @@ struct WebhooksCommand: ParsableCommand {
 
     struct Resend: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "resend", abstract: "Sends events again, each with its first webhook-id.",
+            commandName: "resend",
+            abstract: "Sends events again, each with its original webhook-id.",
             discussion: """
                 Without an argument it sends all undelivered events now, also those that are no \
                 longer retried. It ends a pause that the site has asked for. \
@@ -38,7 +39,7 @@ struct WebhooksCommand: ParsableCommand {
                 """)
         @Argument(help: "The ID of a match, to send only its result.")
         var id: String?
-        @Option(help: "Sends all events since then: a date, a time, or a distance such as 2h.")
+        @Option(help: "Send all events since then: a date, a time, or an age such as 2h.")
         var since: MomentArgument?
         @OptionGroup var options: OperatorOptions
 
@@ -61,12 +62,12 @@ struct WebhooksCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "give-up", abstract: "Stops sending events that the site does not accept.",
             discussion: """
-                They then count as delivered, and may be deleted for their age or for space. Until \
-                then, `resend` with an ID or --since still sends them.
+                They then count as delivered, and the store may delete them when they are old or \
+                it needs space. Until then, `resend` with an ID or --since still sends them.
                 """)
         @Argument(help: "The ID of a match, to give up only its result.")
         var id: String?
-        @Option(help: "Gives up all events before then: a date, a time, or a distance such as 2h.")
+        @Option(help: "Give up all events before then: a date, a time, or an age such as 2h.")
         var before: MomentArgument?
         @OptionGroup var options: OperatorOptions
 

@@ -27,12 +27,13 @@ struct PolicyBacktestCommand: ParsableCommand {
 
             The load is in `players` or `value`. An empty value, `NaN` and `#N/A` are \
             interpolated. Totals, repeated headings and up to ten rows of notes at the end are \
-            skipped. `1.200` and `1,200` are read as other values show, such as `96,5`, or `950` \
-            for thousands. Otherwise `1.234` means thousands between semicolons and a fraction \
-            elsewhere, and `1,234` is refused. The command prints what it assumed.
+            skipped. The other values decide how `1.200` and `1,200` are read: `96,5` shows a \
+            decimal comma, and `950` a thousands separator. Without such a value, `1.234` is 1234 \
+            in a table with semicolons and a fraction elsewhere, and `1,234` is refused. The \
+            command prints what it assumed.
 
             With --from or --to instead of --trace, it replays the history of the cluster's scaler, \
-            and also tells how many players would have waited and what was really spent.
+            and also shows how many players would have waited and what was really spent.
             """)
 
     @Option(name: .long, parsing: .upToNextOption, help: "The policy files.")
@@ -43,19 +44,20 @@ struct PolicyBacktestCommand: ParsableCommand {
 
     @Option(
         help:
-            "Count the scaler's history from here: 2027-03-01, 2027-03-01T18:00Z, or 7d ago as 7d.")
+            "Replay the history from this time: 2027-03-01, 2027-03-01T18:00Z, or an age such as 7d."
+    )
     var from: MomentArgument?
 
-    @Option(help: "Count the scaler's history up to here. (default: now)")
+    @Option(help: "Replay the history up to this time. (default: now)")
     var to: MomentArgument?
 
     @Option(help: "Read the history from this state directory instead of asking a node.")
     var stateDir: String?
 
-    @Option(help: "The trace's column with the load, where it is not `players` or `value`.")
+    @Option(help: "The trace's column with the load, if it is not `players` or `value`.")
     var column: String?
 
-    @Option(help: "How the trace's dates such as 03/04/2021 are meant: dmy or mdy.")
+    @Option(help: "The order in the trace's dates, such as 03/04/2021: dmy or mdy.")
     var dateOrder: DateOrder?
 
     @Option(
@@ -63,13 +65,13 @@ struct PolicyBacktestCommand: ParsableCommand {
         help: "Try these policies of each file, instead of the one that it selects.")
     var `switch`: [String] = []
 
-    @Option(help: "Players that an instance holds, instead of the file's.")
+    @Option(help: "The players that one instance holds; overrides the policy file.")
     var capacity: Double?
 
-    @Option(help: "Seconds from launch to ready, instead of the file's.")
+    @Option(help: "Seconds from launch to ready; overrides the policy file.")
     var startTime: Double?
 
-    @Option(help: "Multiply the trace, so that its largest value is this.")
+    @Option(help: "Scale the trace so that its peak is this value.")
     var peak: Double?
 
     @Option(help: "Seconds between decisions.")
@@ -84,7 +86,7 @@ struct PolicyBacktestCommand: ParsableCommand {
     @Option(help: "Draw load, capacity and decisions into this file (SVG).")
     var plot: String?
 
-    @Option(help: "Write each decision that changes something into this file, a JSON value a line.")
+    @Option(help: "Write each decision that changes something to this file, as JSON Lines.")
     var decisions: String?
 
     @OptionGroup var options: OperatorOptions

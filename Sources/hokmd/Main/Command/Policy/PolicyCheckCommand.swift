@@ -17,7 +17,7 @@ struct PolicyCheckCommand: ParsableCommand {
     @Argument(help: "The policy file.")
     var file: String
 
-    @Flag(help: "Print what is found as JSON.")
+    @Flag(help: "Print the findings as JSON.")
     var json = false
 
     func run() throws {

@@ -9,8 +9,9 @@ struct PolicyRecordCommand: ParsableCommand {
         commandName: "record",
         abstract: "Exports up to five weeks of a scaler's recorded load as a trace.",
         discussion: """
-            Reads from the admin port or a stopped scaler's state directory, one line a minute. \
-            Then: hokmd policy backtest --policy FILE --trace OUT
+            Reads from the admin port or a stopped scaler's state directory, and writes one line \
+            for each minute. To use the trace, run: hokmd policy backtest --policy FILE --trace \
+            OUT
             """)
 
     @Option(help: "The file to write; by default standard output.")

@@ -14,8 +14,8 @@ struct HTTPSCommand: ParsableCommand {
         abstract: "Gets a certificate through certbot, and serves players on the ports 80 and 443.",
         discussion: """
             The DNS entries must point to this machine, or to the cluster's balancers. Run it on \
-            one balancer: the others take its ports and its certificate. The service restarts, and \
-            certbot's timer renews the certificate without a restart.
+            one balancer: the others then use the same ports and certificate. The service \
+            restarts, and certbot's timer renews the certificate without a restart.
             """)
 
     @Argument(help: "The host names that players use, separated by commas.")

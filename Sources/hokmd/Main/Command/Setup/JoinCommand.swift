@@ -13,9 +13,9 @@ struct JoinCommand: ParsableCommand {
         commandName: "join",
         abstract: "Joins this machine to a cluster, with the line that hokmd invite printed.",
         discussion: """
-            Fetches the cluster's key and the options that must agree, with their files. Writes \
-            them, and restarts the package's service. Returns when the node is ready, \
-            and has its vote and its copy of the store if the cluster needs them.
+            Fetches the cluster's key and its shared options, with their files. Writes them, and \
+            restarts the package's service. Returns when the node is ready and has its vote and \
+            its copy of the store if the cluster needs them.
             """)
 
     @Argument(help: "The gossip address of the inviting node.")
@@ -27,7 +27,7 @@ struct JoinCommand: ParsableCommand {
     @Option(help: "The node's role: server, balancer, scaler or all.")
     var mode = Mode.server.text
 
-    @Option(help: "The node's name; by default its present one.")
+    @Option(help: "The node's name; by default its current name.")
     var name: String?
 
     @Option(help: "The machine's name; by default its host name.")
@@ -43,7 +43,7 @@ struct JoinCommand: ParsableCommand {
         help: ArgumentHelp("Write this file and the key, and start no service.", valueName: "FILE"))
     var config: String?
 
-    @Flag(help: "Give up this machine's present cluster, with its games and results.")
+    @Flag(help: "Discard this machine's current cluster, games and results.")
     var force = false
 
     /// Machines behind NAT may all have the address in the line, and then reach themselves.

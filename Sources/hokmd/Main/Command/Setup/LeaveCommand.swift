@@ -8,11 +8,12 @@ import Platform
 struct LeaveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "leave",
-        abstract: "Removes this machine from its cluster for good.",
+        abstract: "Removes this machine from its cluster permanently.",
         discussion: """
-            The package's service and its further servers hand over their rooms, votes and results. \
-            The service is then disabled, and its configuration names no cluster any more. \
-            Without the package, or with --admin, one node does the same and then stops.
+            The package's service and its additional servers hand over their rooms, votes and \
+            results. The service is then disabled, and the cluster is removed from its \
+            configuration. Without the package, or with --admin, one node does the same and then \
+            stops.
             """)
 
     @Flag(help: "Let the package's service leave even if the other machines can't take over.")

@@ -3,9 +3,10 @@ import ArgumentParser
 /// `hokmd store`: moves a stopped cluster's data between its disks and PostgreSQL.
 struct StoreMoveCommand: ParsableCommand {
     private static let steps = """
-        Stop all nodes, and run it for the one that has stopped last, with that node's flags and \
-        store-url-file. Under sudo and without flags, it uses the package's configuration. It \
-        compares both sides, keeps the source, and can be repeated.
+        Stop all nodes. Then run the command for the node that stopped last, with that node's \
+        flags and store-url-file. Under sudo and without flags, it uses the package's \
+        configuration. It compares the copy with the source, keeps the source, and is safe to \
+        repeat.
         """
 
     static let configuration = CommandConfiguration(

@@ -7,7 +7,7 @@ import Text
 struct VerifyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "verify",
-        abstract: "Checks a backup, or that saved hands were dealt as the server had committed to.",
+        abstract: "Checks a backup, or checks saved hands against the server's commitments.",
         discussion: """
             FILE contains what a client received: `events` frames, replays or single events, as \
             one JSON value per line or as an array. Each `hand` is checked against the `deal` of its \
@@ -17,7 +17,7 @@ struct VerifyCommand: ParsableCommand {
             FILE may also contain results: bodies of webhooks, or matches, pages and records from \
             /v1/matches. Each seed is checked against its commitment, and the moves are played again \
             to check the hands, the score and the winner. The check fails if the file has a value \
-            that is none of these, and no other message of hokmd.
+            that is not a message of hokmd.
 
             If FILE is a backup, or - for one on standard input, all of it is checked as a restore would.
             """)

@@ -26,7 +26,7 @@ export const operatorName = () => state.status?.operator?.name ?? claimedName.va
 export function actionObstacle() {
   if (!state.status || isOld()) return "actions need an answer from this node";
   if (mustSignIn()) return "sign in at the top of the page first";
-  return state.status.operator?.role === "look" ? "your token may only look" : null;
+  return state.status.operator?.role === "look" ? "your token is read-only" : null;
 }
 
 const changeObstacle = () => actionObstacle() ?? (state.status.quorum ? null : "not possible without a majority of the voters");
@@ -41,7 +41,7 @@ export function drainObstacle(node) {
   if (changeObstacle()) return changeObstacle();
   if (isSilent(node) || node.status === "left") return "only a node that answers can be drained";
   if (!hasMode(node, "server") && !hasMode(node, "balancer")) return "a scaler has nothing to drain";
-  return node.state === "draining" ? "it is draining already" : null;
+  return node.state === "draining" ? "it is already draining" : null;
 }
 
 export const actionButton = (id, label, obstacle, onclick, kind) =>
@@ -55,7 +55,7 @@ export function openAction(path, describe, initialValues) {
     return {
       ...rest,
       body: [body, !operatorName() && nameField(), obstacle && h("p.warn", icon("warn"), obstacle)],
-      note: by && ["On record as ", text(by)],
+      note: by && ["Recorded as ", text(by)],
       isValid: isValid && !obstacle && (operatorName() || isOperatorName(by)),
       async submit() {
         const { data, error, reason } = await request(path, { ...payload, by });
@@ -109,10 +109,10 @@ function drainConsequences(node) {
   const mode = hasMode(node, "server") ? "server" : "balancer";
   const others = answering(mode).filter((other) => other.node !== node.node && other.state === "ready").length;
   const left = `Then ${plural(others, `${mode} is`, `${mode}s are`)} left`;
-  if (mode === "balancer") return [`It closes its port until its restart, and asks its ${plural(node.connections, "connection")} to move.`, `${left}.`];
+  if (mode === "balancer") return [`It closes its player port until it restarts, and asks its ${plural(node.connections, "connection")} to move.`, `${left}.`];
   const load = `Its ${plural(node.rooms, "room")} and ${plural(node.players, "player")}`;
   return [
-    others ? `${load} move to other servers. Players play on.` : `${load} have no other server to move to.`,
+    others ? `${load} move to other servers. The games continue.` : `${load} have no other server to move to.`,
     `${left}. ${replacement(node, others)}`,
   ];
 }
@@ -131,7 +131,7 @@ export const askForget = (chosen) => openAction("/v1/forget", ({ typed = "" }) =
     title: ["Forget ", text(node.node), "?"],
     body: [
       h("p", known(node.silent_seconds) && `It has not answered since ${moment(statusTime() - node.silent_seconds)}. `,
-        "If it still runs somewhere, it must start anew to come back."),
+        "If it is still running, it must be restarted to rejoin."),
       field("Type its name", "typed", { autocapitalize: "none" }),
     ],
     verb: ["Forget ", text(node.node)],
@@ -145,13 +145,13 @@ export const askSwitch = (proposed) => openAction("/v1/policy/switch", (values) 
   const { policies, inForce } = policyComparison();
   const others = policies.filter((policy) => policy.switchable && !policy.in_force);
   const policy = others.find(({ name }) => name === values.policy) ?? others[0];
-  if (!policy) return { title: "Switch policy", verb: "Switch", obstacle: "the scaler has not named another policy" };
+  if (!policy) return { title: "Switch policy", verb: "Switch", obstacle: "the scaler lists no other policy" };
   const factor = ratio(policy.cost, inForce?.cost);
   return {
     title: ["Let ", h("i", text(policy.label)), " decide?"],
     body: [
       h("p", known(policy.wanted_now)
-        && `At the present load it needs ${plural(policy.wanted_now, "server")}; the policy in force needs ${count(state.status.servers?.wanted)}. `,
+        && `At the current load it needs ${plural(policy.wanted_now, "server")}; the policy in force needs ${count(state.status.servers?.wanted)}. `,
       known(factor) ? `Last week it would have cost ${money(policy.cost)}, ${comparison(factor)} the policy in force, with ${shortage(policy)}.`
         : "Its cost last week is not known."),
       menu("Policy", "policy", others.map(({ name, label }) => [name, cut(label)]), policy.name),

@@ -8,7 +8,7 @@ import { icon, nameList, soft } from "./widgets.js";
 
 const REFRESH_SECONDS = 10;
 const ROOMS_SHOWN_MAX = 300;
-const FAULTS = { cluster: { mark: "crit", label: "Our fault. " }, player: { mark: "warn", label: "The player's side. " } };
+const FAULTS = { cluster: { mark: "crit", label: "Server side. " }, player: { mark: "warn", label: "Player's side. " } };
 
 /** @typedef {{ data?: any, error?: string | null, reason?: string }} Answer */
 
@@ -52,7 +52,7 @@ function interruptedRooms({ at }) {
   return {
     title: `Rooms that were interrupted at ${exactClock(parseTime(at))}`,
     body: !answer.data ? noAnswer(answer)
-      : h("p.rooms", joined(links, " "), rooms.length === 0 && "No node has a note about one.",
+      : h("p.rooms", joined(links, " "), rooms.length === 0 && "No node has a note about such a room.",
         rooms.length > links.length && ` and ${plural(rooms.length - links.length, "further room")}`),
     note: missingNote(answer.data?.missing ?? []),
   };

@@ -29,7 +29,7 @@ def an_announcement_asks_for_a_name_once(cluster: Cluster, driver: Chrome) -> No
         check_text(tab, "#events")
         driver.refresh()
         tab.click("#announce")
-        tab.shows("dialog", "On record as night-shift")
+        tab.shows("dialog", "Recorded as night-shift")
         assert tab.count("dialog [name=by]") == 0
 
 
@@ -38,7 +38,7 @@ def the_policy_is_switched_and_goes_back_to_the_file(cluster: Cluster, driver: C
     with Tab(driver, cluster.entry.url + "/#scaling") as tab:
         tab.click("#policies [value=target]")
         tab.click("#switch-drawn")
-        tab.shows("dialog", r"Let target decide\? At the present load it needs \d+ server")
+        tab.shows("dialog", r"Let target decide\? At the current load it needs \d+ server")
         tab.tab_to("[name=seconds]")
         tab.keys(Keys.ARROW_DOWN)
         tab.fill("by", "ops")
@@ -61,13 +61,14 @@ def only_a_token_that_may_operate_drains_a_server(cluster: Cluster, driver: Chro
         tab.fill("secret", "l" * 20)
         tab.confirm()
         driver.refresh()
-        tab.shows(".details", "your token may only look")
+        tab.shows(".details", "your token is read-only")
         assert tab.count(":is(#drain, #forget, #announce):disabled") == 3
         tab.click("#operator")
         tab.fill("secret", "o" * 20)
         tab.confirm()
         tab.click("#drain")
-        tab.shows("dialog", r"Its \d rooms? and \d players? move .* left. .*scaler.* On record as on-call Cancel Drain s2")
+        tab.shows("dialog",
+                  r"Its \d rooms? and \d players? move .* left. .*scaler.* Recorded as on-call Cancel Drain s2")
         tab.confirm()
         expect_record(cluster.nodes["b2"], "drain", "s2", "on-call")
         wait("s2 drains", lambda: "s2" not in cluster.status()["view"]["serving"])

@@ -17,13 +17,13 @@ def outline(tab: Tab, line: str) -> str:
 def the_overview_shows_the_cluster_and_its_past(cluster: Cluster, driver: Chrome) -> None:
     with Tab(driver, cluster.entry.url) as tab:
         tab.shows("#players-number", r"Players 8 of \d+0 seats \d % full")
-        tab.shows("#rooms-number", "every one has a copy")
+        tab.shows("#rooms-number", "each has a copy")
         tab.shows("#cost-number", r"€\d+\.\d\d of €32 €\d+\.\d\d expected")
         tab.shows("#headline", r"on all \d nodes")
         tab.shows("#nodes", r"Node Zone State Players, of 150 .* s1 b ready\D+\d \d \d+ % \d+ MiB .* sc1 a ready acts")
         tab.shows("#players", r"Median stay \d+ min .* 1 / 7 days \d+ % / \d+ %")
         tab.shows("#matches", r"Started [\d,]+ Completed [\d,]+ Abandoned \d+")
-        tab.shows("#storage", r"Stored rooms [1-9] Size [\d,.]+ KB Time of a write")
+        tab.shows("#storage", r"Stored rooms [1-9] Size [\d,.]+ KB Write latency")
         tab.shows("#availability", r"of \d+ days below 99.9 % Today .*\d %.* All \d+ days 99\.\d+ %, [\d,]+ missed")
         tab.has("#availability .met")
         tab.shows("#totals", r"Revenue from 1,000 matches €6.50 .* €14.40 a day Suggestions begin on \d")
@@ -109,13 +109,13 @@ def losses_and_what_really_decides_are_named(cluster: Cluster, driver: Chrome) -
         tab.shows("#empty", rf"Players connect to {cluster.entry.address('players')} \(b1\)\.$")
         tab.shows("#totals", "Revenue in 7 days €1,250.50, 2,000 completed matches")
         tab.shows("#matches-number", "0 of 119 today; 80 lost")
-        tab.shows("#moves", "Rooms lost 80 Moved without a loss 8 % Restored from a disk 12 Of these, dealt anew 5")
-        tab.shows("#storage", "Time of a write, p99 3(.0)? ms")
+        tab.shows("#moves", "Rooms lost 80 Moved without a loss 8 % Restored from a disk 12 Of these, dealt again 5")
+        tab.shows("#storage", "Write latency, p99 3(.0)? ms")
         tab.shows("#availability .warn", "99.89 %, 101 missed")
         tab.has("#availability .below:last-child")
         tab.click("nav a[href^='#scaling']")
-        tab.shows("#headline", "Policy target decides in place of buffer, since the forecast has too .* dry run")
-        tab.shows("#headline", "20 seats a server: its capacity is 40")
+        tab.shows("#headline", "Policy target decides in place of buffer, because the forecast has too .* dry run")
+        tab.shows("#headline", "20 seats per server: its capacity is 40")
 
 
 CHECKS = [the_overview_shows_the_cluster_and_its_past, losses_and_what_really_decides_are_named,

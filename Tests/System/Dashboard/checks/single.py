@@ -77,7 +77,8 @@ def postgresql_shows_its_connection_its_commits_and_its_failure(_: Cluster, driv
         with Tab(driver, f"http://{node.admin_address}") as tab:
             tab.has("#storage")
             open_rooms(node, 1)
-            tab.shows("#storage", rf"127.0.0.1:{database.port}/site Connected nodes 1 of 1 .* a commit, p99 [\d.]+ ms")
+            tab.shows("#storage",
+                      rf"127.0.0.1:{database.port}/site Connected nodes 1 of 1 .* Commit latency, p99 [\d.]+ ms")
             database.crash()
             tab.shows("#storage", "Connected nodes 0 of 1")
             tab.shows("main", "a1 cannot use PostgreSQL: Connection refused")

@@ -45,19 +45,19 @@ def without_a_majority_the_page_names_the_missing_voters(cluster: Cluster, drive
     cluster.wait_for_scaler()
     with Tab(driver, cluster.entry.url + "/#overview?node=s1") as tab:
         tab.has("#drain:enabled")
-        tab.shows("#players", r"last 24 h Most at once \d")
+        tab.shows("#players", r"last 24 h Peak \d")
         # All stop before any connection closes. Otherwise the others could vote the first one out.
         for how in (signal.SIGSTOP, signal.SIGKILL):
             for name in ("s2", "s3", "sc1"):
                 cluster.send_signal(name, how)
-        tab.shows("#headline", "Players are affected .* 2 of 5 voters in sight")
-        tab.shows("#alarms", "Critical .*s2.*s3.*sc1.* announcements work.* no_quorum")
+        tab.shows("#headline", "Players are affected .* 2 of 5 voters reachable")
+        tab.shows("#alarms", "Critical .*s2.*s3.*sc1.* Announcements also work.* no_quorum")
         tab.shows(".details", "not possible without a majority")
         tab.has("#drain:disabled")
         tab.click("#nodes [value=s2]")
         tab.has("#forget:disabled[title*=majority]")
         tab.has("#announce:enabled")
-        tab.shows("#no-scaler", "The chart goes on with what b1 measured itself")
+        tab.shows("#no-scaler", "The chart continues with what b1 measured itself")
         tab.click("nav [href='#scaling']")
         tab.has("#switch:disabled[title*=majority]")
         wait("the node's cache has expired", lambda: all("error" in cluster.entry.ask(path)
@@ -80,7 +80,7 @@ def a_failure_leads_to_the_story_of_its_rooms(cluster: Cluster, driver: Chrome) 
     with Tab(driver, cluster.entry.url) as tab:
         tab.click("#events button.rooms")
         tab.click(f"dialog button[value='{code}']")
-        tab.shows("dialog", f"Room {code} It runs on s.* Our fault. Its server {owner['node']} failed")
+        tab.shows("dialog", f"Room {code} It runs on s.* Server side. Its server {owner['node']} failed")
         tab.check_fit()
         tab.shot("room-story")
         tab.click("#cancel")

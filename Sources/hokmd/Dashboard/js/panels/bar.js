@@ -21,5 +21,5 @@ export function topBar() {
       actionButton("announce", "Announce…", actionObstacle(), askAnnounce, "wide"),
       mustSignIn() && h("button", { id: "sign-in", onclick: () => openDialog(tokenQuestion) }, "Sign in…"),
       !mustSignIn() && operatorName() && h("button.plain", { id: "operator", title: "Change the operator", onclick: changeOperator },
-        clipped(operatorName()), status.operator?.role === "look" && h("span.wide", ", may only look"))));
+        clipped(operatorName()), status.operator?.role === "look" && h("span.wide", ", read-only"))));
 }

@@ -56,7 +56,7 @@ function chartLines() {
   const lines = [
     line("players", "players", untilNow("players")),
     line("seats", "seats on ready servers", seatsInScale(), stairs),
-    line("waiting", "with those who waited", shortages()),
+    line("waiting", "including waiting players", shortages()),
   ];
   if (state.place.tab === "scaling") {
     const policy = drawnPolicy();
@@ -103,7 +103,7 @@ function tip(lines, events, { x, right }) {
   return h("div.box.tip", { style },
     h("div.soft", shownRange() === "live" ? exactClock(time) : moment(time)),
     lines.map((line) => value(line.label, line.points)),
-    value("players at most", shownSeries("players_max")),
+    value("peak players", shownSeries("players_max")),
     near.slice(0, TIP_EVENTS_MAX).map((event) => h("div", icon(event.mark), text(event.text))));
 }
 

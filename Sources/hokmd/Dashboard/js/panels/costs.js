@@ -18,7 +18,7 @@ function unitCosts() {
       ["For 1,000 matches", money(data?.per_1000_matches)],
       known(data?.revenue_per_1000_matches) && ["Revenue from 1,000 matches", money(data.revenue_per_1000_matches)],
       data?.revenue_field && ["Revenue in 7 days", [money(data.revenue_week), data.results && `, ${plural(data.results.completed, "completed match", "completed matches")}`]],
-      known(data?.fixed_per_day) && ["Balancers and scalers, on top", `${money(data.fixed_per_day)} a day`],
+      known(data?.fixed_per_day) && ["Plus balancers and scalers", `${money(data.fixed_per_day)} a day`],
     ]),
     data && !known(data.fixed_per_day)
       && h("p.foot", "Balancers and scalers are missing from these costs. Set ", h("code", "cost.fixedPerHour"), " in the policy."),

@@ -31,9 +31,9 @@ function eventRow(event, index, events) {
 
 function foldNote(hidden) {
   const show = (label, eventsShown) => h("button.link", { id: "fold", onclick: () => update({ eventsShown }) }, label);
-  if (!hidden.length) return state.eventsShown > 0 && h("p.foot", show("Fold the list", 0));
+  if (!hidden.length) return state.eventsShown > 0 && h("p.foot", show("Show fewer", 0));
   const noun = hidden.every((event) => event.kind === "scaling") ? "scaling" : "event";
-  return h("p.foot", `${plural(hidden.length, noun)} since ${moment(hidden.at(-1).time)} ${hidden.length > 1 ? "are" : "is"} folded. `,
+  return h("p.foot", `${plural(hidden.length, noun)} since ${moment(hidden.at(-1).time)} ${hidden.length > 1 ? "are" : "is"} hidden. `,
     show(hidden.length > EVENTS_PER_CLICK ? "Show more" : "Show all", (state.eventsShown || FOLDED_EVENTS) + EVENTS_PER_CLICK));
 }
 

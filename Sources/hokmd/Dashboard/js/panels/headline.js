@@ -40,7 +40,7 @@ export function headline() {
   return headlineRow([icon(tone), title], [
     critical + warnings > 0 && joined([critical && `${critical} critical`, warnings && plural(warnings, "warning")], ", "),
     alive.length < all.length && `${alive.length} of ${all.length} nodes answer`,
-    view && `${alive.filter((node) => view.voters.includes(node.node)).length} of ${plural(view.voters.length, "voter")} in sight`,
+    view && `${alive.filter((node) => view.voters.includes(node.node)).length} of ${plural(view.voters.length, "voter")} reachable`,
     view && `view ${count(view.number)}`,
     versions.length > 1 ? ["versions ", nameList(versions.sort())]
       : [text(state.status.version), all.length > 1 && ` on all ${all.length} nodes`],
@@ -55,7 +55,7 @@ function standbyInfo() {
   const { data, error } = chosenHistory();
   const isInReach = !error && answering("scaler").some(({ node }) => node === data?.source);
   if (!isInReach || state.place.range === "live" || state.status.scaler?.acting) return [];
-  return [{ name: "history_source", severity: "info", summary: `History comes from ${data.source}, which does not act`, todo: "Nothing to do" }];
+  return [{ name: "history_source", severity: "info", summary: `History comes from ${data.source}, which is not the acting scaler`, todo: "Nothing to do" }];
 }
 
 /// A text as a sentence. A node's name keeps its case, and backticks mark commands.
@@ -71,7 +71,7 @@ function alarmRow(alarm) {
   return h("li", { class: `${tone}-back`, key: alarm.name },
     h("b", { class: tone }, icon(tone), word),
     h("span", h("b", sentence(alarm.summary)), " ", soft(alarm.todo && sentence(alarm.todo), " ",
-      alarm.name === "no_quorum" && "Rooms whose two servers still answer play on, and announcements work.")),
+      alarm.name === "no_quorum" && "Rooms continue if both of their servers still answer. Announcements also work.")),
     h("span.number", known(since) && soft(`since ${moment(since)}, ${duration(alarm.age_seconds)} `), h("code", text(alarm.name))));
 }
 

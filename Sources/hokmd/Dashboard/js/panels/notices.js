@@ -57,6 +57,6 @@ export function scalerNotice() {
   }
   const since = parseTime(status.alarms.find((alarm) => alarm.name === "no_scaler")?.since);
   return box(h("b", since ? `No scaler has answered since ${moment(since)}.` : "No scaler answers."),
-    data ? " The chart goes on with what " : " The chart shows the last hour that ", text(status.self), " measured itself. ",
+    data ? " The chart continues with what " : " The chart shows the last hour that ", text(status.self), " measured itself. ",
     status.scaler?.acting ? ["Reason: ", text(reason)] : "Servers stay as they are.");
 }

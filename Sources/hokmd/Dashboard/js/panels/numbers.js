@@ -21,11 +21,11 @@ function playersNumber({ seats, capacity, ...status }) {
   const [players, paused] = [status.players, status.players_paused].map((value) => value + stranded("players"));
   const shared = { value: count(players), unit: known(seats) && `of ${plural(seats, "seat")}` };
   if (paused > 0) {
-    return { ...shared, tone: "crit", bar: meter(1 - paused / players, { kind: "split" }), note: `${count(paused)} of them cannot play on` };
+    return { ...shared, tone: "crit", bar: meter(1 - paused / players, { kind: "split" }), note: `${count(paused)} of them cannot continue` };
   }
   const full = ratio(players, seats);
   if (full > 1 && capacity > seats) {
-    return { ...shared, bar: meter(full), tone: "warn", note: `above the policy's plan; the servers take ${count(capacity)}` };
+    return { ...shared, bar: meter(full), tone: "warn", note: `above the policy's plan; the capacity is ${count(capacity)}` };
   }
   const growth = ratio(players, historyOf("24h").data?.week_ago?.at(-1));
   return {
@@ -59,10 +59,10 @@ function serversNumber({ servers, scaler_mode: mode }) {
 
 function roomsNumber({ rooms: { unreplicated, ...rooms } }) {
   const [total, paused] = [rooms.total, rooms.paused].map((value) => value + stranded("rooms"));
-  if (paused > 0) return { value: count(paused), unit: `of ${count(total)}`, tone: "crit", note: "stand still" };
+  if (paused > 0) return { value: count(paused), unit: `of ${count(total)}`, tone: "crit", note: "are paused" };
   if (unreplicated > 0 && members().length === 1 && !hasAlarm("rooms_unreplicated")) return { value: count(total), note: "every move is on disk" };
   if (unreplicated > 0) return { value: count(total), tone: hasAlarm("rooms_unreplicated") && "warn", note: `${count(unreplicated)} without a copy` };
-  return { value: count(total), note: total > 0 && "every one has a copy" };
+  return { value: count(total), note: total > 0 && "each has a copy" };
 }
 
 const answerNumber = ({ commit_p99_seconds: seconds, commit_alarm_seconds: limit, storage, rooms }) => known(seconds)
@@ -100,7 +100,7 @@ function weekCostNumber() {
 }
 
 const shortNumber = ({ short_minutes: short, last_short_at: last }) => ({
-  value: minutes(short), unit: "in 7 days", note: last ? `last: ${moment(parseTime(last))}` : "never on record",
+  value: minutes(short), unit: "in 7 days", note: last ? `last: ${moment(parseTime(last))}` : "none recorded",
 });
 
 const scalingsNumber = ({ scalings, launches_failed: failed, ready_seconds: ready }) => ({

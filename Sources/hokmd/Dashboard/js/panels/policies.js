@@ -19,15 +19,15 @@ export function policyHeadline() {
   const standbys = answering("scaler").map(({ node }) => node).filter((name) => name !== acting);
   const obstacle = switchObstacle();
   const facts = [
-    fallback && ["in place of ", text(policy?.name), ", since ", text(reason)],
+    fallback && ["in place of ", text(policy?.name), ", because ", text(reason)],
     mode === "dry-run" && "dry run: nothing is carried out",
     mode === "off" && "the scaler's mode is off",
     override && ["switched", override.by && [" by ", text(override.by)],
       ` until ${override.until ? moment(parseTime(override.until)) : "the file changes"}`],
     policy && [text(policy.file.split("/").at(-1)), policy.node && [" of ", text(policy.node)], `, loaded ${moment(parseTime(policy.loaded_at))}`],
-    acting && ["acts on ", text(acting)],
+    acting && ["scaler on ", text(acting)],
     standbys.length > 0 && [nameList(standbys), standbys.length > 1 ? " stand by" : " stands by"],
-    state.status.seats_reason && [count(state.status.seats_per_server), " seats a server: ", text(state.status.seats_reason)],
+    state.status.seats_reason && [count(state.status.seats_per_server), " seats per server: ", text(state.status.seats_reason)],
   ];
   return headlineRow(acting && mode !== "off" ? ["Policy ", h("i", text(fallback ?? policy?.name)), " decides"] : "No policy decides", facts,
     h("div.row",
@@ -54,9 +54,9 @@ const POLICY_COLUMNS = [
   ["Cost", "number", (policy) => money(policy.cost)],
   ["Difference", "number", differenceCell],
   ["Short of seats", "number", (policy) => minutes(policy.short_minutes)],
-  ["Least free", "number wide", (policy) => percent(policy.least_free)],
+  ["Min. free seats", "number wide", (policy) => percent(policy.least_free)],
   ["Scalings", "number wide", (policy) => count(policy.scalings)],
-  ["Turned back", "number wide", (policy) => count(policy.reversals)],
+  ["Reversals", "number wide", (policy) => count(policy.reversals)],
   [h("span.unseen", "Action"), "number wide", choiceCell],
 ];
 

@@ -45,7 +45,7 @@ function rolloutButtons({ version, from, active, paused, phase }) {
     })));
   const isForward = !phase.endsWith("-back");
   return [
-    active && (paused ? button("Resume", "It continues at its present step.") : isForward && button("Pause", "It stays at its present step.")),
+    active && (paused ? button("Resume", "It continues at its current step.") : isForward && button("Pause", "It stays at its current step.")),
     isForward && button("Undo", "All rooms go back to ", versionName(from), ". Players stay connected."),
   ];
 }

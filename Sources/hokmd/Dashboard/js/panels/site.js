@@ -25,7 +25,7 @@ export function deliveriesPanel() {
   return panel("deliveries", "Deliveries to the site, now", null, pairs([
     ["Sent by", [text(sender.node), " to ", text(sender.site)]],
     ["Waiting events", count(report.undelivered)],
-    known(sender.oldest_undelivered_seconds) && ["The oldest, for", duration(sender.oldest_undelivered_seconds)],
+    known(sender.oldest_undelivered_seconds) && ["Age of the oldest", duration(sender.oldest_undelivered_seconds)],
     sender.last_failure && ["Last attempt", h("span.warn", icon("warn"), text(sender.last_failure))],
     known(sender.paused_seconds) && ["Paused by the site for", duration(sender.paused_seconds)],
   ]));

@@ -12,11 +12,11 @@ function playerTotals(totals) {
   const [time, most] = peak(shownSeries("players_max"));
   const returned = [totals.returned_1d, totals.returned_7d].map((visitors) => percent(ratio(visitors, totals.visitors)));
   return [
-    ["Most at once", [count(most), most > 0 && ` at ${moment(time)}`]],
+    ["Peak", [count(most), most > 0 && ` at ${moment(time)}`]],
     ["New connections", count(totals.connections_new)],
-    ["Back after a lost connection", successRate(totals.resumes - totals.resumes_failed, totals.resumes)],
+    ["Reconnected successfully", successRate(totals.resumes - totals.resumes_failed, totals.resumes)],
     ["Median stay", duration(totals.stay_median_seconds)],
-    ["Turned away", [count(totals.turned_away), totals.turned_away_reason && [", ", text(totals.turned_away_reason.replace("_", " "))]]],
+    ["Players refused", [count(totals.turned_away), totals.turned_away_reason && [", ", text(totals.turned_away_reason.replace("_", " "))]]],
     ["Visitors, counted once a day", count(totals.visitors)],
     ["Came back within 1 / 7 days", totals.visitors > 0 ? returned.join(" / ") : DASH],
   ];
@@ -34,7 +34,7 @@ const moveTotals = (totals) => [
   totals.rooms_move_failed > 0 && ["Rooms lost", h("span.crit", icon("crit"), count(totals.rooms_move_failed))],
   ["Moved without a loss", successRate(totals.rooms_moved, totals.rooms_moved + totals.rooms_move_failed)],
   totals.rooms_restored > 0 && ["Restored from a disk", count(totals.rooms_restored)],
-  totals.rooms_dealt_anew > 0 && ["Of these, dealt anew", count(totals.rooms_dealt_anew)],
+  totals.rooms_dealt_anew > 0 && ["Of these, dealt again", count(totals.rooms_dealt_anew)],
   ["Longest pause of a room", latency(totals.pause_max_seconds)],
   totals.down_seconds > 0 && ["Down for all players", h("span.warn", icon("warn"), duration(totals.down_seconds))],
   ["Short of seats", minutes(totals.short_minutes)],
@@ -52,7 +52,7 @@ const sizes = ({ rooms, bytes }) => [["Stored rooms", count(rooms)], ["Size", `$
  */
 const storagePanel = (storage) => panel("storage", "On disk, now", null, pairs([
   ...sizes(storage),
-  ["Time of a write, p99", latency(storage.write_p99_seconds)],
+  ["Write latency, p99", latency(storage.write_p99_seconds)],
 ]));
 
 /**
@@ -64,7 +64,7 @@ const databasePanel = ({ database, ...storage }) => panel("storage", "In Postgre
   ["Connected nodes", `${count(database.connected.length)} of ${count(database.connected.length + database.failing.length)}`],
   ["TLS", database.connected.length === 0 ? DASH : database.tls ? "yes" : "no"],
   ...sizes(storage),
-  ["Time of a commit, p99", latency(storage.write_p99_seconds)],
+  ["Commit latency, p99", latency(storage.write_p99_seconds)],
 ]));
 
 export function totalsPanels() {

@@ -35,8 +35,8 @@ public struct SWIM: Sendable {
     ) {
         node = MembershipState(configuration, generator: generator, now: now)
         opener = PacketOpener(
-            seal: Seal(cluster: configuration.cluster, sum: sum), using: &node.generator)
-        packetWriter = PacketWriter(seal: Seal(cluster: configuration.cluster, sum: sum))
+            cipher: PacketCipher(cluster: configuration.cluster, sum: sum), using: &node.generator)
+        packetWriter = PacketWriter(cipher: PacketCipher(cluster: configuration.cluster, sum: sum))
         detector = FailureDetector(node: &node)
         tableSync = TableSync(firstExchange: now.advanced(by: configuration.timing.pushPull))
         end()

@@ -163,7 +163,7 @@ package enum ProvisionerPlan: Equatable, Sendable {
 
     private static func error(_ choice: ProvisionerChoice, _ reason: String) -> YAMLError {
         let mark = choice.settings.map { ($0["type"] ?? $0).mark }
-        return YAMLError(at: mark ?? Mark(file: "policy", line: 1, column: 1), reason)
+        return YAMLError(at: mark ?? SourcePosition(file: "policy", line: 1, column: 1), reason)
     }
 
     /// Reads a template unit's name. `hokmd-server`, `hokmd-server@` and `hokmd-server@.service`

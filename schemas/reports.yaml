@@ -268,6 +268,10 @@ Rooms:
             description: The first of these rooms; null without `forward`, or if that server has not answered.
             type: [array, "null"]
             items: {$ref: "#/Room"}
+    missing:
+      description: The servers that have failed and whose rooms no other server has taken over yet. These rooms are not counted.
+      type: array
+      items: {type: string}
 
 Room:
   description: >-

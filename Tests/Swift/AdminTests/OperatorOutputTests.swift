@@ -175,7 +175,7 @@ import Text
         #expect(json["epoch"] == .null && json["phase"] == .null)
         #expect(
             RoomsCommand.table(of: [placed], plain).last
-                == "0A1B2C  ask the owner  s3     s1        -        -        -     -           -")
+                == "0A1B2C  unknown  s3     s1        -        -        -     -           -")
     }
 
     @Test func `keys line up`() throws {

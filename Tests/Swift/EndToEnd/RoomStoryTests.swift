@@ -61,7 +61,7 @@ extension EndToEnd {
                 let ours = try await story(
                     of: first.code, on: balancer, with: "Its server \(victim.name) failed")
                 #expect(ours.contains(" ours ") && !ours.contains("player's"))
-                #expect(ours.contains("The notes of \(victim.name) are missing."))
+                #expect(ours.contains("The events of \(victim.name) are missing."))
 
                 let events = try await AdminPort.ask(
                     "/v1/rooms/\(first.code)?timeline=true", witness)

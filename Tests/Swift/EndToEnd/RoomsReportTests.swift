@@ -67,13 +67,47 @@ extension EndToEnd {
             try await fleet.end()
         }
 
+        @Test func `without a quorum, each frozen room names the server that it waits for`()
+            async throws
+        {
+            var options = SimulatedClients.Options()
+            (options.tables, options.players) = (12, 1)
+            let fleet = try await Fleet(binary: ServerProcess.binary)
+            do {
+                try await fleet.start(balancers: 1, servers: 2)
+                let clients = try await SimulatedClients(options)
+                try await clients.setEndpoints(of: fleet.balancers)
+                try await clients.startPlaying()
+                let (left, gone) = (fleet.servers[0], fleet.servers[1])
+                let theirs = try await AdminPort.ask("/v1/rooms", gone)["rooms"]?.array?.first
+                let code = try #require(theirs?["room"]?.string)
+                for node in [gone] + fleet.balancers { node.suspend() }
+                let admin = ["--admin", "127.0.0.1:\(try await AdminPort.port(of: left))"]
+                for (words, text) in [
+                    (["rooms"], "\(gone.name) has failed, so its rooms are not listed"),
+                    (["rooms"], "it waits for \(gone.name) to confirm its copy"),
+                    (["rooms", code], "its server \(gone.name) does not answer"),
+                ] {
+                    try await until("the output has '\(text)'", within: .seconds(60)) {
+                        try await hokmd(words + admin).output.contains(text)
+                    }
+                }
+                for node in [gone] + fleet.balancers { node.resume() }
+                _ = try await clients.finish()
+            } catch {
+                try await fleet.end()
+                throw error
+            }
+            try await fleet.end()
+        }
+
         private func expectCommandLists(_ count: Int, on node: Node) async throws {
             let admin = ["--admin", "127.0.0.1:\(try await AdminPort.port(of: node))"]
             let rows = try await hokmd(["rooms"] + admin).output.split(separator: "\n").dropFirst()
             #expect(rows.count == count, "\(rows)")
             for row in rows {
                 let one = try await hokmd(["rooms", String(row.prefix(6))] + admin)
-                #expect(one.ending == .exit(0) && !one.output.contains("ask the owner"))
+                #expect(one.ending == .exit(0) && !one.output.contains("unknown"))
             }
             #expect(try await hokmd(["rooms", "000000"] + admin).ending == .exit(1))
         }

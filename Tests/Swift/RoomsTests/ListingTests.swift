@@ -18,7 +18,7 @@ import Testing
         #expect(
             stage.manager.listing == [
                 RoomListing(
-                    code: stage.code, holders: [stage.manager.instance], epoch: 1, isPaused: false,
+                    code: stage.code, holders: [stage.manager.instance], epoch: 1, awaited: nil,
                     version: stage.table.version, phase: .waiting, players: 1,
                     bots: 0, spectators: 1)
             ])

@@ -16,12 +16,12 @@ const FAULTS = { cluster: { mark: "crit", label: "Server side. " }, player: { ma
 const noAnswer = ({ error, reason }) => h("p", { class: error ? "crit" : "soft" }, error ? text(reason) : "Asking the nodes…");
 
 /** @param {string[]} missing */
-const missingNote = (missing) => missing.length > 0 && ["The notes of ", nameList(missing), " are missing."];
+const missingNote = (missing) => missing.length > 0 && ["The events of ", nameList(missing), " are missing."];
 
 /** @param {{ code: string }} values */
 function roomStory({ code }) {
   const answer = resource(`/v1/rooms/${encodeURIComponent(code)}?timeline=true`, REFRESH_SECONDS);
-  const { room, phase, owner, timeline } = answer.data ?? {};
+  const { room, phase, owner, paused, timeline } = answer.data ?? {};
   /** @type {any[]} */
   const events = timeline?.events ?? [];
   const rows = events.map((event, index) => {
@@ -36,7 +36,8 @@ function roomStory({ code }) {
   return {
     title: ["Room ", text(room ?? code)],
     body: timeline
-      ? [h("p.soft", phase === "ended" ? "It has ended." : ["It runs on ", text(owner), "."]), h("ul.events", rows)]
+      ? [h("p.soft", phase === "ended" ? "It has ended." : ["It runs on ", text(owner), "."]),
+        paused && h("p.crit", "It is paused: ", text(paused), "."), h("ul.events", rows)]
       : noAnswer(answer),
     note: missingNote(timeline?.missing ?? []),
   };
@@ -52,7 +53,7 @@ function interruptedRooms({ at }) {
   return {
     title: `Rooms that were interrupted at ${exactClock(parseTime(at))}`,
     body: !answer.data ? noAnswer(answer)
-      : h("p.rooms", joined(links, " "), rooms.length === 0 && "No node has a note about such a room.",
+      : h("p.rooms", joined(links, " "), rooms.length === 0 && "No node has an event of such a room.",
         rooms.length > links.length && ` and ${plural(rooms.length - links.length, "further room")}`),
     note: missingNote(answer.data?.missing ?? []),
   };

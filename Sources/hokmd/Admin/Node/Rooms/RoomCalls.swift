@@ -54,7 +54,7 @@ package struct GetRoom: RoutedCall, NodeCall {
             let code = try await node.queries.room(ofMatch: code)
             if let room = await story(of: code, on: node) { return room }
             let reason = code.map {
-                "the room \($0) of match \(self.code) has ended, and no node has notes about it"
+                "the room \($0) of match \(self.code) has ended, and no node has its events"
             }
             throw AdminRefusal(.notFound, reason ?? "there is no room or match \(self.code)")
         }

@@ -39,32 +39,41 @@ struct RoomFinder {
                 elsewhere.append(.init(node: server.name, rooms: count, listed: page?.rooms))
             }
         }
+        let missing = (snapshot.view?.servers ?? []).map(\.id).filter { id in
+            !snapshot.present.contains { $0.id == id }
+        }
         return RoomsReport(
             total: elsewhere.reduce(listings.count) { $0 + $1.rooms }, here: listings.count,
-            rooms: listings.prefix(limit).map(report(of:)), elsewhere: elsewhere)
+            rooms: listings.prefix(limit).map(report(of:)), elsewhere: elsewhere,
+            missing: missing.map(snapshot.name(of:)).sorted())
     }
 
-    /// The state of a room that this node runs or has a copy of, or that its owner reports. For any
+    /// The state of a room that this node runs, or that its owner reports, or else of this node's copy. For any
     /// other room, only the servers that the placement assigns to it.
     func room(_ code: String, forwards: Bool) async -> RoomReport? {
         guard let code = RoomCode(code) else { return nil }
-        if let listing = await listing(of: code) { return report(of: listing) }
         let snapshot = queries.gossip.snapshot
-        guard let view = snapshot.view,
-            let place = Rendezvous(view).place(PlacementKey(code: code.number)),
-            // A room that is placed on this node but missing here does not exist.
-            place.owner != snapshot.own.id
-        else { return nil }
-        if forwards, let owner = snapshot[place.owner],
+        let place = snapshot.view.flatMap { Rendezvous($0).place(PlacementKey(code: code.number)) }
+        let listing = await listing(of: code)
+        guard let owner = listing?.holders.first?.id ?? place?.owner, owner != snapshot.own.id
+        else { return listing.map(report(of:)) }
+
+        let successors = [place?.successor, place?.third].compactMap { $0.map(snapshot.name(of:)) }
+        var known =
+            listing.map(report(of:))
+            ?? RoomReport(
+                room: code.description, owner: snapshot.name(of: owner),
+                successor: successors.first, successors: successors)
+        guard forwards else { return known }
+        if let member = snapshot[owner],
             let page = try? await queries.ask(
-                owner, GetRoomPage(code: code.description), within: Self.timeMax)
+                member, GetRoomPage(code: code.description), within: Self.timeMax)
         {
-            return page.rooms.first
+            // While a room moves, its former owner may have dropped it already.
+            return page.rooms.first ?? listing.map(report(of:))
         }
-        let successors = [place.successor, place.third].compactMap { $0.map(snapshot.name(of:)) }
-        return RoomReport(
-            room: code.description, owner: snapshot.name(of: place.owner),
-            successor: successors.first, successors: successors)
+        known.paused = "its server \(known.owner) does not answer"
+        return known
     }
 
     /// The room with this code, or without one the rooms whose codes follow `after`.
@@ -108,11 +117,17 @@ struct RoomFinder {
             case .playing: "playing"
             case .over: "over"
             }
+        let paused = room.awaited.map { awaited in
+            switch awaited {
+            case .server(let id): "it waits for \(snapshot.name(of: id)) to confirm its copy"
+            case .store: "it waits for the store"
+            }
+        }
         return RoomReport(
             room: room.code.description, owner: holders.first ?? snapshot.own.name,
             successor: holders.dropFirst().first,
             successors: Array(holders.dropFirst()), epoch: room.epoch, version: room.version,
             phase: phase, players: room.players, bots: room.bots, spectators: room.spectators,
-            paused: room.isPaused ? "its successor is out of reach" : nil)
+            paused: paused)
     }
 }

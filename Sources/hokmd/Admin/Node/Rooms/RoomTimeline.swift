@@ -56,7 +56,7 @@ extension RoomTimeline.Event {
         case .interrupted(.restored):
             ("Its servers had stopped. The room continued here from the store.", .cluster)
         case .interrupted(.balancerLost):
-            ("The link to \(peer) broke, through which players were connected.", .cluster)
+            ("The link to the players' balancer \(peer) broke.", .cluster)
         case .sessionBegan(let seat): ("The session of \(player(seat)) began.", nil)
         case .sessionWaited(let seat):
             ("The session of \(player(seat)) waited \(time) for the room.", .cluster)

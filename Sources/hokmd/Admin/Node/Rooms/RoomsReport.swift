@@ -16,6 +16,8 @@ package struct RoomsReport: CallAnswer, Codable {
     package var here: Int
     package var rooms: [RoomReport]
     package var elsewhere: [Elsewhere]
+    /// The servers that have failed and still own rooms, which no number here includes.
+    package var missing: [String]?
 }
 
 /// One room: its servers and the state of its match, without cards and names.

@@ -45,6 +45,7 @@ struct RoomsCommand: ParsableCommand {
         let notes =
             (rest > 0 ? ["and \(rest) more; --limit shows them"] : [])
             + unlisted.map { "\(Quantities.counted($0.rooms, "room")) on \($0.node): ask there" }
+            + (report.missing ?? []).map { "\($0) has failed, so its rooms are not listed" }
         let lines =
             (shown.isEmpty ? [] : table(of: shown, style)) + notes.map { style.text($0, .faint) }
         return lines.isEmpty ? ["no rooms"] : lines
@@ -67,7 +68,7 @@ struct RoomsCommand: ParsableCommand {
         }
         let missing = timeline.missing.joined(separator: ", ")
         return head + (table.rows.isEmpty ? [] : [""] + table.lines(style))
-            + (missing.isEmpty ? [] : [style.text("The notes of \(missing) are missing.", .faint)])
+            + (missing.isEmpty ? [] : [style.text("The events of \(missing) are missing.", .faint)])
     }
 
     static func table(of rooms: [RoomReport], _ style: TerminalStyle) -> [String] {
@@ -77,7 +78,7 @@ struct RoomsCommand: ParsableCommand {
         for room in rooms {
             let copies = room.successors.joined(separator: " ")
             table.rows.append([
-                .init(room.room), .init(room.phase ?? "ask the owner"), .init(room.owner),
+                .init(room.room), .init(room.phase ?? "unknown"), .init(room.owner),
                 copies.isEmpty ? .init("none", .warning) : .init(copies),
                 number(room.epoch), number(room.version), number(room.players),
                 number(room.bots), number(room.spectators), .init(room.paused ?? "", .bad),

@@ -1,13 +1,22 @@
+public import Core
 public import Game
 public import Link
 
 /// A room as operators see it: its progress and the number of players. It has no card and no name.
 public struct RoomListing: Equatable, Sendable {
+    /// What a paused room waits for.
+    public enum Awaited: Equatable, Sendable {
+        /// This server has not confirmed its copy.
+        case server(NodeID)
+        case store
+    }
+
     public var code: RoomCode
     /// The owner first, then the successors.
     public var holders: [ServerInstance]
     public var epoch: UInt64
-    public var isPaused: Bool
+    /// Nil unless the room runs here and is paused.
+    public var awaited: Awaited?
     public var version: UInt64
     public var phase: TableView.Phase
     /// Connected or not.
@@ -27,7 +36,7 @@ extension RoomManager {
             let room = try? Room(
                 record: copy.record, revision: copy.revision, settings: settings, now: turn.now)
         else { return nil }
-        return RoomListing(room, holders: copy.holders, epoch: copy.epoch, isPaused: false)
+        return RoomListing(room, holders: copy.holders, epoch: copy.epoch, awaited: nil)
     }
 }
 
@@ -35,13 +44,13 @@ extension RoomListing {
     init(_ running: ReplicatedRoom) {
         self.init(
             running.room, holders: running.replication.holders, epoch: running.replication.epoch,
-            isPaused: running.isPauseAnnounced)
+            awaited: running.awaited)
     }
 
-    init(_ room: Room, holders: [ServerInstance], epoch: UInt64, isPaused: Bool) {
+    init(_ room: Room, holders: [ServerInstance], epoch: UInt64, awaited: Awaited?) {
         self.holders = holders
         self.epoch = epoch
-        self.isPaused = isPaused
+        self.awaited = awaited
         let position = room.state.table.position
         code = room.state.code
         version = room.state.table.version

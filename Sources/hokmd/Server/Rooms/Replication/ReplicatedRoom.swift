@@ -40,6 +40,12 @@ final class ReplicatedRoom {
 
     var isPauseAnnounced: Bool { pause != nil }
 
+    /// What an announced pause waits for now; nil if there is none.
+    var awaited: RoomListing.Awaited? {
+        guard isPauseAnnounced else { return nil }
+        return replication.awaitedServer.map { .server($0) } ?? .store
+    }
+
     /// Since when the game has been paused because a copy, a record or a result is unacknowledged.
     var pendingSince: Instant? {
         replication.pendingSince ?? gate.closedSince

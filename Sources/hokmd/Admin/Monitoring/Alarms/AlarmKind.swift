@@ -71,7 +71,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case scalerEmergencyPersists = "scaler_emergency_persists"
     case scalerDNSFails = "scaler_dns_fails"
 
-    /// The answer time above which `answersSlow` has a cause. Players begin to notice it.
+    /// The response time above which `answersSlow` has a cause. Players begin to notice it.
     package static let slowAnswerSeconds = 0.2
 
     /// The alarms that the scaler's state machine raises.

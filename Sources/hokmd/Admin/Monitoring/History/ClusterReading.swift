@@ -34,7 +34,7 @@ package struct ClusterReading {
         return total > 0 ? total : nil
     }
 
-    /// The server with the longest answer time, and that time.
+    /// The server with the longest response time, and that time.
     package var slowest: (node: String, seconds: Double)? {
         statuses.compactMap { member, status in
             status.metrics?.commitP99Seconds.map { (node: member.name, seconds: $0) }

@@ -13,7 +13,7 @@ const DECISIONS_PER_PAGE = 15;
 
 const EVIDENCE_FORMATS = new Map([
   ["instances", ["servers ready", count]], ["queue_length", ["waiting", count]],
-  ["cpu", ["highest CPU", percent]], ["memory", ["highest memory", percent]], ["response_time_p99", ["answer time", latency]],
+  ["cpu", ["highest CPU", percent]], ["memory", ["highest memory", percent]], ["response_time_p99", ["response time", latency]],
   ["network_in", ["network in", byteRate]], ["network_out", ["network out", byteRate]],
   ["disk_read", ["disk reads", byteRate]], ["disk_write", ["disk writes", byteRate]],
 ]);

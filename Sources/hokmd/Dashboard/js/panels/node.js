@@ -20,7 +20,7 @@ function nodeTrends(node) {
       isServer ? chart("Players", "players", count)
         : hasMode(node, "balancer") ? chart("Connections", "connections", count) : chart("Network in", "network_in", byteRate),
       chart("CPU", "cpu", percent, 1),
-      isServer ? chart("Answer time, p99", "commit_p99_seconds", latency) : chart("Memory", "memory_bytes", mebibytes),
+      isServer ? chart("Response time, p99", "commit_p99_seconds", latency) : chart("Memory", "memory_bytes", mebibytes),
       chart("Network out", "network_out", byteRate)),
     absence(answer, "node's charts"));
 }

@@ -122,7 +122,7 @@ export function overviewNumbers() {
     current("waiting", "Waiting for a seat", waitingNumber),
     current("servers", "Servers", serversNumber),
     current("rooms", "Rooms", roomsNumber),
-    current("answer", "Answer time", answerNumber),
+    current("answer", "Response time", answerNumber),
     current("matches", "Matches completed", matchesNumber),
     current("cost", "Cost today", costNumber));
 }

@@ -56,7 +56,7 @@ const ROLLOUT_COLUMNS = [
   ["Rooms", "gap", (side) => [h("span.wide", meter(side.part)), count(side.rooms)]],
   ["Requests", "number wide", (side) => count(side.requests)],
   ["Errors", "number", (side) => percent(ratio(side.errors, side.requests), 2)],
-  ["Answer time", "number", (side) => latency(side.response_seconds)],
+  ["Response time", "number", (side) => latency(side.response_seconds)],
   ["Crashes", "number", (side) => count(side.crashes)],
 ];
 

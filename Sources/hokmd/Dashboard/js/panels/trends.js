@@ -12,7 +12,7 @@ function answerTrend() {
   const [time, worst] = peak(points);
   const failure = shownEvents().events.find((event) =>
     event.kind === "failure" && event.text.startsWith(`${event.node} failed`) && Math.abs(event.time - time) <= shownHistory()?.step_seconds);
-  return trend("Answer time, p99", latency(state.status?.commit_p99_seconds), points,
+  return trend("Response time, p99", latency(state.status?.commit_p99_seconds), points,
     known(worst) && [`${latency(worst)} at ${moment(time)}`, failure && [", when ", text(failure.node), " failed"]]);
 }
 

@@ -216,6 +216,13 @@ import YAML
         #expect(decision.line == "servers 3: 52 players, 40 a server + 1 server in reserve")
     }
 
+    @Test(arguments: [(2, "but limits.min is 2"), (4, "but the policy's hold time runs until ")])
+    func `an idle cluster names what keeps its servers`(ready: Int, obstacle: String) throws {
+        let policy = file("  buffer: {of: players, free: 20%, hold: 15m}", active: "buffer")
+        var fixture = EngineFixture(try read(policy), ready: ready)
+        #expect(fixture.run(.seconds(60), players: 10).line.contains(obstacle))
+    }
+
     @Test func `a target that more servers can't lower is refused`() throws {
         func target(_ metric: String) -> String {
             file("  target: {targets: [{metric: \(metric), value: 20}]}", active: "target")

@@ -42,7 +42,12 @@ extension Decision {
             return load + (isLeast ? "; \(section).min is \(limit(outcome.bounds.min))" : "")
         }
         guard let step = outcome.limits.last, target != winner.desired else { return basis }
-        return "\(basis); needs \(winner.desired + others), \(obstacle(step))"
+        // The minimum outlasts a hold or a cooldown, so it is the reason to name.
+        let isLeast = target == outcome.range.lowerBound && winner.desired < target
+        let cause =
+            isLeast && !isMachineFull
+            ? Limitation(step: .min, from: winner.desired, to: target) : step
+        return "\(basis); needs \(winner.desired + others), \(obstacle(cause))"
     }
 
     private func basis(of proposal: Proposal) -> String? {
@@ -57,7 +62,7 @@ extension Decision {
         let until = step.until.map { " until \($0.clock)" } ?? ""
         let bounds = outcome.bounds
         return switch step.step {
-        case .hold: "if that lasts\(until)"
+        case .hold: "but the policy's hold time runs\(until)"
         case .cooldown: "but the last change is too recent\(until)"
         case .maxUp: "but \(section).maxUp is \(bounds.maxUp)"
         case .maxDown: "but \(section).maxDown is \(bounds.maxDown)"

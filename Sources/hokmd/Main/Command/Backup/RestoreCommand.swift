@@ -84,6 +84,7 @@ struct RestoreCommand: ParsableCommand {
         try PackageService.waitUntilReady(
             new.settings, "the node is restored",
             advice: advice(new.settings, isFounding: isFounding))
+        PackageService.waitUntilCaughtUp(new.settings)
         print(
             "\(manifest.node) has \(isFounding ? "founded" : "rejoined") \(manifest.cluster), from the backup of \(manifest.time)"
         )

@@ -50,8 +50,6 @@ struct JoinCommand: ParsableCommand {
     private static let otherAddress =
         "If the inviting machine has several addresses, put the one that this machine reaches into the line"
 
-    private static let pollInterval = Duration.milliseconds(200)
-
     func run() throws {
         guard let seed = try? PeerAddress(text: address), let secret = Key(base64: invitation)
         else { throw Failure(.badUsage, "this is no invitation; copy the whole line") }
@@ -102,19 +100,8 @@ struct JoinCommand: ParsableCommand {
         try PackageService.waitUntilReady(
             new.settings, "the node is set up and needs no new invitation",
             advice: "see journalctl -u hokmd")
-        waitUntilCaughtUp(new.settings)
+        PackageService.waitUntilCaughtUp(new.settings)
         print("\(new.settings.nodeName) has joined \(new.settings.cluster.text) in mode \(mode)")
-    }
-
-    /// A large store takes minutes to copy, so this waits as long as the cluster does.
-    private func waitUntilCaughtUp(_ settings: Settings) {
-        var shown: String?
-        while let alarm = AdminClient.status(of: settings)?.alarms.first(where: {
-            $0.name == AlarmKind.catchingUp.rawValue
-        }) {
-            if exchange(&shown, with: alarm.text) != alarm.text { print(alarm.text) }
-            Program.pause(Self.pollInterval)
-        }
     }
 
     private func redeem(_ secret: Key, at seed: HostPort, as name: String) throws(Failure)

@@ -1,5 +1,6 @@
 import Glibc
 import Gossip
+import Monitoring
 import Platform
 
 /// The systemd service that the Debian package installs, for the commands that set it up.
@@ -110,6 +111,17 @@ enum PackageService {
             guard .now < end else {
                 throw Failure(.unavailable, "\(done), but is not ready: \(reason); \(advice())")
             }
+            Program.pause(pollInterval)
+        }
+    }
+
+    /// A large store takes minutes to copy, so this waits as long as the cluster does.
+    static func waitUntilCaughtUp(_ settings: Settings) {
+        var shown: String?
+        while let alarm = AdminClient.status(of: settings)?.alarms.first(where: {
+            $0.name == AlarmKind.catchingUp.rawValue
+        }) {
+            if exchange(&shown, with: alarm.text) != alarm.text { print(alarm.text) }
             Program.pause(pollInterval)
         }
     }

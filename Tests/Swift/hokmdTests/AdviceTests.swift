@@ -66,7 +66,7 @@ import Testing
         #expect(
             advice(cluster(failed: "bc"))?.text
                 == "Too few voters are reachable (2 of 3 are missing: b, c), so no server is added or "
-                + "replaced. Bring back b, c. If they are off for good, run `hokmd recover --lost b,c`."
+                + "replaced. Bring back b, c, or repair the network. If they are off for good, run `hokmd recover --lost b,c`."
         )
         let restored = cluster(nodes: "ab", voters: "b") { if $0 == "b" { $1.disk = 2 } }
         #expect(advice(restored)?.todo == "Run `hokmd recover --lost b`.")
@@ -77,13 +77,16 @@ import Testing
         #expect(failed?.todo == "Repair the disk of b, and restart that node.")
         let hung = advice(cluster(failed: "b") { if $0 == "c" { $1.diskPace = .hung } })
         #expect(hung?.kind == .noQuorum && hung?.summary.contains("c, whose disk hangs") == true)
-        #expect(hung?.todo.hasPrefix("Bring back b. If it is off for good, free or repair") == true)
+        #expect(
+            hung?.todo.hasPrefix(
+                "Bring back b, or repair the network. If it is off for good, free or repair")
+                == true)
     }
 
     @Test func `without a replica, the store is recovered on another disk`() {
         #expect(
             advice(cluster(voters: "a", replicas: "bc", failed: "bc"))?.text
-                == "The store waits for b, c, which cannot be reached. Bring back b, c. If they are off for good, "
+                == "The store waits for b, c, which cannot be reached. Bring back b, c, or repair the network. If they are off for good, "
                 + "run `hokmd recover --lost b,c`.")
         let diskless = cluster(voters: "a", replicas: "bc", failed: "bc") {
             if $0 == "a" { $1.capabilities = [] }
@@ -95,10 +98,12 @@ import Testing
         let snapshot = cluster(failed: "b")
         #expect(
             advice(snapshot, .settling(hasSource: true), awaited: "b")?.todo
-                == "Bring back b. If it is off for good, run `hokmd forget b`.")
+                == "Bring back b, or repair the network. If it is off for good, run `hokmd forget b`."
+        )
         #expect(
             advice(snapshot, .settling(hasSource: false), awaited: "b")?.todo
-                == "Bring back b. If it is off for good, run `hokmd recover --lost a,b`.")
+                == "Bring back b, or repair the network. If it is off for good, run `hokmd recover --lost a,b`."
+        )
         #expect(
             advice(cluster(), .settling(hasSource: false))?.todo
                 == "Run `hokmd recover --lost a,b`.")
@@ -125,7 +130,8 @@ import Testing
         let snapshot = cluster(nodes: "abcd", voters: "a", failed: "bd")
         #expect(
             advice(snapshot, .committing(resynced: []), awaited: "b", failed: "c")?.todo
-                == "Bring back b, d. If they are off for good, run `hokmd forget b d`.")
+                == "Bring back b, d, or repair the network. If they are off for good, run `hokmd forget b d`."
+        )
         #expect(
             advice(snapshot, .committing(resynced: ids("c")), awaited: "b")?.todo
                 == "Wait until the copy is complete.")
@@ -138,7 +144,8 @@ import Testing
         snapshot.formerMembers = Set(ids("bc"))
         #expect(
             advice(snapshot)?.todo
-                == "Bring back c. If it is off for good, run `hokmd recover --lost b,c`.")
+                == "Bring back c, or repair the network. If it is off for good, run `hokmd recover --lost b,c`."
+        )
     }
 
     @Test func `other nodes and related alarms repeat the primary's advice`() throws {

@@ -129,7 +129,8 @@ private struct Wording {
             return step.prefix(1).uppercased() + step.dropFirst()
         }
         let subject = diagnosis.wanted.count == 1 ? "it is" : "they are"
-        return "Bring back \(names(diagnosis.wanted)). If \(subject) off for good, \(step)"
+        return "Bring back \(names(diagnosis.wanted)), or repair the network. "
+            + "If \(subject) off for good, \(step)"
     }
 
     private var step: String {

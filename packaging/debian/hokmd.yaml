@@ -5,5 +5,5 @@ state-dir: /var/lib/hokmd
 audit-log: /var/lib/hokmd/audit.log
 policy: /etc/hokmd/policy.yaml
 
-# The scaler only reports what it would do, until you remove this line.
+# The scaler only reports what it would do, until you set this to false.
 dry-run: true

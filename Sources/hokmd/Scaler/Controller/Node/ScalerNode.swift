@@ -213,8 +213,8 @@ package struct ScalerNode {
             new == plan || choice.type == policy.policy.provisioner.type && plan.isReloadable
         return isAllowed
             ? nil
-            : "\(policy.source): the provisioner is \(provisionerName) as it was set up "
-                + "when the scaler started; restart it to change that"
+            : "\(policy.source): the scaler has started with the provisioner \(provisionerName), "
+                + "and this change of it needs a restart of the node"
     }
 
     // MARK: Effects of the machine

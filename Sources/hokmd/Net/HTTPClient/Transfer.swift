@@ -83,7 +83,8 @@ final class Transfer: @unchecked Sendable {
             handle.set(CURLOPT_CONNECT_TO, list: ["::\(server)"])
         }
         handle.set(CURLOPT_URL, "\(endpoint.scheme)://\(authority)\(request.path(at: endpoint))")
-        handle.set(CURLOPT_PATH_AS_IS, 1)
+        // libcurl 8.14 refuses to sign a request that has this option.
+        handle.set(CURLOPT_PATH_AS_IS, request.awsKey == nil ? 1 : 0)
         handle.set(CURLOPT_PROTOCOLS, Int(CURLPROTO_HTTP | CURLPROTO_HTTPS))
         handle.set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1))
         if let path = endpoint.socketPath { handle.set(CURLOPT_UNIX_SOCKET_PATH, path) }

@@ -276,8 +276,9 @@ import Testing
     }
 
     @Test func `a dry run records a standing decision once per interval`() throws {
-        var fixture = ScalerFixture(try testPolicy(mode: "dry-run"))
-        fixture.addBalancer("m1", at: "203.0.113.1")
+        var fixture = ScalerFixture(try testPolicy())
+        fixture.run(3)
+        fixture.machine.reload(try testPolicy(mode: "dry-run"))
         fixture.players = 400
         fixture.run(120)
         _ = fixture.takeEffects()

@@ -17,8 +17,11 @@ SCALERS = "app.kubernetes.io/component=scaler"
 class Installation:
     def __init__(self, namespace: str) -> None:
         self.namespace = namespace
-        run("kubectl", "create", "namespace", namespace)
-        run("kubectl", "label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted")
+        self.create_namespace()
+
+    def create_namespace(self) -> None:
+        run("kubectl", "create", "namespace", self.namespace)
+        run("kubectl", "label", "namespace", self.namespace, "pod-security.kubernetes.io/enforce=restricted")
 
     def kubectl(self, command: str, *words: str | Path, stdin: str = "") -> str:
         return run("kubectl", "-n", self.namespace, *command.split(), *words, stdin=stdin)

@@ -12,6 +12,7 @@ from canary import with_canary
 from common import KUSTOMIZE, passed, playing, refusal, run, wait
 from installation import Installation, fixed, send
 from outages import with_outages
+from restore import lose_and_restore
 
 
 def check_permissions(site: Installation) -> None:
@@ -90,11 +91,15 @@ def with_helm(site: Installation) -> None:
         survive_broken_image(site)
 
 
-def with_kustomize(site: Installation) -> None:
+def apply_manifests(site: Installation) -> None:
     site.kubectl("create -f -", stdin=run(KUSTOMIZE / "make-secret"))
     site.kubectl("apply --dry-run=server -k", KUSTOMIZE / "overlays/production")
     site.kubectl("apply -k", KUSTOMIZE / "overlays/small")
     site.settle("kubectl apply", 2)
+
+
+def with_kustomize(site: Installation) -> None:
+    apply_manifests(site)
     before = site.pods()
     site.kubectl("apply -k", KUSTOMIZE / "overlays/small")
     site.settle("applied again", 2)
@@ -115,6 +120,7 @@ def with_kustomize(site: Installation) -> None:
             return any(Path(backup).iterdir())
 
         wait("a backup has the history", copies_history)
+    lose_and_restore(site, lambda: apply_manifests(site))
 
     site.kubectl("apply -f", KUSTOMIZE / "components/hpa/hpa.yaml")
     site.kubectl("delete pod", min(site.pods()))

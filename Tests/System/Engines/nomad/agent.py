@@ -10,7 +10,8 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from lifecycle import Lifecycle, load_image, run, wait
+import results
+from lifecycle import Lifecycle, containers, load_image, run, wait
 from operations import Operations
 from support.postgres import Postgres
 
@@ -99,10 +100,46 @@ def check_database(engine: Nomad) -> None:
         wait("a commit", lambda: database.sql("SELECT summary IS NOT NULL FROM hokmd.store") == "t")
 
 
+def lose_and_restore(engine: Nomad, cluster: Lifecycle, work: Path) -> None:
+    """Loses all jobs and volumes, and restores the results with the commands of docs/deploying.md."""
+
+    def scaler() -> Any:
+        return next(each for each in get("/v1/allocations")
+                    if (each["TaskGroup"], each["ClientStatus"]) == ("scaler", "running"))
+
+    def request(method: str, body: object) -> Any:
+        ports = get(f"/v1/allocation/{scaler()['ID']}")["AllocatedResources"]["Shared"]["Ports"]
+        port = next(each["Value"] for each in ports if each["Label"] == "admin")
+        return json.loads(run("curl", "-fsS", "--noproxy", "*", "-X", method,
+                              *(["--json", json.dumps(body)] if body else []), f"http://127.0.0.1:{port}{results.PATH}"))
+
+    result = results.make_result(request, wait)
+    run("sh", "-ec", f"cd {work}; ALLOC={scaler()['ID']}; {results.backup_command('Nomad')}")
+    for job in "hokmd", *(each["ID"] for each in get("/v1/jobs") if each["ID"].startswith("hokmd-server/")):
+        nomad(f"job stop -yes -purge -detach {job}")
+    wait("all nodes end", lambda: not containers())
+    for volume in "scaler", "balancer-0", "balancer-1":
+        run("find", str(work / volume), "-mindepth", "1", "-delete")
+    run("sh", "-c", "openssl rand -base64 32 | nomad var put -force -out none nomad/jobs key=-")
+
+    command = results.documented("compose-restore").partition("\n")[2]
+    command = command.replace("hokmd_scaler:", f"{work}/scaler:").replace("--volume hokmd_secrets:/secrets", "")
+    run("sh", "-ec", f"cd {work}; {command}")
+    engine.deploy(2)
+    cluster.settle("a restore", servers=2, gone=[])
+    wait("the new cluster has the result", lambda: request("GET", None).get("result") == result)
+
+
+def operate(engine: Nomad, cluster: Lifecycle, work: Path) -> None:
+    lose_and_restore(engine, cluster, work)
+    Operations(cluster, get, work).steps()
+
+
 if __name__ == "__main__":
     IMAGE = load_image(sys.argv[1])
     WORK = Path(sys.argv[2])
     if sys.argv[3:] == ["--database"]:
         sys.exit(check_database(Nomad(IMAGE, WORK)))
-    CLUSTER = Lifecycle(Nomad(IMAGE, WORK), IMAGE)
-    CLUSTER.check(lambda: Operations(CLUSTER, get, WORK).steps())
+    ENGINE = Nomad(IMAGE, WORK)
+    CLUSTER = Lifecycle(ENGINE, IMAGE)
+    CLUSTER.check(lambda: operate(ENGINE, CLUSTER, WORK))

@@ -1,0 +1,52 @@
+"""Loses a cluster with all its volumes, and restores its results with the commands of docs/deploying.md."""
+
+import base64
+import json
+import subprocess
+import tempfile
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import results
+from common import SECONDS_MAX, run, wait
+from installation import Installation
+
+
+def restore_into(folder: Path, backup: Path, image: str) -> None:
+    """This machine has containerd and no Docker, so a pod stands in for `docker run`."""
+    container = {"name": "restore", "image": image, "args": ["restore", "--found", "-"], "stdin": True,
+                 "stdinOnce": True, "securityContext": {"runAsUser": 0},
+                 "volumeMounts": [{"name": "state", "mountPath": "/var/lib/hokmd"}]}
+    pod = {"spec": {"containers": [container], "volumes": [{"name": "state", "hostPath": {"path": str(folder)}}]}}
+    with backup.open("rb") as file:
+        subprocess.run(["kubectl", "run", "restore", "--image", image, "--restart", "Never", "--rm", "--stdin",
+                        "--overrides", json.dumps(pod)], stdin=file, timeout=SECONDS_MAX, check=True)
+
+
+def lose_and_restore(site: Installation, install: Callable[[], None]) -> None:
+    with tempfile.TemporaryDirectory() as work:
+        def request(method: str, body: object) -> Any:
+            secret = {name: base64.b64decode(data).decode() for name, data in site.get("secret/hokmd")["data"].items()}
+            Path(work, "tls.crt").write_text(secret["tls.crt"])
+            address = site.get("pod/hokmd-balancer-0")["status"]["podIP"]
+            return json.loads(run(
+                "curl", "-fsS", "--max-time", "20", "--noproxy", "*", "--cacert", f"{work}/tls.crt",
+                "--resolve", f"hokmd:7801:{address}", "--oauth2-bearer", secret["admin.token"].strip(), "-X", method,
+                *(["--json", json.dumps(body)] if body else []), f"https://hokmd:7801{results.PATH}"))
+
+        result = results.make_result(request, wait)
+        run("sh", "-ec", f"cd {work}; {results.backup_command('Kubernetes')}")
+        image = site.images()[0]
+        run("kubectl", "delete", "namespace", site.namespace)
+        site.create_namespace()
+        install()
+
+        folder = Path(work, "restored")
+        folder.mkdir()
+        restore_into(folder, Path(work, "hokmd.backup"), image)
+        run("sh", "-ec", f"FOLDER={folder}; " + results.documented("kubernetes-restore").replace("sudo ", ""))
+        wait("the scaler logs the import", lambda: "results imported" in site.scaler_log())
+        wait("the new cluster has the result", lambda: request("GET", None).get("result") == result)
+        site.settle("a restore", 2)
+        site.play_briefly()

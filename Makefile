@@ -79,19 +79,20 @@ debug: dependencies
 
 include Tests/steps.mk
 
-# Every mode of the simulator: the fixed seeds, and then fresh ones. A failure stops no other mode.
-simulate: dependencies
+.PHONY: simulator
+simulator: dependencies
 	$(BUILD_RELEASE) $(SIMULATE)
+
+# Every mode of the simulator: the fixed seeds, and then fresh ones. A failure stops no other mode.
+simulate: simulator
 	@STEP_SECONDS_MAX=$$((4800 + 10 * $(SIMULATE_SECONDS))) $(MAKE) $(AT_ONCE) simulation/clusters simulation/gossip
 
 # Only the modes with rooms, gateways and players.
-simulate-clusters: dependencies
-	$(BUILD_RELEASE) $(SIMULATE)
+simulate-clusters: simulator
 	Tests/System/Simulation/clusters $(SIMULATOR) $(SIMULATE_SECONDS)
 
 # 20,000 fresh seeds of those modes. Fewer: make simulate-campaign FLAGS='--seeds 2000'
-simulate-campaign: dependencies
-	$(BUILD_RELEASE) $(SIMULATE)
+simulate-campaign: simulator
 	Tools/simulate/campaign $(SIMULATOR) $(FLAGS)
 
 # Puts bugs into a copy of the source, one at a time, and checks that the simulator finds each.
@@ -100,7 +101,7 @@ mutations: dependencies
 
 # Checks the models of the store. One counterexample: make check-model FLAGS='--without FenceReads'
 check-model: model-dependencies
-	Tools/model/check $(FLAGS)
+	chrt --idle 0 Tools/model/check $(FLAGS)
 
 # Records a new profile for release builds (docs/decisions/building.md).
 PROFILING := .build/profiling

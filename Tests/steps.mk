@@ -40,19 +40,17 @@ check: check-dependencies
 	@$(MAKE) --no-print-directory check-steps
 	@echo 'No check has failed.'
 
-# The parts run one after the other, since most of them measure or need both cores.
 check-release: release-dependencies
-	@failed=; for part in $(RELEASE_PARTS); do \
-		began=$$(date +%s); \
-		$(MAKE) --no-print-directory $$part || failed="$$failed $$part"; \
-		echo "make $$part took $$(($$(date +%s) - began)) s"; \
-	done; \
-	[ -z "$$failed" ] || { echo "These parts have failed:$$failed" >&2; exit 1; }
+	@$(MAKE) --no-print-directory --jobs=1 release image simulator build-tests debug site-packages released-packages
+	@Tests/release $(RELEASE_LANES)
 	@echo 'No check of the release has failed.'
 endif
 
-RELEASE_PARTS := check-package check-optimised budgets simulate check-model check-rounds check-fuzzers \
-	browser-tests webkit-tests firefox-tests check-year check-cloud check-regions check-engines check-workflow
+# The first lane measures, so it runs alone. The last one computes, with the CPU time that the others leave.
+RELEASE_LANES = 'check-optimised budgets' \
+	'check-workflow check-package check-year check-regions browser-tests webkit-tests firefox-tests' \
+	'$(ENGINE_CHECKS) check-cloud' \
+	'check-rounds simulate check-model check-fuzzers'
 
 # `swift build --build-tests` would also build the tools that no test of the tier uses.
 build-tests: dependencies

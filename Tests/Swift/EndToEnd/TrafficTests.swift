@@ -17,21 +17,28 @@ extension EndToEnd {
             }
         }
 
-        @Test func `a server that sent much and is idle now has small rates`() async throws {
-            let path = try folder.get().path
-            // In dry-run mode the scaler records a decision again every second while it is not
-            // carried out.
-            try write(
-                """
+        /// Asks for another number of servers after each recorded decision, so that the scaler records the next.
+        private func provokeDecision(in path: String) throws {
+            let recorded = lines(of: "\(path)/state/decisions.jsonl").count
+            let policy = """
                 apiVersion: hokmd/v1
                 kind: ScalingPolicy
                 policy: ours
                 mode: dry-run
                 limits: {min: 1, max: 2}
                 capacity: {playersPerInstance: 100}
-                policies: {ours: {fixed: 2}}
+                policies: {ours: {fixed: \(1 + recorded % 2)}}
 
-                """, to: "\(path)/policy.yaml")
+                """
+            let file = "\(path)/policy.yaml"
+            guard lines(of: file).last != policy.split(separator: "\n").last.map(String.init)
+            else { return }
+            try write(policy, to: file)
+        }
+
+        @Test func `a server that sent much and is idle now has small rates`() async throws {
+            let path = try folder.get().path
+            try provokeDecision(in: path)
             let decisions = "\(path)/state/decisions.jsonl"
             try await withCluster { add in
                 let node = try await ClusterNode.start(
@@ -51,7 +58,8 @@ extension EndToEnd {
                 }
                 defer { load.cancel() }
                 try await poll(until: "the scaler sees what is sent") {
-                    try rates(in: decisions).contains {
+                    try provokeDecision(in: path)
+                    return try rates(in: decisions).contains {
                         $0["network_out", default: 0] > 20_000 && $0["network_in", default: 0] > 0
                     }
                 }
@@ -60,9 +68,16 @@ extension EndToEnd {
 
                 // From here on the test sends no requests, which would count as traffic. It reads
                 // only the node's files.
-                let busy = lines(of: decisions).count
-                try await poll(until: "seven decisions after the load") {
-                    lines(of: decisions).count >= busy + 7
+                // The rates are measured over a few reports, which come once a second.
+                let measured = ContinuousClock.now + .seconds(5)
+                var early = lines(of: decisions).count
+                try await poll(until: "three decisions after five idle seconds") {
+                    guard .now >= measured else {
+                        early = lines(of: decisions).count
+                        return false
+                    }
+                    try provokeDecision(in: path)
+                    return lines(of: decisions).count >= early + 3
                 }
                 let latest = try rates(in: decisions).suffix(3)
                 #expect(latest.count == 3)

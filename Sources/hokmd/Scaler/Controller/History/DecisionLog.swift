@@ -22,7 +22,8 @@ struct DecisionLog: Sendable {
             reason = decision.line
         }
         // A dry run repeats its change in each decision, since no server follows it.
-        let makesChange = decision.outcome.acts && decision.target != decision.current
+        let isRepeated = !decision.outcome.acts && decision.rule == recorded.last?.rule
+        let makesChange = decision.target != decision.current && !isRepeated
         if let last = recorded.last, let recordedAt, decision.time - recordedAt < interval,
             !makesChange, decision.target == last.target,
             decision.outcome.acts == last.outcome.acts,

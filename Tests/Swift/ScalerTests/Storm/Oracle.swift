@@ -50,13 +50,13 @@ struct Oracle {
             if ["rollout of", "rollback of"].contains(where: action.reason.hasPrefix) { return }
             guard isFirst, let target = node.machine.engine.state.target else { return }
             // Instances that the scaler has begun to remove don't count, even if the request has
-            // not reached them.
+            // not reached them. Neither does a server on standby, which takes no rooms.
             let leaving = Set(
                 node.machine.report.instances.filter {
                     $0.state == .draining || $0.state == .stopping
                 }.map(\.id.name))
             let settled = stage.fakeCluster.servers.values.count {
-                $0.isManaged && $0.phase == .ready && $0.cutSince == nil
+                $0.isManaged && $0.phase == .ready && $0.cutSince == nil && $0.role != .standby
                     && !stage.fakeCluster.failing.contains($0.version) && !leaving.contains($0.name)
                     && now - ($0.readySince ?? now) >= .seconds(15)
             }

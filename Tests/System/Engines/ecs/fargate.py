@@ -69,11 +69,13 @@ class Fargate:
 
     def register_server_task(self) -> None:
         container = self.template.container("ServerTask")
+        memory = self.template.properties("ServerTask")["Memory"]
         self.template.values["ServerTask"] = ECS.register_task_definition(
             family=self.template.properties("ServerTask")["Family"],
             network_mode="awsvpc",
-            memory=self.template.properties("ServerTask")["Memory"],
-            container_definitions=[{key.lower(): container[key] for key in ("Name", "Image")}],
+            memory=memory,
+            # Unlike Fargate, moto runs no task whose container lacks a memory limit of its own.
+            container_definitions=[{"name": container["Name"], "image": container["Image"], "memory": int(memory)}],
         ).arn
 
     def assume_role(self) -> dict[str, str]:

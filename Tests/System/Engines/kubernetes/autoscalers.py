@@ -20,6 +20,8 @@ class Metrics(http.server.BaseHTTPRequestHandler):
     """Reports busy balancers, and the desired number of servers."""
 
     servers = 2
+    # The pods of the balancers that the HPA scales.
+    balancers: tuple[str, ...] = ()
 
     def do_GET(self) -> None:
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
@@ -29,8 +31,9 @@ class Metrics(http.server.BaseHTTPRequestHandler):
                 body = {"kind": "APIResourceList", "groupVersion": f"{group}/{version}",
                         "resources": [{"name": "pods", "namespaced": True, "kind": "PodMetrics", "verbs": ["get"]}]}
             case [*_, "pods"]:
-                body = {"items": [{"metadata": {"name": f"hokmd-balancer-{number}"}, "timestamp": now, "window": "1s",
-                                   "containers": [{"name": "hokmd", "usage": {"cpu": "100m"}}]} for number in (0, 1)]}
+                body = {"items": [{"metadata": {"name": name}, "timestamp": now, "window": "1s",
+                                   "containers": [{"name": "hokmd", "usage": {"cpu": "100m"}}]}
+                                  for name in self.balancers]}
             case [*_, "hokmd_scaler_target_instances"]:
                 body = {"items": [{"timestamp": now, "value": str(self.servers)}]}
             case _:
@@ -72,6 +75,8 @@ def serving_metrics(site: Installation) -> Iterator[None]:
 
 def scale_balancers(site: Installation) -> None:
     def balancers() -> Any:
+        pods = site.get("pods -l hokmd/voter=false,app.kubernetes.io/component=balancer")["items"]
+        Metrics.balancers = tuple(pod["metadata"]["name"] for pod in pods)
         return site.get("deployment/hokmd-edge")
 
     with playing(site.address()):

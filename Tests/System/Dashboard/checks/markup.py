@@ -1,6 +1,7 @@
 """Text from a node stays text, in every field of every route."""
 
 import re
+from datetime import UTC, datetime
 from typing import Any
 
 from cluster import Cluster, wait
@@ -13,7 +14,7 @@ MARKUP = "<img src=x onerror=alert(1)>"
 TAIL = MARKUP + "x" * 200
 # The page chooses what to show by these fields and by times.
 SELECTORS = {"status", "state", "modes", "kind", "severity", "action", "role", "error"}
-OPTIONAL_TEXTS = {"name", "by", "rule", "reason", "refusal", "todo", "unready_reason", "turned_away_reason"}
+OPTIONAL_TEXTS = {"name", "by", "rule", "reason", "refusal", "todo", "paused", "unready_reason", "turned_away_reason"}
 TIME = re.compile(r"\d{4}-\d\d-\d\d")
 
 
@@ -36,7 +37,18 @@ def with_rare_texts(path: str, answer: Any) -> Any:
     if path == "/v1/scaling" and answer.get("decisions"):
         replace(answer, override={"policy": "target", "replaces": "buffer", "by": "ops", "until": None})
         replace(answer["decisions"][0], result={"state": "failed", "reason": "no capacity"})
+    if path == "/v1/events":
+        answer["events"].insert(0, {"at": datetime.now(UTC).isoformat(), "kind": "failure", "text": "s2 failed"})
+    if path == "/v1/interruptions":
+        answer = {"rooms": ["0A1B2C"], "missing": ["s2"]}
     return with_everything(path, answer)
+
+
+def find_room(cluster: Cluster, tab: Tab) -> None:
+    servers = wait("a room is listed", lambda: cluster.entry.get("/v1/rooms?forward=true")["elsewhere"])
+    tab.click("#find-room")
+    tab.fill("code", servers[0]["listed"][0]["room"])
+    tab.click("#confirm")
 
 
 def check_text(tab: Tab, *places: str) -> None:
@@ -68,6 +80,9 @@ def markup_in_every_text_stays_text(cluster: Cluster, driver: Chrome) -> None:
         tab.click("#confirm")
         check_text(tab, "#question", "dialog [role=alert]")
         tab.keys(Keys.ESCAPE)
+        tab.click("#events button.rooms")
+        check_text(tab, "dialog .rooms")
+        tab.click("#cancel")
         tab.click("nav [href='#scaling']")
         tab.click("#decisions td button")
         check_text(tab, "#headline", "#policies", ".legend", "#evidence", "#rollout")
@@ -89,11 +104,16 @@ def markup_in_numbers_times_and_states_does_no_harm(cluster: Cluster, driver: Ch
     routes = {name for file in SOURCES.rglob("*.js") for name in re.findall(r"resource\(./v1/(\w+)", file.read_text())}
     with Proxy(cluster.entry.address("admin"), change) as proxy, Tab(driver, proxy.url) as tab:
         tab.click("#nodes [value^=s1]")
-        wait("the page has asked for all routes of this tab", lambda: changed >= routes - {"scaling"})
+        wait("the page has asked for all routes of this tab",
+             lambda: changed >= routes - {"scaling", "rooms", "interruptions"})
         check_text(tab, "#alarms", "#nodes", "#suggestion")
+        find_room(cluster, tab)
+        check_text(tab, "dialog .events", "dialog .crit")
+        tab.click("#cancel")
         tab.click("nav [href='#scaling']")
         check_text(tab, "#policies", "#decisions table")
-    assert changed == routes | {"status"}, changed
+    # Only an event whose kind is intact links to the interrupted rooms.
+    assert changed == routes - {"interruptions"} | {"status"}, changed
 
 
 CHECKS = [markup_in_every_text_stays_text, markup_in_numbers_times_and_states_does_no_harm]

@@ -41,13 +41,18 @@ FIRST_FRAME = """addEventListener("click", () => requestAnimationFrame(() => {
       globalThis.frame = { trick: cards(".played"), hand: cards(".held"), prompt };
     }), { once: true })"""
 # Taps the spot once more, as soon as the server has answered. That is the worst moment, and a driver can't hit it.
+# A timer that a busy machine has delayed beyond the page's 400 ms would make a new choice, so it taps nothing.
 TAP_AT_ANSWER = """const spot = arguments;
-    const look = () => {
-      if (hokm.model.pending) setTimeout(look, 20);
-      else document.elementFromPoint(...spot).closest(".held")?.click();
+    const look = (previous) => {
+      const now = performance.now();
+      if (hokm.model.pending) setTimeout(look, 20, now);
+      else if (now - previous < 350) document.elementFromPoint(...spot).closest(".held")?.click();
     };
     globalThis.isRepeating = false;
-    addEventListener("click", () => { globalThis.isRepeating = true; setTimeout(look); }, { once: true })"""
+    addEventListener("click", () => {
+      globalThis.isRepeating = true;
+      setTimeout(look, 0, performance.now());
+    }, { once: true })"""
 # A driver on a busy machine may deliver a repeated tap so late that it is a new choice. This drops such a tap.
 DROP_LATE_TAPS = """addEventListener("click", (event) => {
       if (globalThis.isRepeating && event.isTrusted && !hokm.model.pending) event.stopPropagation();

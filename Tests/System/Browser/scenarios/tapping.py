@@ -108,7 +108,8 @@ class Tapper:
         else:
             self.draw.choice((self.close_by_backdrop, self.close_by_button, self.skip))()
             self.check()
-            page.steady()
+            # If the turn has run out meanwhile, a bot stands in, and the page takes no move.
+            page.until(f"hokm.isSteady() || {ABSENT}")
             # The ring shows whether there is still time.
             if page.see(f"{MINE} && !{ABSENT} && !m.panel && s.turn.endsAt - Date.now() > 2000"):
                 self.choose(self.draw.choice(page.run(NAMES, OFFERED)))

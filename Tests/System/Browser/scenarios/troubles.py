@@ -77,8 +77,9 @@ def no_way_back(server, driver, draw):
     driver.refresh()
     page.until("m.status.kind === 'reconnecting' && m.status.code")
     expect("Connecting" in page.text(".banner"), "that there is no way is said")
-    page.run("sessionStorage.removeItem('cut')")
-    page.press("[data-way=bots]")
+    page.point("[data-way=bots]")
+    # Between two steps, the page could reconnect and return to the former table.
+    page.run("sessionStorage.removeItem('cut'); document.querySelector('[data-way=bots]').click()")
     page.until("m.screen === 'table' && s.turn !== null")
     expect(page.text(".banner") == "", "and no longer than that")
     page.close()

@@ -29,7 +29,7 @@ WITNESS = """globalThis.signs = new Set();
     globalThis.WebSocket = class extends Wire {
       constructor(url, protocol) {
         super(url, protocol);
-        this.addEventListener("open", () => sockets++);
+        this.addEventListener("open", () => globalThis.sockets++);
         this.addEventListener("message", ({ data }) => data.includes('"presence"') && signs.add(data));
       }
     };

@@ -248,6 +248,10 @@ class Year:
                 self.join(host, "--name", "renamed")
                 host.name = "renamed"
                 self.hosts.append(host)
+                # To the cluster this is a new node, whose policy file has an edit that it does not follow.
+                until("the node reports its policy file", host.machine,
+                      lambda: "differs from the cluster's policy" in host.run("hokmd", "status"))
+                host.follow("scaling.md", "copy")
         with self.step("a machine removed", seat_at=self.hosts[0]):
             self.remove(self.hosts[-1])
         self.lose_all(self.cleanup.enter_context(Authority(BRIDGE)) if earlier else None)

@@ -31,7 +31,7 @@ public struct Randomness: RandomNumberGenerator, Sendable {
     }
 
     public mutating func next() -> UInt64 {
-        if position == words.count { resync() }
+        if position == words.count { refill() }
         defer { position += 1 }
         return words[position]
     }
@@ -48,7 +48,7 @@ public struct Randomness: RandomNumberGenerator, Sendable {
         .random(in: range, using: &self)
     }
 
-    private mutating func resync() {
+    private mutating func refill() {
         block += 1
         withUnsafeBytes(of: block.littleEndian) { nonce in
             words.withUnsafeMutableBytes { output in

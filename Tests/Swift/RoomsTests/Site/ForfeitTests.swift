@@ -329,7 +329,7 @@ import Testing
         #expect(stage.table?.position.isRunning == true)
     }
 
-    @Test func `a failover neither resyncs a time bank nor uses it up`() {
+    @Test func `a failover neither refills a time bank nor uses it up`() {
         let (stage, _, _) = DiskStage.cluster()
         stage.startOrdered(Self.order(turnSeconds: 0))
         while stage.table?.turn?.seat.index != 1 { stage.move() }

@@ -13,10 +13,10 @@ struct SpaceReserve {
 
     let path: String
 
-    /// Repeats `write` with more space while it fails for lack of space. Then resyncs the reserve
+    /// Repeats `write` with more space while it fails for lack of space. Then refills the reserve
     /// as far as the disk allows.
     func cover(_ write: () throws(SystemError) -> Void) throws(SystemError) {
-        defer { try? resync() }
+        defer { try? refill() }
         while true {
             do { return try write() } catch {
                 guard [ENOSPC, EDQUOT].contains(error.number), (try? release()) == true else {
@@ -37,7 +37,7 @@ struct SpaceReserve {
         return size > 0
     }
 
-    private func resync() throws(SystemError) {
+    private func refill() throws(SystemError) {
         let file = try File(path, .writeOnly, .create)
         defer { file.close() }
         let size = try file.size()

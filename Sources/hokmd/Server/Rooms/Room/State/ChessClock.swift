@@ -1,6 +1,6 @@
 internal import Core
 
-/// An allowance of time that runs down while the clock runs, and is never resynced.
+/// An allowance of time that runs down while the clock runs, and is never refilled.
 struct ChessClock: Equatable {
     /// For how long the clock has run before its latest start.
     var spent = Duration.zero

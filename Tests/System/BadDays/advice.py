@@ -5,7 +5,7 @@ import subprocess
 
 from configured import ConfiguredNode, join, start_cluster
 from replicas import add_node, broken_disk, wait_for_replicas, wait_for_three_voters
-from rooms import expect_exact, open_rooms
+from rooms import ask, expect_exact, open_rooms
 from store import run_three
 from support.nodes import agree
 from support.paths import BINARY
@@ -62,6 +62,16 @@ def test_all_nodes_blame_the_disk_that_fails_and_advise_forget(world: World) -> 
         dead.kill()
         full.follow_advice("results_waiting", f"forget {dead.name}")
         world.site.wait_for(primary.finish("later", 1))
+
+
+def test_a_single_node_keeps_its_results_and_drops_its_rooms_after_a_reset(world: World) -> None:
+    node = add_node(world).run()
+    matches = node.finish("kept", 2)
+    (room,) = open_rooms(node, 1)
+    reset_to_snapshot(node)
+    node.run()
+    assert node.results() == set(matches)
+    assert ask(node, "watch", room=room.code)["type"] == "error"
 
 
 def test_the_first_machine_founds_no_cluster_after_a_reset(world: World) -> None:

@@ -8,7 +8,7 @@ import Testing
 extension EndToEnd {
     /// Tests of what the admin port of each node reports about the cluster's rooms.
     @Suite struct RoomsReportTests {
-        @Test func `every node counts all rooms, and knows where each belongs`() async throws {
+        private func withTwelveRooms(_ body: (Fleet) async throws -> Void) async throws {
             var options = SimulatedClients.Options()
             (options.tables, options.players) = (12, 1)
             let fleet = try await Fleet(binary: ServerProcess.binary)
@@ -17,6 +17,17 @@ extension EndToEnd {
                 let clients = try await SimulatedClients(options)
                 try await clients.setEndpoints(of: fleet.balancers)
                 try await clients.startPlaying()
+                try await body(fleet)
+                _ = try await clients.finish()
+            } catch {
+                try await fleet.end()
+                throw error
+            }
+            try await fleet.end()
+        }
+
+        @Test func `every node counts all rooms, and knows where each belongs`() async throws {
+            try await withTwelveRooms { fleet in
                 // Servers send their reports to each other once a second.
                 for node in fleet.running {
                     try await until("\(node.name) counts all rooms") {
@@ -59,25 +70,13 @@ extension EndToEnd {
                     }
                     return member?["status"] == "failed" && member?["rooms"] == 0
                 }
-                _ = try await clients.finish()
-            } catch {
-                try await fleet.end()
-                throw error
             }
-            try await fleet.end()
         }
 
         @Test func `without a quorum, each frozen room names the server that it waits for`()
             async throws
         {
-            var options = SimulatedClients.Options()
-            (options.tables, options.players) = (12, 1)
-            let fleet = try await Fleet(binary: ServerProcess.binary)
-            do {
-                try await fleet.start(balancers: 1, servers: 2)
-                let clients = try await SimulatedClients(options)
-                try await clients.setEndpoints(of: fleet.balancers)
-                try await clients.startPlaying()
+            try await withTwelveRooms { fleet in
                 let (left, gone) = (fleet.servers[0], fleet.servers[1])
                 let theirs = try await AdminPort.ask("/v1/rooms", gone)["rooms"]?.array?.first
                 let code = try #require(theirs?["room"]?.string)
@@ -93,12 +92,7 @@ extension EndToEnd {
                     }
                 }
                 for node in [gone] + fleet.balancers { node.resume() }
-                _ = try await clients.finish()
-            } catch {
-                try await fleet.end()
-                throw error
             }
-            try await fleet.end()
         }
 
         private func expectCommandLists(_ count: Int, on node: Node) async throws {

@@ -39,8 +39,8 @@ struct RoomFinder {
                 elsewhere.append(.init(node: server.name, rooms: count, listed: page?.rooms))
             }
         }
-        let missing = (snapshot.view?.servers ?? []).map(\.id).filter { id in
-            !snapshot.present.contains { $0.id == id }
+        let missing = (snapshot.view?.servers ?? []).map(\.id).filter {
+            snapshot[$0]?.status.isPresent != true
         }
         return RoomsReport(
             total: elsewhere.reduce(listings.count) { $0 + $1.rooms }, here: listings.count,

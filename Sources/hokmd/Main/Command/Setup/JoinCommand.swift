@@ -3,7 +3,6 @@ import ArgumentParser
 import Gateway
 import Gossip
 import Keys
-import Monitoring
 import NIOCore
 import Platform
 

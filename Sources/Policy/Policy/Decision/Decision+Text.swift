@@ -20,6 +20,8 @@ extension Decision {
         outcome.range.upperBound < outcome.bounds.max - input.metrics.external.withinLimits
     }
 
+    private var isAtMinimum: Bool { target == outcome.range.lowerBound && !isMachineFull }
+
     /// What keeps the number from rising further.
     var maximum: String {
         isMachineFull ? "this machine is full" : "\(section).max is \(limit(outcome.bounds.max))"
@@ -38,14 +40,13 @@ extension Decision {
             let load =
                 players.map { counted($0, outcome.tier.unit) }
                 ?? "no \(noun) reports its \(outcome.tier.unit)s"
-            let isLeast = target == outcome.range.lowerBound && target > 0 && !isMachineFull
-            return load + (isLeast ? "; \(section).min is \(limit(outcome.bounds.min))" : "")
+            guard isAtMinimum, target > 0 else { return load }
+            return "\(load); \(section).min is \(limit(outcome.bounds.min))"
         }
         guard let step = outcome.limits.last, target != winner.desired else { return basis }
         // The minimum outlasts a hold or a cooldown, so it is the reason to name.
-        let isLeast = target == outcome.range.lowerBound && winner.desired < target
         let cause =
-            isLeast && !isMachineFull
+            isAtMinimum && winner.desired < target
             ? Limitation(step: .min, from: winner.desired, to: target) : step
         return "\(basis); needs \(winner.desired + others), \(obstacle(cause))"
     }

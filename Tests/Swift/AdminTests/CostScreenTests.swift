@@ -42,6 +42,16 @@ import Testing
         #expect(try text(costs, comparison) == expected)
     }
 
+    @Test func `an inexact backtest is named as the reason why no policy is suggested`() throws {
+        let comparison = """
+            {"computed_at":"2027-03-02T04:00:00Z","spent":140,"deviation":-0.08,
+             "source":"sc1","step_seconds":900,"policies":[]}
+            """
+        let text = try text(#"{"source":"sc1","today":1,"days":[]}"#, comparison)
+        #expect(
+            text.hasSuffix("by 8.0 %.\nThe scaler suggests a policy only if that is at most 5 %."))
+    }
+
     @Test func `a new cluster without prices is told what is missing`() throws {
         let text = try text(
             #"{"source":"sc1","today":null,"days":[]}"#,

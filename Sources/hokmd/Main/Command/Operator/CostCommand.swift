@@ -107,6 +107,10 @@ struct CostScreen {
         if let spent = money(comparison.spent), let deviation = comparison.deviation {
             let percent = fixed(abs(deviation) * 100, 1)
             lines.append("Really spent: \(spent). The backtest differs from that by \(percent) %.")
+            if abs(deviation) > PoliciesReport.deviationMax {
+                let limit = fixed(PoliciesReport.deviationMax * 100, 0)
+                return lines + ["The scaler suggests a policy only if that is at most \(limit) %."]
+            }
         }
         let suggestion = comparison.suggestion.map {
             "Cheaper, and not short of seats more often: hokmd policy switch \($0)"

@@ -34,6 +34,9 @@ package struct PoliciesReport: CallAnswer, Codable {
     package var start: String?
     package var stepSeconds: Int
     package var policies: [Row]
+
+    /// A backtest that misses the real cost by a larger share is too inexact for a suggestion.
+    package static let deviationMax = 0.05
 }
 
 /// Computes a `PoliciesReport`.

@@ -23,7 +23,6 @@ struct PolicyComparison: Sendable {
     static let historyMin = 9 * DemandHistory.minutesPerDay
     static let stepMinutes: Int64 = 15
     private static let savingMin = 0.03
-    private static let deviationMax = 0.05
 
     var to: Moment { Moment(minute: computedAt.minute) }
     var from: Moment { Moment(minute: to.minute - DemandHistory.minutesPerWeek) }
@@ -41,7 +40,7 @@ struct PolicyComparison: Sendable {
     /// does not reproduce the real cost.
     func suggestion(insteadOf name: String) -> String? {
         guard let present = self[name], let deviation = deviation(of: name),
-            abs(deviation) <= Self.deviationMax
+            abs(deviation) <= PoliciesReport.deviationMax
         else { return nil }
         return rows.filter {
             $0.week.cost <= present.week.cost * (1 - Self.savingMin)

@@ -23,12 +23,12 @@ struct LoadTriggersCommand: AsyncParsableCommand {
             was not triggered.
 
             With --own or --plan, --rule may name rules of a policy that is not selected. A rule \
-            passes even if a cooldown or limit held it back. It fails as `silent` if its condition \
-            held without a decision, as `not reached` if the load did not meet the condition, and \
-            as `not driven` if the command could not create that load. Rules about errors need \
-            --own and two servers, one of which is suspended repeatedly for 1.3 s. These rules get \
-            three times the --patience. One machine rarely causes 90 % CPU, so test such a rule \
-            with a lower threshold.
+            passes even if a cooldown or limit held it back. It fails with `no decision` if the \
+            scaler ignored its condition, with `not reached` if the load did not meet the \
+            condition, and with `not driven` if the command could not create that load. Rules \
+            about errors need --own and two servers, one of which is suspended repeatedly for \
+            1.3 s. These rules get three times the --patience. One machine rarely causes 90 % CPU, \
+            so test such a rule with a lower threshold.
             """)
 
     @Option(help: "The policy file that the scaler uses.")

@@ -10,6 +10,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import results
 from support.paths import ROOT
 from support.waiting import wait
 
@@ -31,7 +32,7 @@ def shell(script: str) -> str:
 def documented(name: str) -> str:
     """Runs a block of commands of docs/deploying.md."""
     start = time.monotonic()
-    output = shell(subprocess.check_output([ROOT / "Tests/System/Engines/documented", name], text=True))
+    output = shell(results.documented(name))
     print(f"compose: ran {name} ({time.monotonic() - start:.0f} s)")
     return output
 

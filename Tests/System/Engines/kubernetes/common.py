@@ -68,11 +68,16 @@ def kustomize(folder: str, *components: str) -> Objects:
         return parse(run("kubectl", "kustomize", overlay))
 
 
+def call_admin(address: str, secret: Path, path: str, *flags: str) -> str:
+    """Calls a pod's admin port with curl. `secret` is a folder with the files of the Secret."""
+    return run("curl", "-fsS", "--max-time", "20", "--noproxy", "*", "--cacert", secret / "tls.crt",
+               "--resolve", f"hokmd:7801:{address}", "--oauth2-bearer", (secret / "admin.token").read_text().strip(),
+               *flags, f"https://hokmd:7801{path}")
+
+
 def metric(address: str, secret: Path, name: str) -> float:
-    """Scrapes a pod as the PodMonitor does. `secret` is a folder with the files of the Secret."""
-    text = run("curl", "-fsS", "--max-time", "20", "--noproxy", "*", "--cacert", secret / "tls.crt",
-               "--resolve", f"hokmd:7801:{address}", "--oauth2-bearer", (secret / "admin.token").read_text(),
-               "https://hokmd:7801/metrics")
+    """Scrapes a pod as the PodMonitor does."""
+    text = call_admin(address, secret, "/metrics")
     return sum(float(line.split()[-1]) for line in text.splitlines() if line.startswith(f"{name} "))
 
 

@@ -1,8 +1,10 @@
 """One installation of hokmd in the Kubernetes of with-cluster."""
 
 import base64
+import contextlib
 import json
 import tempfile
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -44,11 +46,17 @@ class Installation:
         image = next(name for name in run(*ctr, "list", "--quiet").split() if name.endswith("/" + self.images()[0]))
         run(*ctr, "tag", "--force", image, f"{image.rpartition(':')[0]}:{tag}")
 
-    def metric(self, pod: dict[str, Any], name: str) -> float:
-        with tempfile.TemporaryDirectory() as secret:
+    @contextlib.contextmanager
+    def secret(self) -> Iterator[Path]:
+        """A folder with the files of the Secret."""
+        with tempfile.TemporaryDirectory() as folder:
             for file, value in self.get("secret/hokmd")["data"].items():
-                Path(secret, file).write_bytes(base64.b64decode(value))
-            return metric(pod["status"]["podIP"], Path(secret), name)
+                Path(folder, file).write_bytes(base64.b64decode(value))
+            yield Path(folder)
+
+    def metric(self, pod: dict[str, Any], name: str) -> float:
+        with self.secret() as secret:
+            return metric(pod["status"]["podIP"], secret, name)
 
     def acting_scaler(self) -> dict[str, Any]:
         pods = self.get(f"pods -l {SCALERS}")["items"]

@@ -1,6 +1,5 @@
 """Loses a cluster with all its volumes, and restores its results with the commands of docs/deploying.md."""
 
-import base64
 import json
 import subprocess
 import tempfile
@@ -9,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import results
-from common import SECONDS_MAX, run, wait
+from common import SECONDS_MAX, call_admin, run, wait
 from installation import Installation
 
 
@@ -25,16 +24,13 @@ def restore_into(folder: Path, backup: Path, image: str) -> None:
 
 
 def lose_and_restore(site: Installation, install: Callable[[], None]) -> None:
-    with tempfile.TemporaryDirectory() as work:
-        def request(method: str, body: object) -> Any:
-            secret = {name: base64.b64decode(data).decode() for name, data in site.get("secret/hokmd")["data"].items()}
-            Path(work, "tls.crt").write_text(secret["tls.crt"])
-            address = site.get("pod/hokmd-balancer-0")["status"]["podIP"]
-            return json.loads(run(
-                "curl", "-fsS", "--max-time", "20", "--noproxy", "*", "--cacert", f"{work}/tls.crt",
-                "--resolve", f"hokmd:7801:{address}", "--oauth2-bearer", secret["admin.token"].strip(), "-X", method,
-                *(["--json", json.dumps(body)] if body else []), f"https://hokmd:7801{results.PATH}"))
+    def request(method: str, body: object) -> Any:
+        address = site.get("pod/hokmd-balancer-0")["status"]["podIP"]
+        flags = ["--json", json.dumps(body)] if body else []
+        with site.secret() as secret:
+            return json.loads(call_admin(address, secret, results.PATH, "-X", method, *flags))
 
+    with tempfile.TemporaryDirectory() as work:
         result = results.make_result(request, wait)
         run("sh", "-ec", f"cd {work}; {results.backup_command('Kubernetes')}")
         image = site.images()[0]

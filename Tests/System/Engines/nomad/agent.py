@@ -13,6 +13,7 @@ from typing import Any
 import results
 from lifecycle import Lifecycle, containers, load_image, run, wait
 from operations import Operations
+from support.admin import Admin
 from support.postgres import Postgres
 
 FILES = Path("packaging/nomad")
@@ -110,8 +111,10 @@ def lose_and_restore(engine: Nomad, cluster: Lifecycle, work: Path) -> None:
     def request(method: str, body: object) -> Any:
         ports = get(f"/v1/allocation/{scaler()['ID']}")["AllocatedResources"]["Shared"]["Ports"]
         port = next(each["Value"] for each in ports if each["Label"] == "admin")
-        return json.loads(run("curl", "-fsS", "--noproxy", "*", "-X", method,
-                              *(["--json", json.dumps(body)] if body else []), f"http://127.0.0.1:{port}{results.PATH}"))
+        status, text = Admin(f"127.0.0.1:{port}").request(results.PATH, body, method)
+        if not 200 <= status < 300:
+            raise ChildProcessError(f"{method} {results.PATH} answered {status}: {text}")
+        return json.loads(text)
 
     result = results.make_result(request, wait)
     run("sh", "-ec", f"cd {work}; ALLOC={scaler()['ID']}; {results.backup_command('Nomad')}")

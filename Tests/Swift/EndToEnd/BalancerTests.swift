@@ -94,6 +94,25 @@ extension EndToEnd {
             }
         }
 
+        @Test func `simulated players resume after 1013, and count no room as lost`() async throws {
+            try await withFleet(servers: 1, ["--hold", "3s"]) { fleet, _ in
+                var options = SimulatedClients.Options()
+                (options.tables, options.seed) = (2, seed)
+                let clients = try await SimulatedClients(options)
+                try await clients.setEndpoints(of: fleet.balancers)
+                try await clients.startPlaying()
+                let server = try #require(fleet.servers.first)
+                server.suspend()
+                try await poll(until: "all sockets are closed") {
+                    try await clients.statistics.closedSockets.count == 8
+                }
+                server.resume()
+                try await clients.waitForMoves()
+                let statistics = try await clients.finish()
+                #expect(statistics.problems.filter { !$0.hasSuffix(": 1013") } == [])
+            }
+        }
+
         /// Reconnects until the player is seated again, as a client does after code 1013 (try again
         /// later).
         private func returnToSeat(_ party: inout Party, _ guest: Int) async throws -> JSONValue {

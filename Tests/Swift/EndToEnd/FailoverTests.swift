@@ -88,7 +88,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func `when both of a pair die their rooms end openly and all others go on`()
+        @Test func `when both of a pair die their rooms return from the store and others go on`()
             async throws
         {
             var options = SimulatedClients.Options()
@@ -96,22 +96,23 @@ extension EndToEnd {
             // Longer than the takeover of the other rooms needs, also on a machine whose cores are
             // busy.
             let flags = ["--hold", "6s"]
-            let statistics = try await withStorm(options, flags: flags, roomsMayEnd: true) {
+            let statistics = try await withStorm(options, flags: flags, roomsMayWait: true) {
                 storm in
                 let victims = storm.fleet.servers.prefix(2)
                 for victim in victims { victim.kill() }
                 for victim in victims { _ = try await victim.ended() }
                 try await storm.fleet.waitForStableView()
-                // Every table continues, or its players are told that it can't.
+                try await poll(until: "the players of waiting rooms are disconnected") {
+                    try await !storm.clients.statistics.closedSockets.isEmpty
+                }
+                // These rooms would otherwise wait minutes for their servers.
+                let admin = try #require(storm.fleet.balancers.first?.address(of: "admin"))
+                let forgotten = try await hokmd(["forget", "s1,s2", "--admin", admin])
+                #expect(forgotten.ending == .exit(0), "\(forgotten)")
                 try await storm.clients.waitForMoves()
             }
             // Rendezvous hashing places about one room in three on these two servers.
-            #expect(
-                statistics.endedRooms.count > 0 && statistics.endedRooms.count < 20)
-            for (table, words) in statistics.endedRooms {
-                #expect(words.allSatisfy { $0.hasPrefix("close 1013") || $0.hasPrefix("notice") })
-                #expect(!words.isEmpty, "table \(table)")
-            }
+            #expect((1..<20).contains(statistics.closedSockets.count))
         }
 
         @Test func `two servers are restarted, each as soon as the other is ready`() async throws {

@@ -6,13 +6,13 @@ import Testing
 /// error. The cluster has 2 balancers and some servers, or only nodes of mode `all`.
 ///
 /// - Returns: the statistics of the clients. No move was lost, no socket was closed and no rule was
-///   broken. Rooms may have ended if `roomsMayEnd` is true.
+///   broken. If `roomsMayWait` is true, balancers may have closed sockets with the code 1013.
 @discardableResult
 func withStorm(
     _ options: SimulatedClients.Options, servers: Int = 3, all: Int = 0,
     network: VirtualNetwork? = nil,
     flags: [String] = [],
-    timeScale: Double = 1, roomsMayEnd: Bool = false,
+    timeScale: Double = 1, roomsMayWait: Bool = false,
     sourceLocation: SourceLocation = #_sourceLocation,
     _ body: (Storm) async throws -> Void
 ) async throws -> ClientStatistics {
@@ -30,7 +30,7 @@ func withStorm(
         try await clients.startPlaying()
         try await body(Storm(fleet, clients, seed: seed))
         let statistics = try await clients.finish()
-        let problems = statistics.problems.filter { !(roomsMayEnd && $0.hasPrefix("ended: ")) }
+        let problems = statistics.problems.filter { !(roomsMayWait && $0.hasSuffix(": 1013")) }
         #expect(
             problems.isEmpty,
             "SEED=\(seed)\n\(problems.prefix(20).joined(separator: "\n"))\n\(fleet.tail(30))",

@@ -357,16 +357,12 @@ final class SimulatedPlayer: CustomStringConvertible {
         unanswered = []
         table.referee.disconnected(viewer)
         guard !table.isEnded else { return }
-        if let endpoint, wasJoined,
+        if let endpoint, wasJoined, !table.referee.isOver,
             (table.pool.endpoints + table.pool.options.fallbacks).contains(endpoint)
         {
-            if code == 1013 {
-                table.ended("close 1013")
-            } else if !table.referee.isOver {
-                let text = code.map { "\($0)" } ?? "no code"
-                table.pool.statistics.closedSockets.append(
-                    "table \(table.index) seat \(viewer): \(text)")
-            }
+            let text = code.map { "\($0)" } ?? "no code"
+            table.pool.statistics.closedSockets.append(
+                "table \(table.index) seat \(viewer): \(text)")
         }
         if wasJoined { lostAt = .now() }
         // 20 ms after the first failure, then twice as long each time, up to 1.28 s.

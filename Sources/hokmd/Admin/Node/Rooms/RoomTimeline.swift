@@ -46,7 +46,8 @@ extension RoomTimeline.Event {
         case .moved: ("The room moved here from \(peer).", nil)
         case .interrupted(.ownerFailed):
             (
-                "Its server \(peer) failed. The room continued here \(time) after that was noticed.",
+                "Its server \(peer) failed or was cut off. "
+                    + "The room continued here \(time) after the cluster had noticed that.",
                 .cluster
             )
         case .interrupted(.awaitedSuccessor):
@@ -56,7 +57,7 @@ extension RoomTimeline.Event {
         case .interrupted(.restored):
             ("Its servers had stopped. The room continued here from the store.", .cluster)
         case .interrupted(.balancerLost):
-            ("The link to the players' balancer \(peer) broke.", .cluster)
+            ("A link to the players' balancer \(peer) broke.", .cluster)
         case .sessionBegan(let seat): ("The session of \(player(seat)) began.", nil)
         case .sessionWaited(let seat):
             ("The session of \(player(seat)) waited \(time) for the room.", .cluster)

@@ -40,8 +40,8 @@ package struct ServiceCauses {
         else { return nil }
         return .advising(
             .serverErrors,
-            "Servers are full or rooms are out of reach: \(errors) errors for "
-                + "\(lastMinute.requests) requests in the last minute.")
+            "Servers are full or rooms are out of reach: players were refused or disconnected "
+                + "\(errors) times in the last minute.")
     }
 
     private var lockedOut: AlarmCause? {

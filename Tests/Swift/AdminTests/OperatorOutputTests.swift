@@ -63,7 +63,7 @@ import Text
                 rooms    120, 118 with a copy, 2 without, 1 paused
                 players  431 of 600 seats (the servers take up to 10000 players), 440 connections
                 queue    3 waiting for a table
-                scaler   acts on b1, policy predictive
+                scaler   acts on b1, policy predictive (mode not reported yet)
                 decided  12s ago, players 431 above 400
                 listens  players 0.0.0.0:8080, gossip 0.0.0.0:7946, link 0.0.0.0:7947, admin 127.0.0.1:7801
 

@@ -175,7 +175,9 @@ struct StatusScreen {
     private var scaler: String {
         guard let scaler = status.scaler else { return "none" }
         var parts = [scaler.acting.map { "acts on \($0)" } ?? "does not act"]
-        let mode = status.scalerMode.flatMap { $0 == "act" ? nil : " (mode \($0))" } ?? ""
+        // A scaler reports its mode a few seconds after it has become the active one.
+        let reported = status.scalerMode ?? scaler.acting.map { _ in "not reported yet" }
+        let mode = reported.flatMap { $0 == "act" ? nil : " (mode \($0))" } ?? ""
         if let policy = scaler.policy?.name { parts.append("policy \(policy)\(mode)") }
         return parts.joined(separator: ", ")
     }

@@ -144,6 +144,8 @@ def nsupdate(datacentre, machine):
     machine.run(*words, DOMAIN, "203.0.113.7", "203.0.113.8", "2001:db8::1")
     assert entry() == {"203.0.113.7", "203.0.113.8"}
     assert "REFUSED" in machine.run(*words, "files.example.org", "203.0.113.7", fails=True)
+    error = machine.run(*words[:-1], "missing.example.org", DOMAIN, "203.0.113.7", fails=True)
+    assert "missing.example.org" in error and "syntax error" not in error, error
     print(f"{SCRIPTS}/nsupdate: ok", flush=True)
 
 

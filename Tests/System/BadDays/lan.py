@@ -31,7 +31,9 @@ class Network(Namespace):
             raise NeedsNamespaces from None
         world.cleanup.callback(self.close)
         self.cables = 0
-        self.ip("link add switch up type bridge", *(add_address(address, "switch") for address in addresses))
+        # A bridge without a MAC address of its own takes one from its ports, and changes it when they change.
+        self.ip("link add switch up address 02:00:00:00:00:fe type bridge",
+                *(add_address(address, "switch") for address in addresses))
 
     def play(self, address):
         """Plays a whole match on this player port."""

@@ -36,7 +36,9 @@ def ip(words: str, machine: Machine | None = None) -> None:
 
 
 def make_bridge() -> None:
-    for words in ("link set lo up", "link add bridge0 up type bridge", f"address add {BRIDGE}/24 dev bridge0"):
+    # A bridge without a MAC address of its own takes one from its ports, and loses it when that machine goes.
+    bridge = "link add bridge0 up address 02:00:00:00:00:fe type bridge"
+    for words in ("link set lo up", bridge, f"address add {BRIDGE}/24 dev bridge0"):
         ip(words)
 
 

@@ -110,6 +110,7 @@ extension EndToEnd {
                 try await clients.waitForMoves()
                 let statistics = try await clients.finish()
                 #expect(statistics.problems.filter { !$0.hasSuffix(": 1013") } == [])
+                #expect(statistics.refusals["close code 1013"] == 8)
             }
         }
 

@@ -16,6 +16,7 @@ from typing import Any, Protocol
 
 from rollouts import switch_and_go_back
 from support import waiting
+from support.load import OUT_OF_REACH
 from support.admin import Admin
 
 PLAYERS = 40
@@ -193,6 +194,7 @@ class Lifecycle:
         wait("the players", are_seated)
         run("docker", "kill", "--signal", "INT", self.load)
         code = run("docker", "wait", self.load)
-        print(run("docker", "logs", self.load), flush=True)
-        assert code == "0", "the players' report has a fault"
+        report = run("docker", "logs", self.load)
+        print(report, flush=True)
+        assert code == "0" and OUT_OF_REACH not in report, "the players' report has a fault"
         self.passed += 1

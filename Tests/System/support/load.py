@@ -8,6 +8,9 @@ from typing import Any
 
 from support.waiting import PATIENCE
 
+# A report has this refusal if a player's room stayed out of reach. `--max-closed` would excuse that.
+OUT_OF_REACH = "close code 1013"
+
 
 class Players:
     """A load generator whose players stay in matches until `finish`."""
@@ -32,6 +35,7 @@ class Players:
         others = ("lost_moves", "ended_rooms", "faults", "strange", "unseated")
         is_excused = may_close and not any(report[name] for name in others)
         assert self.process.returncode == 0 or is_excused, json.dumps(report, indent=1)[:4000]
+        assert OUT_OF_REACH not in report["refusals"], report["refusals"]
         return report
 
 

@@ -12,6 +12,7 @@ from database import move_to_database
 from project import (
     crash, documented, edit, is_settled, logs, prepare, prometheus, servers, shell, status, wait_until)
 from rollouts import switch_and_go_back
+from support.load import OUT_OF_REACH
 
 PORTS = (8443, 8444)
 PLAYERS = 40
@@ -36,6 +37,7 @@ def players(image: str, closed_max: int) -> Iterator[None]:
         del report["samples"]
         assert code == "0" and report["moves"] > 0, report
         assert report["lost_moves"] == report["ended_rooms"] == report["new_deals"] == 0, report
+        assert OUT_OF_REACH not in report["refusals"], report
         print(f"compose: {report['moves']} moves, none lost, {report['closed_sockets']} sockets closed")
         shell(f"docker rm --volumes load-{port}")
 

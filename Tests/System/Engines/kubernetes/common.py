@@ -13,6 +13,7 @@ from typing import Any
 
 import yaml
 from support import waiting
+from support.load import OUT_OF_REACH
 from support.paths import BINARY, ROOT
 
 CHART = ROOT / "packaging/helm"
@@ -91,7 +92,7 @@ def playing(address: str, *flags: str) -> Iterator[None]:
             assert load.poll() is None, load.communicate()[0]
             load.send_signal(signal.SIGINT)
             report = load.communicate(timeout=SECONDS_MAX)[0]
-            assert load.returncode == 0, report
+            assert load.returncode == 0 and OUT_OF_REACH not in report, report
             totals = [line for line in report.splitlines() if line.startswith(("moves ", "lost ", "closed "))]
             passed(" ".join("; ".join(totals).split()))
         finally:

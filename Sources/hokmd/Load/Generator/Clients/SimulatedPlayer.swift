@@ -363,6 +363,8 @@ final class SimulatedPlayer: CustomStringConvertible {
             let text = code.map { "\($0)" } ?? "no code"
             table.pool.statistics.closedSockets.append(
                 "table \(table.index) seat \(viewer): \(text)")
+            // Unlike the restart of a balancer, this tells the player to stay away for a while.
+            if code == 1013 { table.pool.statistics.refusals["close code 1013", default: 0] += 1 }
         }
         if wasJoined { lostAt = .now() }
         // 20 ms after the first failure, then twice as long each time, up to 1.28 s.

@@ -79,6 +79,7 @@ struct FailoverBenchmark: AsyncParsableCommand {
         let think = options.players == 1 ? ["--bot-think", "200ms..800ms"] : []
         let fleet = try await Fleet(
             binary: binary, network: network, flags: think + level, timeScale: timeScale)
+        var hasFailed = false
         do {
             try await fleet.start(balancers: 2, servers: 3)
             let clients = try await SimulatedClients(options)
@@ -89,9 +90,11 @@ struct FailoverBenchmark: AsyncParsableCommand {
             report(name, try await clients.finish())
         } catch {
             printLine("\(name): \(error)\n\(fleet.tail(30))")
+            hasFailed = true
         }
         for error in fleet.loggedErrors.prefix(20) { printLine(error) }
         try await fleet.end()
+        if hasFailed { throw ExitCode.failure }
     }
 
     /// Reports what the moves cost on the links between those servers that still run.
@@ -134,6 +137,7 @@ struct FailoverBenchmark: AsyncParsableCommand {
         for number in 1...count {
             try await pause(storm.fleet.amount(.milliseconds(.random(in: 200...600))))
             let disruption = try await storm.killServer()
+            try await storm.waitForVoters()
             stalls += disruption.stalls
             views.append(disruption.view)
             if logSlow, disruption.view > .milliseconds(400) { printLine(storm.fleet.tail(60)) }

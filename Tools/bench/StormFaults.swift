@@ -1,8 +1,18 @@
 package import Load
+import Mocks
 package import NIOCore
 
 /// Faults that only the failover benchmark and the end-to-end tests inject.
 extension Storm {
+    /// Waits until every voter is a running node. A dead voter stays listed until a new node has run for a few
+    /// seconds, so kills in quick succession would cost the cluster its quorum.
+    package func waitForVoters() async throws {
+        try await until("new voters in place of the dead ones") {
+            let names = fleet.running.map(\.name)
+            return try await fleet.running.first?.voters().allSatisfy(names.contains) ?? false
+        }
+    }
+
     /// Kills a random node in mode `all`, with its rooms and its players' connections, and starts a
     /// new one.
     package func killCombinedNode() async throws -> Disruption {
@@ -13,6 +23,7 @@ extension Storm {
         let failover = try await causeFailover(of: victim) { victim.kill() }
         try await fleet.start(.all)
         try await fleet.waitForStableView()
+        try await waitForVoters()
         try await clients.setEndpoints(of: fleet.balancers)
         try await clients.waitForMoves()
         return try await disruption(by: failover)
@@ -114,22 +125,10 @@ extension Storm {
         let calm = NIODeadline.now()
         try await fleet.waitForStableView()
         let recovery = NIODeadline.now() - calm
-        try await waitForFinalView()
+        try await waitForVoters()
         try await clients.waitForMoves()
         let stalls = try await stalls(from: start, to: .now())
         return (what, Disruption(stalls: stalls, view: .zero, recovery: recovery))
-    }
-
-    /// Waits until the view has not changed for a while. A node that was killed may still be a
-    /// voter before that. Several such voters at once would cost the cluster its majority, which it
-    /// cannot survive.
-    private func waitForFinalView() async throws {
-        var number = -1
-        while number != fleet.running.first?.view?.number {
-            number = fleet.running.first?.view?.number ?? 0
-            try await pause(fleet.amount(.milliseconds(1_500)))
-            try await fleet.waitForStableView()
-        }
     }
 
     private func pauseUpTo(_ time: TimeAmount) async throws {

@@ -1,4 +1,5 @@
 internal import HTTPClient
+internal import JSON
 package import Load
 internal import NIOCore
 internal import NIOPosix
@@ -12,6 +13,12 @@ extension Node {
             $0.hasPrefix("\(name) ") || $0.hasPrefix("\(name){")
         }.compactMap { $0.split(separator: " ").last.flatMap { Double($0) } }
         return values.isEmpty ? nil : values.reduce(0, +)
+    }
+
+    /// The names of the voters in the node's view.
+    package func voters() async throws -> [String] {
+        let status = try JSONValue.parse(Array(try await ask("/v1/status").utf8))
+        return status["view"]?["voters"]?.array?.compactMap(\.string) ?? []
     }
 
     /// The body of the admin port's response.

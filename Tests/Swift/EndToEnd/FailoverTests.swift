@@ -23,7 +23,10 @@ extension EndToEnd {
             options.tables = 8
             var stalls: [TimeAmount] = []
             try await withStorm(options) { storm in
-                for _ in 0..<Self.kills { stalls += try await storm.killServer().stalls }
+                for _ in 0..<Self.kills {
+                    stalls += try await storm.killServer().stalls
+                    try await storm.waitForVoters()
+                }
             }
             // All nodes share one machine with other programs, and this may be a debug build. So
             // this is an upper bound, not a measurement.

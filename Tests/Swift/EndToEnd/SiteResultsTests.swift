@@ -7,6 +7,7 @@ import Platform
 import Synchronization
 import TestSupport
 import Testing
+import hokmd_bench
 
 @testable import EndToEndSupport
 
@@ -171,6 +172,7 @@ extension EndToEnd {
                 guard try await reach(fault, of: faults, progress) else { break }
                 guard let outageEnd else {
                     _ = try await storm.killServer()
+                    try await storm.waitForVoters()
                     continue
                 }
                 let nodes = storm.fleet.running

@@ -162,10 +162,24 @@ def main():
             node.process.end()
 
 
+def evict_program():
+    """Empties the page cache of the program and its libraries, as a boot does.
+
+    The kernel maps cached pages in blocks, whose size depends on how the file was last read or written. That changes
+    the resident memory by up to 2 MB.
+    """
+    for path in Path(root, "usr/bin/hokmd"), *Path(root, "usr/lib").glob("*-linux-gnu/*.so*"):
+        if not path.is_symlink():
+            with path.open("rb") as file:
+                os.fsync(file.fileno())
+                os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
 def idle():
     """Checks that an idle node of each mode takes at most 30 MB of memory."""
     for number, mode in enumerate(("all", "server", "balancer", "scaler")):
         node = Node(f"idle-{mode}", f"127.0.1.{number + 1}", mode, {"bootstrap-expect": "1", "dry-run": "true"})
+        evict_program()
         node.start()
         try:
             node.hears("READY=1")

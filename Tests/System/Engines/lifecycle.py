@@ -16,8 +16,8 @@ from typing import Any, Protocol
 
 from rollouts import switch_and_go_back
 from support import waiting
-from support.load import OUT_OF_REACH
 from support.admin import Admin
+from support.load import OUT_OF_REACH
 
 PLAYERS = 40
 WAIT_SECONDS = 300

@@ -9,7 +9,7 @@ extension Storm {
     package func waitForVoters() async throws {
         try await until("new voters in place of the dead ones") {
             let names = fleet.running.map(\.name)
-            return try await fleet.running.first?.voters().allSatisfy(names.contains) ?? false
+            return try await fleet.running.first?.voters()?.allSatisfy(names.contains) ?? false
         }
     }
 

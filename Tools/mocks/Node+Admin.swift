@@ -15,10 +15,10 @@ extension Node {
         return values.isEmpty ? nil : values.reduce(0, +)
     }
 
-    /// The names of the voters in the node's view.
-    package func voters() async throws -> [String] {
+    /// The names of the voters in the node's view; nil if it has no view.
+    package func voters() async throws -> [String]? {
         let status = try JSONValue.parse(Array(try await ask("/v1/status").utf8))
-        return status["view"]?["voters"]?.array?.compactMap(\.string) ?? []
+        return status["view"]?["voters"]?.array?.compactMap(\.string)
     }
 
     /// The body of the admin port's response.

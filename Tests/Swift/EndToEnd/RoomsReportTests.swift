@@ -11,19 +11,14 @@ extension EndToEnd {
         private func withTwelveRooms(_ body: (Fleet) async throws -> Void) async throws {
             var options = SimulatedClients.Options()
             (options.tables, options.players) = (12, 1)
-            let fleet = try await Fleet(binary: ServerProcess.binary)
-            do {
+            try await withFleet { fleet in
                 try await fleet.start(balancers: 1, servers: 2)
                 let clients = try await SimulatedClients(options)
                 try await clients.setEndpoints(of: fleet.balancers)
                 try await clients.startPlaying()
                 try await body(fleet)
                 _ = try await clients.finish()
-            } catch {
-                try await fleet.end()
-                throw error
             }
-            try await fleet.end()
         }
 
         @Test func `every node counts all rooms, and knows where each belongs`() async throws {

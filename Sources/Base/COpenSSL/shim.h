@@ -74,38 +74,4 @@ static inline int hokmd_ticket_mac_init(EVP_MAC_CTX *mac, const unsigned char *k
     return EVP_MAC_CTX_set_params(mac, parameters);
 }
 
-/* One TLS 1.3 record through an AEAD: 5 bytes of header, `count` of text, 16 of tag. Without a `key`,
-   the context keeps its last one. */
-
-static inline EVP_CIPHER_CTX *hokmd_record_context(const EVP_CIPHER *cipher) {
-    EVP_CIPHER_CTX *context = EVP_CIPHER_CTX_new();
-    if (context && EVP_EncryptInit_ex(context, cipher, NULL, NULL, NULL) == 1) return context;
-    EVP_CIPHER_CTX_free(context);
-    return NULL;
-}
-
-/* Encrypts in place. Returns 1 on success. */
-static inline int hokmd_record_seal(EVP_CIPHER_CTX *context, const unsigned char *key,
-                                    const unsigned char *nonce, void *record, int count) {
-    unsigned char *text = (unsigned char *)record + 5;
-    int done;
-    return context && EVP_EncryptInit_ex(context, NULL, NULL, key, nonce) == 1
-        && EVP_EncryptUpdate(context, NULL, &done, record, 5) == 1
-        && EVP_EncryptUpdate(context, text, &done, text, count) == 1 && done == count
-        && EVP_EncryptFinal_ex(context, text + count, &done) == 1
-        && EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_GET_TAG, 16, text + count) == 1;
-}
-
-/* Decrypts in place. Returns 1 if the record is authentic. Otherwise the text must not be used. */
-static inline int hokmd_record_open(EVP_CIPHER_CTX *context, const unsigned char *key,
-                                    const unsigned char *nonce, void *record, int count) {
-    unsigned char *text = (unsigned char *)record + 5;
-    int done;
-    return context && EVP_DecryptInit_ex(context, NULL, NULL, key, nonce) == 1
-        && EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_SET_TAG, 16, text + count) == 1
-        && EVP_DecryptUpdate(context, NULL, &done, record, 5) == 1
-        && EVP_DecryptUpdate(context, text, &done, text, count) == 1 && done == count
-        && EVP_DecryptFinal_ex(context, text + count, &done) == 1;
-}
-
 #endif

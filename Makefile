@@ -276,7 +276,7 @@ lint: check-dependencies
 
 # Fails if the libraries' API has a breaking change since the release. For a new release, change the name and
 # run: make check-api FLAGS='--record Game PlayerProtocol'
-API_BASELINE := Tests/Fixtures/API/0.5.0
+API_BASELINE := Tests/Fixtures/API/0.6.0
 CHECK_API = Tools/lint/api $(API_BASELINE) .build/debug/Modules
 check-api: dependencies
 	@swift build --target PlayerProtocol

@@ -4,7 +4,7 @@ import PackageDescription
 let package = Package(
     name: "bot",
     dependencies: [
-        // In a package of your own, use the URL: .package(url: "https://…/hokmd", from: "0.6.0")
+        // In a package of your own, use the URL: .package(url: "https://…/hokmd", from: "0.7.0")
         .package(name: "hokmd", path: "../..")
     ],
     targets: [

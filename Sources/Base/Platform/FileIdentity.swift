@@ -19,7 +19,7 @@ package struct FileIdentity {
     /// Releases up to 0.5.0 have stored only one of these: the first that the kernel reported.
     package var numbers: [UInt64] { (birth == 0 ? [inode] : [birth, inode]).map { UInt64($0) } }
 
-    /// The form to store, which always has the same length. Release 0.5.0 reads its first 20 bytes as one number.
+    /// The form to store, which always has the same length. Its first number is the one that release 0.5.0 stored.
     package var text: String {
         [numbers[0], UInt64(birth), UInt64(inode)]
             .map { String(repeating: "0", count: 20 - "\($0)".count) + "\($0)" }

@@ -50,7 +50,7 @@ public struct ClientProfile: Equatable, Sendable {
 
     /// Writes the profile in the binary form that nodes exchange.
     public func encode(into writer: inout WireWriter) {
-        // The first and the last flag ask a server of release 0.5.0 for the whole protocol.
+        // The first and the last flag have no meaning. They keep the other flags in their places.
         writer.flags([
             true, picture != nil, key != nil, user != nil, spectatorName != nil,
             preferences.acceptsRunning, preferences.isShort, true,
@@ -64,6 +64,7 @@ public struct ClientProfile: Equatable, Sendable {
     /// Reads what ``encode(into:)`` wrote.
     public init(from reader: inout WireReader) throws(WireError) {
         let flags = try reader.flags(count: 8)
+        guard flags[0], flags[7] else { throw .badValue }
         if flags[1] { picture = try reader.picture() }
         if flags[2] { key = try reader.fixed(UInt64.self) }
         if flags[3] { user = try SignedUser(from: &reader) }

@@ -51,7 +51,7 @@ public struct JoinedMessage {
         if let token { writer.string(token) } else { writer.null() }
         writer.key("version")
         writer.int(version)
-        // Clients may check this constant, as the manual of release 0.5.0 told them to.
+        // Clients may check this constant, which the published schema has.
         if company != nil { writer.number("level", 2) }
         if let ordered {
             writer.key("ordered")

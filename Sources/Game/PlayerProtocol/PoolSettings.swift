@@ -12,7 +12,7 @@ package struct PoolSettings: Hashable, Sendable {
     package var allowsBots = true
     /// The largest difference between two ratings at a table; nil for any.
     package var ratingDifferenceMax: UInt32?
-    /// `encode(into:)` leaves these out, since release 0.5.0 reads it.
+    /// `encode(into:)` leaves these out, since the form that release 0.5.0 stored lacks them.
     package var terms = SiteTerms()
 
     package init() {}

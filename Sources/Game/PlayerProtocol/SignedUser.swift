@@ -43,14 +43,6 @@ public struct SignedUser: Hashable, Sendable {
         set { rare.entry = newValue }
     }
 
-    /// The user for a server of release 0.5.0, which can't read an entry or terms.
-    package var withoutTerms: SignedUser {
-        var user = self
-        user.entry = nil
-        user.poolSettings.terms = SiteTerms()
-        return user
-    }
-
     /// The digests of the users whom `quick` keeps from this user's table. Rooms don't need them, so
     /// `encode(into:)` leaves them to `encodeAvoided(into:)`.
     package var avoided: [UInt64] {

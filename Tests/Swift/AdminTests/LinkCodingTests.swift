@@ -12,7 +12,7 @@ import Testing
     private typealias Released = (topic: UInt8, texts: [String: String], type: any AdminCall.Type)
 
     private static let revocation = ["user": "7", "time": "8", "stored": "-1"]
-    /// The queries that nodes of release 0.5.0 send and read, each with all its fields.
+    /// The queries that nodes of the previous release send and read, each with all its fields.
     private static let released: [Released] = [
         (1, ["range": "35d", "minutes": "1", "before": "2027-03-01T12:00:00Z"], GetHistory.self),
         (2, ["range": "7d", "kind": "failure"], GetEvents.self),

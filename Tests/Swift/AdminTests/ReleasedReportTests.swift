@@ -35,7 +35,7 @@ import Testing
 
     @Test func `each released field is read, and written again with its name and value`() throws {
         let bytes = try #require(
-            AuditFiles.read("\(Checkout.root)/Tests/Fixtures/AdminReports/0.5.0.json"))
+            AuditFiles.read("\(Checkout.root)/Tests/Fixtures/AdminReports/0.6.0.json"))
         let answers = try #require(try JSONValue.parse(bytes).members)
         #expect(answers.count == Self.types.count)
         for answer in answers {

@@ -15,6 +15,7 @@ extension EndToEnd {
             ("0.3.0", ["--region", "eu", "--zone", "z1"]),
             ("0.4.0", ["--region", "eu", "--zone", "z1"]),
             ("0.5.0", ["--region", "eu", "--zone", "z1"]),
+            ("0.6.0", ["--region", "eu", "--zone", "z1"]),
         ]
         private static let stored =
             Checkout.fixtures + "/Released"
@@ -67,7 +68,7 @@ extension EndToEnd {
         /// Rooms and results expire, so the node's clock is set to `stoppedAt`, in Unix seconds.
         @Test(arguments: [
             ("0.3.0", 1_798_515_830, "C35R7F"), ("0.4.0", 1_798_917_301, "B9K1T5"),
-            ("0.5.0", 1_799_100_341, "CW2K2M"),
+            ("0.5.0", 1_799_100_341, "CW2K2M"), ("0.6.0", 1_799_435_759, "Q5CH5S"),
         ])
         func `a node keeps a release's orders and undelivered results`(
             release: String, stoppedAt: Int, room: String

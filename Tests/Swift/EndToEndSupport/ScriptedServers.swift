@@ -7,7 +7,7 @@ final class ScriptedServers {
     private let folder: TemporaryFolder
 
     /// The version that the servers of the tested program report.
-    static let goodVersion = "0.6.0"
+    static let goodVersion = "0.7.0"
 
     init() throws {
         folder = try TemporaryFolder()

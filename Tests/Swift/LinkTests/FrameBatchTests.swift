@@ -145,15 +145,7 @@ private func check<LinkFrame: BatchedFrame>(
 ) {
     guard let batch, !batch.frames.isEmpty else { return }
     let again = FrameBatch.encode(batch.frames, view: batch.view)
-    // Release 0.5.0 may send an `attach` with another level or no profile, and an `attached` without its second flag.
-    let hasAttach = batch.frames.contains {
-        if case .attached? = $0 as? RoomFrame { return true }
-        if case .attach? = $0 as? GatewayFrame { return true }
-        return false
-    }
-    #expect(
-        again == [bytes] || hasAttach && (try? decode(again[0], LinkFrame.self)) == batch,
-        "SEED=\(frameSeed) round \(round)")
+    #expect(again == [bytes], "SEED=\(frameSeed) round \(round)")
 }
 
 private func mutate(_ bytes: inout [UInt8], _ draw: inout FrameDraw) {

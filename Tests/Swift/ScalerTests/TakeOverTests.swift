@@ -290,12 +290,13 @@ import Testing
         let text = String(decoding: state.encode(), as: UTF8.self)
         #expect(text == Self.golden)
         let older = text.replacing(#","leavesByItself":false"#, with: "")
+            .replacing(#""day":0"#, with: #""failures":0,"day":0"#)
         #expect(older != text && ScalerState(decoding: Array(older.utf8)) == state)
     }
 
     private static let golden =
         #"{"format":1,"revision":"7","at":1000000,"serial":"3","#
-        + #""engine":{"timers":[],"highs":[],"lows":[],"players":[],"reversals":[],"collapses":[],"failures":0,"day":0,"spent":0.0},"#
+        + #""engine":{"timers":[],"highs":[],"lows":[],"players":[],"reversals":[],"collapses":[],"day":0,"spent":0.0},"#
         + #""instances":[{"id":"auto-3","phase":"ready","since":901000,"reason":"ready","launchedAt":900000,"version":"1.2","isAsked":true,"hasJoined":true,"wasInView":false,"isTold":false,"isOrphan":false,"leavesByItself":false}],"#
         + #""starts":[1500],"failedAt":null,"#
         + #""versions":[{"version":"1.2","standing":"trusted","since":900000,"readySince":901000,"successes":1,"failures":0,"erringSince":null,"reason":""}]}"#

@@ -36,7 +36,7 @@ def joined(version: int, **changes: object) -> dict[str, object]:
     """Returns a frame that replaces the table's state. By default, seat 1 leads the fourth trick."""
     state = {"phase": "playing", "seats": seats("Mina", "Sara", "Omid", "Kian"), "target": 7, "score": [3, 2],
              "hand": 5, "hakem": 1, "trump": "S", "cards": CARDS, "counts": [10] * 4, "trick": [],
-             "tricks": [2, 1], "turn": 1, **changes}
+             "tricks": [2, 1], "turn": 1, "match": 1, "host": None, "ready": [], "options": {}, **changes}
     state.setdefault("ply", 4 * sum(state["tricks"]) + len(state["trick"]))
     return {"type": "joined", "room": "K7M2QX", "seat": 0, "version": version, "state": state}
 

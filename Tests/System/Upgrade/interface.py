@@ -12,8 +12,8 @@ from support.paths import ROOT
 from support.waiting import wait
 
 SCHEMA = ROOT / "config/policy.schema.json"
-# The changelog has the upgrade step for each of these.
-REMOVED = re.compile(r"^downgrade|^load .*--page-release|--tls-own-records")
+# Patterns of what today's program lacks. The changelog has the upgrade step for each of these.
+REMOVED: list[str] = []
 PROVISIONER = """#!/bin/sh
 cd FOLDER
 case $2 in
@@ -94,7 +94,7 @@ def check(program: str, package: str) -> None:
     examples = {"--mode scaler", "--echo", "keys use --json", "load ramp --url VALUE", ".limits.min", ".mode=off"}
     assert examples <= released, f"not found in the release: {examples - released}"
     missing = released - commands(program) - policy_keys(json.loads(SCHEMA.read_bytes()))
-    missing = {each for each in missing if not REMOVED.search(each)}
+    missing = {each for each in missing if not any(re.search(pattern, each) for pattern in REMOVED)}
     assert not missing, f"today's program lacks {sorted(missing)}"
     calls = provisioner_calls(f"{package}/usr/bin/hokmd", f"{package}/calls-released")
     assert {"eu-1 list: HOKMD_CLUSTER=hokm", "eu-1 launch auto-1: HOKMD_INSTANCE=auto-1"} <= calls, calls

@@ -95,27 +95,19 @@ class Port:
 
     def __init__(self, node: BareNode, cleanup: contextlib.AsyncExitStack, tls: ssl.SSLContext | None = None) -> None:
         self.node, self.cleanup, self.tls = node, cleanup, tls
-        # The guests that return after a handover, each with the fields of its `watch`.
-        self.staying: dict[Guest, Message] = {}
+        # The guests that move in a handover.
+        self.staying: set[Guest] = set()
 
-    async def follow_handover(self, moves: bool) -> None:
-        """Release 0.5.0 neither asks for a move nor knows its token, so with that release the guests reconnect."""
-        async def follow(guest: Guest, watching: Message) -> None:
-            if moves:
-                answer = await guest.move()
-            else:
-                guest.move_token = ""
-                await self.cleanup.enter_async_context(guest)
-                request = {"token": guest.token, "version": 0} if guest.token else watching
-                answer = await guest.ask("resume" if guest.token else "watch", level=2, extras=True, **request)
+    async def follow_handover(self) -> None:
+        async def follow(guest: Guest) -> None:
+            answer = await guest.move()
             assert (answer["type"], answer.get("seat")) == ("joined", guest.entered["seat"]), answer
-        await asyncio.gather(*(follow(*each) for each in self.staying.items()))
+        await asyncio.gather(*(follow(guest) for guest in self.staying))
+
+    async def enter_plainly(self, kind: str, **fields: Any) -> Stepper:
+        return await self.enter(kind, Stepper, **fields)
 
     async def enter(self, kind: str, role: type[Role] = Guest, **fields: Any) -> Role:
-        """Enters as a client that gets the whole protocol from release 0.5.0 too."""
-        return await self.enter_plainly(kind, role, **{"level": 2, "extras": True, **fields})
-
-    async def enter_plainly(self, kind: str, role: type[Role] = Stepper, **fields: Any) -> Role:
         url = f"{'wss' if self.tls else 'ws'}://{self.node.address('players')}/v1/play"
         guest = await self.cleanup.enter_async_context(role(url, ssl=self.tls))
         guest.entered = await guest.ask(kind, **{"name": "Ana", **fields})
@@ -157,7 +149,7 @@ async def ordered_match(first: Port, second: Port, match: str) -> Story:
 
 
 async def plain_table(first: Port, second: Port) -> Story:
-    """A client that sends no `level` and ignores the frame `seat` plays on the next two servers.
+    """A client that ignores the frame `seat` plays on the next two servers.
 
     It does so on its old socket, and after `resume` at the other balancer.
     """
@@ -254,11 +246,10 @@ async def signed_spectators(changing: Port, steady: Port) -> Story:
     player = await changing.enter("join", room=room)
     tokens = [SIGNER.token(secrets.token_hex(8), name="Mina") for _ in range(6)]
     spectators = [await changing.enter("watch", room=room, auth=token) for token in tokens]
-    changing.staying[player] = {}
-    changing.staying |= {guest: {"room": room, "auth": token} for guest, token in zip(spectators, tokens, strict=True)}
+    changing.staying |= {player, *spectators}
     for token, spectator, strength in zip(tokens, spectators, ["easy", "strong"] * 3, strict=True):
         yield
-        del changing.staying[spectator]
+        changing.staying.remove(spectator)
         for guest in host, player, spectator:
             await guest.catch_up()
         await host.expect("ok", "strength", bots=strength)
@@ -269,7 +260,7 @@ async def signed_spectators(changing: Port, steady: Port) -> Story:
         device = await steady.enter("join", room=room, auth=token)
         assert device.entered["seat"] == 3, "the seat does not belong to the user"
         await device.expect("ok", "leave")
-    del changing.staying[player]
+    changing.staying.remove(player)
 
 
 async def advance(running: list[Story]) -> None:

@@ -25,9 +25,8 @@ class Balancer:
         return client
 
     async def enter(self, kind: str, **fields: Any) -> Player:
-        """Asks for a place, as a client that gets the whole protocol from release 0.5.0 too."""
         client = await self.connect()
-        reply = await client.ask(kind, **{"name": "Ana", "level": 2, "extras": True, **fields})
+        reply = await client.ask(kind, **{"name": "Ana", **fields})
         while reply["type"] == "queued":
             reply = await client.receive()
         assert reply["type"] == "joined", (kind, fields, reply)

@@ -28,13 +28,11 @@ class Players:
         self.process.kill()
         self.process.wait()
 
-    def finish(self, may_close: bool = False) -> dict[str, Any]:
+    def finish(self) -> dict[str, Any]:
         """Returns the report. The generator's referee must have found nothing wrong."""
         self.process.send_signal(signal.SIGINT)
         report = json.loads(self.process.communicate(timeout=PATIENCE)[0])
-        others = ("lost_moves", "ended_rooms", "faults", "strange", "unseated")
-        is_excused = may_close and not any(report[name] for name in others)
-        assert self.process.returncode == 0 or is_excused, json.dumps(report, indent=1)[:4000]
+        assert self.process.returncode == 0, json.dumps(report, indent=1)[:4000]
         assert OUT_OF_REACH not in report["refusals"], report["refusals"]
         return report
 

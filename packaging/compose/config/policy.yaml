@@ -28,7 +28,7 @@ policies:
 
 provisioner:
   type: docker
-  image: hokmd:0.6.0
+  image: hokmd:0.7.0
   scope: hokmd
   network: hokmd_default
   aliases: [server]

@@ -66,7 +66,7 @@ spec:
             app.kubernetes.io/component: server
       containers:
       - name: hokmd
-        image: hokmd:0.6.0
+        image: hokmd:0.7.0
         imagePullPolicy: IfNotPresent
         resources:
           limits:

@@ -90,7 +90,7 @@ spec:
                   app.kubernetes.io/component: balancer
       containers:
       - name: hokmd
-        image: hokmd:0.6.0
+        image: hokmd:0.7.0
         imagePullPolicy: IfNotPresent
         resources:
           limits:
@@ -229,7 +229,7 @@ spec:
                   app.kubernetes.io/component: scaler
       containers:
       - name: hokmd
-        image: hokmd:0.6.0
+        image: hokmd:0.7.0
         imagePullPolicy: IfNotPresent
         resources:
           limits:

@@ -44,7 +44,7 @@ package struct MatchJournal: Equatable, Sendable {
     package let options: TableOptions
     /// Seconds since 1970.
     private let start: UInt64
-    /// `encode(into:)` leaves it out, since release 0.5.0 reads that.
+    /// `encode(into:)` leaves it out, since journals that release 0.5.0 stored lack it.
     package var timeline = MatchTimeline()
     private var bytes: [UInt8] = []
     /// The latest maker of each seat, in two bits.

@@ -2,7 +2,7 @@ package import Core
 
 /// When the moves of a match were made, and when its users' clocks started and stopped.
 ///
-/// It may lack the beginning of the match: a server of release 0.5.0 drops it, and it starts again when it is full.
+/// It may lack the beginning of the match: release 0.5.0 did not store it, and it starts again when it is full.
 /// So a reader matches its moves with the journal's moves, starting from the end.
 package struct MatchTimeline: Equatable, Sendable {
     package enum Item: Equatable, Sendable {

@@ -15,7 +15,7 @@ public import Core
 ///
 /// A table with a company first writes its current position with an empty history, as one without it
 /// would. Then come the byte 2, the real history and the `MatchLog`. The byte 3 follows if the table has
-/// neither a host nor stand-ins. Release 0.5.0 skips that byte, and continues the table with stand-ins.
+/// neither a host nor stand-ins. The position before it then has stand-ins, as release 0.5.0 required.
 extension Table {
     static let snapshotFormat: UInt8 = 1
     static let houseRulesFormat: UInt8 = 2

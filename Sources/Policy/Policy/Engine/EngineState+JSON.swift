@@ -20,8 +20,7 @@ extension EngineState {
             ("watchedSince", watchedSince?.json), ("lastOut", lastOut?.json),
             ("lastIn", lastIn?.json), ("reversals", .array(reversals.map(\.json))),
             ("frozenUntil", frozenUntil?.json), ("collapses", .array(collapses.map(\.json))),
-            // Release 0.5.0 requires `failures`.
-            ("failures", 0), ("day", .int(day)),
+            ("day", .int(day)),
             ("spent", .double(spent)), ("lastDecision", lastDecision?.json),
         ])
     }

@@ -24,7 +24,7 @@ struct Hokmd: AsyncParsableCommand {
         ],
         defaultSubcommand: RunCommand.self)
 
-    static let version = "0.6.0"
+    static let version = "0.7.0"
 
     static var commandNames: [String] {
         configuration.groupedSubcommands.flatMap(\.subcommands)

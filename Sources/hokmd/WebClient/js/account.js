@@ -117,14 +117,14 @@ export class Account {
   /** @param {{screen: string, state: import("../sdk/hokm.js").State, status: import("../sdk/hokm.js").Status}} model */
   update({ screen, state, status }) {
     if (status.kind === "open") this.#isRenewed = false;
-    const { room, ordered, terms, seat, score, match, matchNumber, ending, outcome } = state;
+    const { room, terms, seat, score, match, matchNumber, ending, outcome } = state;
     const isOver = match && state.phase === "over";
     const key = `${room} ${matchNumber} ${outcome?.seat}`;
     // The site must learn that a match with a stake is over, even if the page has missed how.
     if (!(ending || isOver || (screen === "gone" && hasStake(state))) || key === this.#ended) return;
     this.#ended = key;
     this.post("ended", {
-      room, match: outcome?.match ?? terms?.match ?? ordered, seat: match && !ending ? match.seat : seat, score,
+      room, match: outcome?.match ?? terms?.match ?? null, seat: match && !ending ? match.seat : seat, score,
       reason: ending ?? (isOver ? (state.notes.conceded ? "conceded" : "completed") : null),
       winner: (ending ? outcome?.winner : match?.winner) ?? null,
     });

@@ -20,9 +20,6 @@ const PASSING = { unavailable: PUT_OFF, overloaded: OVERLOADED, too_many_tries: 
 // Browsers delay a new socket after many have failed: Chromium by up to 5 s, Firefox by up to 60 s
 // (RFC 6455, 7.2.3). So after this many failures in a row, HTTP requests wait for the server.
 const FAILED_SOCKETS_MOST = 3;
-/// During an upgrade, a socket may reach a balancer of release 0.5.0. That release sends the whole protocol only
-/// if the request for a place has these fields. Later ones ignore them.
-export const WHOLE_PROTOCOL = { level: 2, extras: true };
 
 export class Connection {
   #socket = null;
@@ -168,7 +165,7 @@ export class Connection {
     const message = this.#token
       ? { type: "resume", token: this.#token, version: this.#needsState ? 0 : this.#version }
       : { ...this.#first, auth: this.#auth() ?? undefined };
-    this.#greeting = this.#write({ ...message, ...WHOLE_PROTOCOL, ...this.#client });
+    this.#greeting = this.#write({ ...message, ...this.#client });
   }
 
   #received(data) {
@@ -213,7 +210,7 @@ export class Connection {
       awaitsReply: () => this.#waiting.size > 0,
       resume: () => ({
         type: "resume", token: this.#token ?? this.#ticket, version: this.#needsState ? 0 : this.#version,
-        id: this.#nextId++, ...WHOLE_PROTOCOL, ...this.#client,
+        id: this.#nextId++, ...this.#client,
       }),
       succeeded: (socket, reply) => this.#moved(socket, reply),
       failed: (mayHaveSeat) => {

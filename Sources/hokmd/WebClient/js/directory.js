@@ -1,6 +1,5 @@
 // What the front page can find out without a seat: the open public tables, and the people at a friends' table.
 
-import { WHOLE_PROTOCOL } from "./connection.js";
 import { placeFields } from "./links.js";
 import { base } from "./site.js";
 import { tryWithin } from "./timelimit.js";
@@ -71,7 +70,7 @@ export async function peekAtTables(places, auth, show) {
     if (socket.readyState === WebSocket.CONNECTING) await nextEvent(socket, "open");
     let frame = null;
     if (socket.readyState === WebSocket.OPEN) {
-      socket.send(JSON.stringify({ type: "watch", id: ++id, ...WHOLE_PROTOCOL, ...placeFields(place), auth: auth ?? undefined }));
+      socket.send(JSON.stringify({ type: "watch", id: ++id, ...placeFields(place), auth: auth ?? undefined }));
       frame = JSON.parse((await nextEvent(socket, "message"))?.data ?? "null");
     }
     if (frame?.type !== "error") {

@@ -207,7 +207,7 @@ export const en = {
   "error.not_invited": "This match is reserved for other players.",
   "ordered.title": "Your match", "ordered.about": "The match starts as soon as all players are here.",
   "ordered.missing": "Waiting for {n} players", "ordered.missing.one": "Waiting for 1 player", "seat.expected": "Expected",
-  "ordered.over": "Thank you for playing", "leave.ordered": "Leave this match? Your side may lose it.",
+  "ordered.over": "Thank you for playing",
   "ended.forfeit": "The match was forfeited", "ended.forfeit.about": "A player left or was away for too long, so that player’s side has lost.",
   "ended.no_show": "The match did not take place", "ended.no_show.about": "Not all players came in time.",
   "ended.abandoned": "The match was abandoned", "ended.abandoned.about": "The players left or stayed away, so no one has won.",

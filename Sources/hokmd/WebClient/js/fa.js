@@ -209,7 +209,7 @@ export const fa = {
   "error.not_invited": "این بازی مخصوص بازیکن‌های دیگری است.",
   "ordered.title": "بازی شما", "ordered.about": "همین که همه برسند، بازی شروع می‌شود.",
   "ordered.missing": "منتظر {n} نفر دیگر", "ordered.missing.one": "منتظر یک نفر دیگر", "seat.expected": "هنوز نیامده",
-  "ordered.over": "خسته نباشید", "leave.ordered": "از بازی خارج می‌شوید؟ ممکن است بازنده اعلام شوید.",
+  "ordered.over": "خسته نباشید",
   "ended.forfeit": "بازی با انصراف تمام شد", "ended.forfeit.about": "یکی از بازیکن‌ها رفت یا به‌موقع برنگشت، و تیمش باخت.",
   "ended.no_show": "بازی برگزار نشد", "ended.no_show.about": "بعضی از بازیکن‌ها به‌موقع نرسیدند.",
   "ended.abandoned": "بازی نیمه‌کاره ماند", "ended.abandoned.about": "بازیکن‌ها رفتند یا برنگشتند، و بازی برنده ندارد.",

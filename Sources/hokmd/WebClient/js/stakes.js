@@ -1,7 +1,7 @@
 // The parts of a table's state that only the matches of a site have: their terms and their early ends.
 
 /** @typedef {import("../sdk/hokm.js").State} State */
-/** @typedef {{terms?: State["terms"], ordered?: State["ordered"]}} Origin */
+/** @typedef {{terms?: State["terms"]}} Origin */
 
 // The last two are for a user who returns without a seat.
 const ENDINGS = ["forfeit", "no_show", "abandoned", "cancelled", "completed", "conceded"];
@@ -27,16 +27,16 @@ export function ended(state, { code, result }) {
 }
 
 /**
- * Whether a site or its matchmaker has chosen the players. A server of release 0.5.0 sends no terms.
+ * Whether a site or its matchmaker has chosen the players.
  * @param {Origin} state
  */
-export const isArranged = ({ terms, ordered }) => Boolean(terms ?? ordered);
+export const isArranged = ({ terms }) => Boolean(terms);
 
 /**
  * Whether the site may pay out on this match.
  * @param {Origin} state
  */
-export const hasStake = ({ terms, ordered }) => Boolean(terms?.match ?? ordered);
+export const hasStake = ({ terms }) => Boolean(terms?.match);
 
 /** @param {Origin} state */
 export const mayForfeit = ({ terms }) => terms?.on_absence === "forfeit";

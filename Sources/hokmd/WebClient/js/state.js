@@ -108,8 +108,7 @@ function joined(state, frame, now) {
   };
   // The seat was resumed without a gap: the missed events follow.
   if (frame.resumed && !frame.state) return { ...state, ...here, turn: continued(state.turn, frame.deadline_ms, now) };
-  // A server of release 0.5.0 omits these fields and `hands` in a room that a bot has opened.
-  const table = { match: 1, host: null, ready: [], options: {}, ...frame.state };
+  const table = frame.state;
   const matchNumber = table.match;
   // What the page knows of this room and of this match, and the new state does not contain.
   const { chat, muted, latecomers, people, visitors } = state.room === frame.room ? state : initial;

@@ -44,7 +44,6 @@ export function turnRule(state) {
 
 /** @param {State} state */
 export function leaveQuestion(state) {
-  if (!state.terms) return t(state.ordered ? "leave.ordered" : "leave.sure");
   if (!mayForfeit(state)) return t(hasStake(state) ? "leave.counts" : "leave.sure");
   return t(state.phase === "waiting" ? "leave.no_show" : hasPartners(state) ? "leave.forfeit.both" : "leave.forfeit");
 }

@@ -145,7 +145,6 @@ import Testing
         let bytes = writer.bytes
         var reader = WireReader(bytes.span.bytes)
         #expect(try SignedUser(from: &reader) == user)
-        #expect(user.withoutTerms == SignedUser(id: "u", pool: ""))
     }
 
     @Test func `avoided users are named as in sub`() throws {

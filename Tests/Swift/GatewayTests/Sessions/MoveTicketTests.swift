@@ -31,7 +31,6 @@ import Testing
         let (former, sent) = try bench.move()
         let frame = GatewayFrame.attach(bench.id, id: 9, bench.room, .replace(former, version: 5))
         #expect(sent == [.to(anna, frame)])
-        #expect(frame.withoutMoveAndTerms == .attach(bench.id, id: 9, bench.room, .watch))
     }
 
     @Test mutating func `a queued player names the former session until the lobby has answered`()

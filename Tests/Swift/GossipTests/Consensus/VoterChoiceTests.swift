@@ -161,15 +161,6 @@ import Testing
         #expect(awaited().isEmpty)
     }
 
-    @Test func `a voter of the previous release makes the changes`() {
-        var observer = Observer(["b1", "b2", "b3"])
-        observer.record("b3") { $0.capabilities = .required }
-        for name in ["b4", "b5"] { observer.record(name) }
-        #expect(observer.pass(.seconds(5)).isEmpty)
-        observer.record("b3", isNewLife: true)
-        #expect(observer.applyPlans().map(\.members.count) == [5])
-    }
-
     @Test func `the last voter that leaves gives its vote to a new node, if there is no other`() {
         var observer = Observer(["b1"])
         observer.record("s1")

@@ -87,8 +87,10 @@ import Testing
         #expect(node.machine.table[whole.id]?.member == old && !old.metadata.canLink)
     }
 
-    /// The first two are the capabilities of the releases 0.4.0 and 0.5.0.
-    @Test(arguments: [(UInt64(0x1F), false), (0xFF, true), (.max, true), (0, false)])
+    /// The first three are the capabilities of the releases 0.4.0, 0.5.0 and 0.6.0.
+    @Test(arguments: [
+        (UInt64(0x1F), false), (0xFF, false), (0x3F0, true), (.max, true), (0, false),
+    ])
     func `a link needs the capabilities of the previous release`(bits: UInt64, canLink: Bool) {
         var metadata = metadata
         metadata.capabilities = Capabilities(rawValue: bits)

@@ -97,19 +97,12 @@ import Testing
         for serial: UInt32 in 0...1 { #expect(resume(south, serial: serial).refusal == .badToken) }
     }
 
-    @Test func `connected players get a new token, and spectators stay`() throws {
+    @Test func `a connected player keeps the seat`() throws {
         try play { $0.hand?.plays.count == 2 }
         try convert()
-        let spectator = stage.connect(nil)
-        for (client, viewer) in [(stage[1], Viewer.seat(Seat.all[1])), (spectator, .spectator)] {
-            let rejoin = Rejoin(
-                viewer: viewer, roomInstance: table.instance, version: table.version)
-            #expect(stage.attach(client, .rejoin(rejoin)).isIn)
-        }
-        let token = try #require(stage[1].latest("seat")?["token"]?.string)
-        let generation = try #require(stage.sealer.open(token)).generation
-        #expect(TokenIssuer.player(in: generation) == stage.position.number(on: Seat.all[1]))
-        #expect(spectator.latest("spectators")?["count"] == 1)
+        let rejoin = Rejoin(
+            viewer: .seat(Seat.all[1]), roomInstance: table.instance, version: table.version)
+        #expect(stage.attach(stage[1], .rejoin(rejoin)).isIn)
     }
 
     @Test(arguments: [false, true])

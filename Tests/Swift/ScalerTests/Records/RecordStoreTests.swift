@@ -51,6 +51,7 @@ import Testing
     @Test(arguments: [
         ("0.2.0", "2026-12-25T23:30Z"), ("0.3.0", "2026-12-29T04:00Z"),
         ("0.4.0", "2027-01-02T19:30Z"), ("0.5.0", "2027-01-04T22:30Z"),
+        ("0.6.0", "2027-01-08T19:30Z"),
     ])
     mutating func `the events and costs of a release are those that it answered`(
         release: String, time: String

@@ -10,7 +10,7 @@ import Testing
 
 /// What the nodes of one release sent and stored, as `Tests/System/Upgrade/record` wrote it.
 struct GoldenFiles: Sendable, CustomTestStringConvertible {
-    static let all = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"].map(GoldenFiles.init)
+    static let all = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"].map(GoldenFiles.init)
     /// The only release whose running nodes are supported. The others have only stored formats.
     static let previous = all[all.count - 1]
 
@@ -46,17 +46,13 @@ struct GoldenFiles: Sendable, CustomTestStringConvertible {
     }
 
     /// The parts of all batches of one type. Encoding a batch again must give the same bytes.
-    ///
-    /// - Parameter hasLevels: whether some frames name a level of the player protocol. Their meaning must stay.
-    func batched<Part: BatchedFrame & Equatable>(_ type: FrameType, hasLevels: Bool = false) throws
-        -> [Part]
-    {
+    func batched<Part: BatchedFrame & Equatable>(_ type: FrameType) throws -> [Part] {
         try payloads(type).flatMap { _, bytes in
             let batch = try FrameBatch<Part>(decoding: bytes.span.bytes)
             let again = try #require(FrameBatch.encode(batch.frames, view: batch.view).first)
             let decoded = try FrameBatch<Part>(decoding: again.span.bytes)
             #expect(decoded.frames == batch.frames)
-            #expect(again == bytes || hasLevels)
+            #expect(again == bytes)
             return batch.frames
         }
     }

@@ -71,7 +71,7 @@ import Testing
     }
 
     @Test func `players' requests keep their format`() throws {
-        let frames: [GatewayFrame] = try files.batched(.sessions, hasLevels: true)
+        let frames: [GatewayFrame] = try files.batched(.sessions)
         let guests = frames.compactMap { frame -> String? in
             if case .attach(_, _, _, .join(let name, _), _) = frame { name } else { nil }
         }
@@ -105,7 +105,7 @@ import Testing
     @Test func `a seat token opens the seat for which it was issued`() throws {
         let tokens = try #require(try files.keyring().seatTokens)
         var count = 0
-        let frames: [RoomFrame] = try files.batched(.rooms, hasLevels: true)
+        let frames: [RoomFrame] = try files.batched(.rooms)
         for case .attached(_, let place, let message?) in frames {
             guard let token = try JSONValue.parse(message)["token"]?.string else { continue }
             let claim = try #require(tokens.open(token))

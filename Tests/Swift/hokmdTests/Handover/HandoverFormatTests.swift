@@ -35,9 +35,7 @@ import Testing
 
     @Test func `messages keep the bytes of format 2`() throws {
         let messages = try messages()
-        let golden = try GoldenFiles.previous.entries(of: "handover").filter {
-            $0.1.first != HandoverMessage.Kind.players.rawValue
-        }
+        let golden = try GoldenFiles.previous.entries(of: "handover")
         #expect(messages.count == golden.count)
         for (message, (_, bytes)) in zip(messages, golden) {
             var released = message

@@ -77,7 +77,6 @@ def mixed_cluster(server: Server, driver: Chrome, draw: Random) -> str:
 
             finish_match(pages)
             for page in pages:
-                # The tally comes in a frame that a balancer of 0.5.0 passes only to clients that ask for it.
                 page.to_front().until("m.result === 'match' && s.notes.tally[s.seat]")
                 outcome = page.see("[s.hands.map((hand) => hand.commitment), m.toast?.kind === 'bad']")
                 expect(outcome == [[commitment], False], f"{page.name} shows {outcome}")

@@ -4,7 +4,7 @@ const player = (name, bot = false) => ({ name, bot, online: true });
 const tableState = (changes = {}) => ({
   phase: "playing", seats: ["A", "B", "C", "D"].map((name) => player(name)), target: 7, score: [0, 0], hand: 1,
   hakem: 0, trump: "S", cards: ["AS", "KH"], counts: [2, 2, 2, 2], turn: 0, deadline_ms: 9_000, trick: [],
-  tricks: [3, 2], commitment: "ab", ply: 20, ...changes,
+  tricks: [3, 2], commitment: "ab", ply: 20, match: 1, host: null, ready: [], options: {}, ...changes,
 });
 const joined = (changes = {}, frame = {}) =>
   reduce(initial, { type: "joined", room: "K7M2QX", seat: 0, token: "t", version: 5, resumed: false, state: tableState(changes), ...frame }, 1_000);

@@ -81,7 +81,7 @@ spec:
                   app.kubernetes.io/component: balancer
       containers:
       - name: hokmd
-        image: hokmd:0.6.0
+        image: hokmd:0.7.0
         imagePullPolicy: IfNotPresent
         resources:
           limits:

@@ -25,7 +25,6 @@ struct VoterSelection {
 
     /// The voters of the view after `view`. Nil if they stay as they are.
     func next(after view: View, of present: [Member]) -> Voters? {
-        guard !leavesChoiceToPreviousRelease(view) else { return nil }
         // A voter that has just become silent is either back or gone in a moment.
         guard view.voters.members.allSatisfy({ evidence.isPresent($0.node) || isGone($0) }),
             view.voters.isQuorum(canVote)
@@ -47,7 +46,6 @@ struct VoterSelection {
 
     /// The members whose votes will let the cluster survive more failures, also those that are not stable yet.
     func awaited(in view: View) -> [NodeID] {
-        guard !leavesChoiceToPreviousRelease(view) else { return [] }
         let desired = desired(after: view, of: evidence.present) { _ in true }
         guard isGain(desired, over: view) else { return [] }
         return desired.filter { !view.voters.contains($0) }.map(\.node)
@@ -55,16 +53,6 @@ struct VoterSelection {
 
     private func isGain(_ voters: [VoterID], over view: View) -> Bool {
         voters.count(where: isWorking) > view.voters.members.count(where: isWorking)
-    }
-
-    /// Release 0.5.0 changes the voters in several steps, and its voters refuse a change in one.
-    private func leavesChoiceToPreviousRelease(_ view: View) -> Bool {
-        view.voters.members.contains { voter in
-            guard canVote(voter), let metadata = evidence.member(voter.node)?.metadata else {
-                return false
-            }
-            return metadata.canLink && !metadata.capabilities.contains(.fixedVoters)
-        }
     }
 
     /// - Parameter isAdmitted: whether a member that is no voter may become one.

@@ -91,9 +91,7 @@ package struct ClusterCauses {
 
     private var disks: [AlarmCause] {
         var causes: [AlarmCause] = []
-        // A launched server of release 0.5.0 announces its disk only when its vote is needed.
-        let withoutDisk = snapshot.present.filter { $0.metadata.disk == 0 && !$0.isLaunched }.map(
-            \.name)
+        let withoutDisk = snapshot.present.filter { $0.metadata.disk == 0 }.map(\.name)
         if !withoutDisk.isEmpty {
             causes.append(
                 .advising(

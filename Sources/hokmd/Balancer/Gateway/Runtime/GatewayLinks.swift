@@ -23,8 +23,6 @@ public final class GatewayLinks: ServerPort {
     /// Sends this node's load report to the scalers, unless another part of the node does.
     private var reporting: RepeatedTask?
     private let sendsReports: Bool
-    /// The servers that lack the capability `movesAndTerms`.
-    private var olderServers: Set<NodeID> = []
 
     /// A gateway that replaces another one numbers its event loops from the next multiple of this.
     package static let loopsPerProcess: UInt16 = 1_024
@@ -90,7 +88,6 @@ public final class GatewayLinks: ServerPort {
 
     public func send(_ frames: [GatewayFrame], to node: NodeID) {
         if node == own, let local { return local.send(frames, to: node) }
-        let frames = olderServers.contains(node) ? frames.map(\.withoutMoveAndTerms) : frames
         hub.send(.sessions, FrameBatch(view: hub.view, frames: frames), on: hub.link(to: node))
     }
 
@@ -120,8 +117,6 @@ public final class GatewayLinks: ServerPort {
         guard let sessions else { return }
         switch event {
         case .up(let link):
-            olderServers.remove(link.node)
-            if !link.peer.capabilities.contains(.movesAndTerms) { olderServers.insert(link.node) }
             sessions.linkUp(link.node)
             announceIfLinked(in: gossip.snapshot)
         case .incompatible, .broken: break

@@ -19,7 +19,7 @@ struct MoveTicket: Equatable {
     /// In milliseconds since 1970.
     let issuedAt: Int64
 
-    /// Limits the use of a ticket at a server of release 0.5.0, which does not check the session.
+    /// Limits how long a ticket stands in for the site's token. A client gets new tickets until it has moved.
     private static let lifetimeMilliseconds: Int64 = 600_000
 
     func token(sealedBy tokens: SeatTokens) -> String {

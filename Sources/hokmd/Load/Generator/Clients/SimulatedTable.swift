@@ -151,9 +151,6 @@ final class SimulatedTable: CustomStringConvertible {
     func completing(_ request: JSONValue, of player: SimulatedPlayer) -> JSONValue {
         var request = pool.options.houseRules.adding(to: request)
         let key = firstKey + Int64(player.viewer)
-        // Nodes of release 0.5.0 speak the whole protocol only with these fields.
-        request["level"] = 2
-        request["extras"] = true
         request["options"]?["stand_in"] = true
         if pool.options.imitatesPage {
             request["key"] = .int(key)

@@ -10,7 +10,7 @@ public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
 
     /// The versions that this build supports: its own and the versions of the minor release before it. Each minor
     /// release adds one, so that the next but one can refuse it. Features have `Capabilities`.
-    public static let ours = ProtocolRange(4...5)
+    public static let ours = ProtocolRange(5...6)
 
     /// Returns the newest version that both nodes support.
     public func common(with other: ProtocolRange) -> UInt16? {

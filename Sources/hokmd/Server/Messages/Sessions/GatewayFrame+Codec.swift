@@ -28,6 +28,7 @@ extension GatewayFrame: BatchedFrame {
         case .attach(let session, let id, let room, let attach, let profile):
             let additions = [profile.mayOnlyReturn, profile.table != nil]
             let kind = additions.contains(true) ? Kind.attachExtended : .attach
+            // The previous release reads the profile only if the second flag is set.
             writer.byte(FrameHead(kind.rawValue, id != nil, true).byte)
             writer.session(session)
             writer.id(id)
@@ -99,8 +100,8 @@ extension GatewayFrame: BatchedFrame {
             let id = try reader.id(if: head.hasFirst)
             let room = try reader.room()
             let attach = try Attach(room: room, from: &reader)
-            // A gateway of release 0.5.0 may send no profile.
-            var profile = head.hasSecond ? try ClientProfile(from: &reader) : ClientProfile()
+            guard head.hasSecond else { throw .badValue }
+            var profile = try ClientProfile(from: &reader)
             if kind == .attachExtended {
                 let additions = try reader.flags(count: 2)
                 guard additions.contains(true) else { throw .badValue }

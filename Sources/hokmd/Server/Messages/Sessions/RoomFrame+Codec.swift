@@ -33,7 +33,7 @@ extension RoomFrame: BatchedFrame {
     public func write(to writer: inout WireWriter) {
         switch self {
         case .attached(let session, let attached, let message):
-            // The second flag makes a gateway of release 0.5.0 report a silent client.
+            // The second flag has no meaning, and is always set.
             writer.byte(FrameHead(Kind.attached.rawValue, message != nil, true).byte)
             writer.session(session)
             writer.room(attached.room)
@@ -108,6 +108,7 @@ extension RoomFrame: BatchedFrame {
     ) throws(WireError) {
         switch kind {
         case .attached:
+            guard head.hasSecond else { throw .badValue }
             let attached = Attached(
                 room: try reader.room(), seat: try reader.seat(),
                 roomInstance: try reader.fixed(), version: try reader.varint())

@@ -60,21 +60,6 @@ public enum GatewayFrame: Equatable, Sendable {
             session
         }
     }
-
-    /// The frame for a server without the capability `movesAndTerms`. A session that moves then gets a new place.
-    package var withoutMoveAndTerms: GatewayFrame {
-        switch self {
-        case .attach(let session, let id, let room, var attach, var profile):
-            if case .replace = attach { attach = .watch }
-            profile.user = profile.user?.withoutTerms
-            return .attach(session, id: id, room, attach, profile)
-        case .seek(let session, let id, let name, let wasFull, let user, let preferences, _):
-            return .seek(
-                session, id: id, name: name, wasFull: wasFull, user: user?.withoutTerms,
-                preferences: preferences)
-        case .input, .detach, .withdraw, .abandon, .echo: return self
-        }
-    }
 }
 
 /// How a session enters a room.

@@ -21,7 +21,7 @@ public struct MatchOrder: Equatable, Sendable {
     public var joinWithin: Duration = .seconds(60)
     public var onAbsence = Absence.bot
     public var allowsWatchers = false
-    /// `write(to:)` leaves these out, since release 0.5.0 reads it.
+    /// `write(to:)` leaves these out, since the form that release 0.5.0 stored lacks them.
     package var terms = SiteTerms()
     /// JSON text; empty without one.
     public var ref: [UInt8] = []

@@ -15,8 +15,8 @@ export function nameTag(player, empty = "seat.free") {
   return h("bdi", { class: `seat-name ${text.length > SHORT_NAME ? "long" : ""}`, text });
 }
 
-export const face = ({ seats, ordered, terms }, seat, ...badges) =>
-  h("span", { class: "face" }, seats[seat] ? portrait(portraitOf(seats[seat])) : icon(terms ?? ordered ? "people" : "plus"), badges);
+export const face = ({ seats, terms }, seat, ...badges) =>
+  h("span", { class: "face" }, seats[seat] ? portrait(portraitOf(seats[seat])) : icon(terms ? "people" : "plus"), badges);
 
 /// Returns an invisible button that covers a person's picture.
 export const personButton = (app, player, seat) => h("button", {

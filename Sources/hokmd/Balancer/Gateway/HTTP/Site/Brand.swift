@@ -17,9 +17,9 @@ public struct Brand: Equatable, Sendable {
     private var invitation: String?
 
     private static let languages = ["fa", "en"]
-    /// The keys of texts that the page had in release 0.5.0. A file that replaces them stays valid.
+    /// The keys of texts that the page had in earlier releases. A file that replaces them stays valid.
     private static let retiredTexts: Set = [
-        "error.needs_level_2", "error.seat_fixed", "rematch.new", "rematch.said",
+        "error.needs_level_2", "error.seat_fixed", "leave.ordered", "rematch.new", "rematch.said",
     ]
 
     public init() {}

@@ -13,8 +13,8 @@ final class HandoverChannel: Sendable {
 
     private static let descriptorsMax = Int(HOKMD_DESCRIPTORS_MAX)
     static let socketType = CInt(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
-    /// Enough for the longest `players` of release 0.5.0.
-    private static let payloadBytesMax = 1 << 30
+    /// Far above the longest message, `node`, which has a few bytes for each member and the voter's promises.
+    private static let payloadBytesMax = 16 << 20
 
     init(_ descriptor: CInt, peer: String) {
         self.descriptor = descriptor

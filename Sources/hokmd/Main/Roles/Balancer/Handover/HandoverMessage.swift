@@ -6,9 +6,9 @@ struct HandoverMessage: Equatable, Sendable {
     enum Kind: UInt8, Sendable {
         case hello = 1
         case node, linked, admin, ready
-        /// Sockets of players, which only release 0.5.0 sends.
-        case players
-        case offer, accept, commit, promote, running
+        /// The number 6 is no longer used. The previous release must find the others unchanged.
+        case offer = 7
+        case accept, commit, promote, running
         /// The reason why the sender gives up, as text.
         case failed
         case request, done

@@ -45,10 +45,7 @@ struct Predecessor: Sendable {
         try await channel.send(HandoverMessage(.linked))
         try await parts.admin.open(adopting: channel.receive(.admin).descriptors.first)
         try await channel.send(HandoverMessage(.ready))
-        // Their players connect again when the old process has closed them too.
-        while case let sent = try await channel.receive(.players, .offer), sent.kind == .players {
-            for descriptor in sent.descriptors { close(descriptor) }
-        }
+        try await channel.receive(.offer)
         try await channel.send(HandoverMessage(.accept))
         try await channel.receive(.commit)
         parts.gossip.beginVoting()

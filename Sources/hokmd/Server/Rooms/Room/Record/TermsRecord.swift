@@ -2,7 +2,7 @@ internal import Core
 internal import Game
 internal import PlayerProtocol
 
-/// The fields of `SiteState` that release 0.5.0 lacks, and drops: terms, entries, the outcome, and the times of
+/// The fields of `SiteState` that records of release 0.5.0 lack: terms, entries, the outcome, and the times of
 /// moves. `StakeRecord` can't take them, because it ends with an optional field.
 enum TermsRecord: RecordPart {
     static let tag: UInt8 = 0x5A

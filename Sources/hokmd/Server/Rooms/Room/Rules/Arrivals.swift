@@ -204,10 +204,7 @@ enum Arrivals {
         {
             return room.audience.put(.close(session, .restart), to: gateway)
         }
-        let isConverted = ConvertedRoom.isConverted(room)
-        if isConverted, rejoin.viewer == .spectator, seat == nil, room.spectators[session] == nil {
-            try addSpectator(arrival, in: &room)
-        } else if seat == nil, room.spectators[session] == nil,
+        if seat == nil, room.spectators[session] == nil,
             !(room.restoration.wasRestored && rejoin.version < room.table.history.baseVersion)
         {
             throw .badToken
@@ -225,13 +222,7 @@ enum Arrivals {
         let connection = arrival.connection(to: seat)
         attach(arrival, to: seat, version: rejoin.version, answer: nil, in: &room)
         send(missed, to: connection, in: &room)
-        guard let seat else { return }
-        if isConverted {
-            // Release 0.5.0 refuses the former token, if it continues this room.
-            room.audience.send(
-                ServerMessage.seat(seat, token: room.token(for: seat)), to: [connection])
-        }
-        room.setOnline(true, seat)
+        if let seat { room.setOnline(true, seat) }
     }
 
     // MARK: Answers

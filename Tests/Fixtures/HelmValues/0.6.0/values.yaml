@@ -21,7 +21,8 @@ config:
   loops: 2
   # The ingress controller ends TLS, and reports players' addresses in X-Forwarded-For. Narrow the
   # networks to those of its pods. Empty the list if players connect without a proxy. Add the pods'
-  # network if they have public IPv6 addresses.
+  # network if they have public IPv6 addresses. With Google's load balancer, add its own public address,
+  # 35.191.0.0/16 and 130.211.0.0/22, or all players share the limits of one address.
   players-tls: false
   proxy-protocol: never
   proxy-protocol-from: [10.0.0.0/8, 100.64.0.0/10, 172.16.0.0/12, 192.168.0.0/16, "fc00::/7"]
@@ -109,8 +110,8 @@ server:
   tolerations: []
 balancer:
   replicas: 2
-  # If not 0, an HPA keeps between `replicas` and this many balancers, each at `cpuPercent` of its CPU
-  # request. It needs the metrics server.
+  # If it is above `replicas`, an HPA adds balancers without disks: at least one, and up to this many in all.
+  # It keeps each at `cpuPercent` of its CPU request, and needs the metrics server.
   maxReplicas: 0
   cpuPercent: 75
   storage: 2Gi

@@ -111,6 +111,8 @@ let sources: [Target] = [
         "Gossip", "Sources/Gossip/Cluster",
         ["CKernel", "CSodium", "ClusterModel", "Keys", "Platform"] + io),
 
+    .module("ClusterConfiguration", "Sources/Gossip/Configuration", ["ClusterModel"]),
+
     .module("Policy", "Sources/Policy/Policy", ["Core", "JSON", "YAML"]),
     .module("Backtest", "Sources/Policy/Backtest", ["Policy", "SVG"]),
 
@@ -177,8 +179,8 @@ let sources: [Target] = [
     .program(
         "hokmd", "Sources/hokmd/Main",
         [
-            "Admin", "CKernel", "Load", "NodeAdmin", "ArgumentParser", "ServiceLifecycle",
-            "UnixSignals",
+            "Admin", "CKernel", "ClusterConfiguration", "Load", "NodeAdmin", "ArgumentParser",
+            "ServiceLifecycle", "UnixSignals",
         ]),
 ]
 
@@ -190,7 +192,9 @@ var tools: [Target] = [
 
     .module("FaultInjection", "Tools/simulate/FaultInjection"),
     .module("MemoryStore", "Tools/simulate/MemoryStore", ["StoreMessages"]),
-    .module("Simulation", "Tools/simulate/Simulation", ["FaultInjection", "Gossip"]),
+    .module(
+        "Simulation", "Tools/simulate/Simulation",
+        ["ClusterConfiguration", "FaultInjection", "Gossip"]),
     .module(
         "ClusterSimulation", "Tools/simulate/ClusterSimulation",
         ["Gateway", "MemoryStore", "Referee", "Rooms", "Scaler", "Simulation", "StoreReplication"]),
@@ -254,6 +258,7 @@ var tests: [Target] = [
     .tests("PlayerProtocolTests", ["PlayerProtocol"]),
     .tests("PolicyTests", ["Backtest"]),
     .tests("GossipTests", ["Gossip"]),
+    .tests("ClusterConfigurationTests", ["ClusterConfiguration"]),
     .tests("LinkTests", ["RoomMessages", "NIOEmbedded"]),
     .tests("StoreReplicationTests", ["MemoryStore", "StoreReplication", "TimeLiterals"]),
     .tests(

@@ -62,7 +62,7 @@ build-tests: dependencies
 SWIFT_TESTS := .build/debug/hokmdPackageTests.xctest --testing-library swift-testing
 UNIT := unit/computing unit/waiting
 # The tests of these targets wait for no socket and no timer, so they can take the CPU time that other steps leave.
-COMPUTING := $(addsuffix Tests,ClusterSimulation Core FaultInjection Fuzz Game JSON PlayerProtocol Policy \
+COMPUTING := $(addsuffix Tests,ClusterConfiguration ClusterSimulation Core FaultInjection Fuzz Game JSON PlayerProtocol Policy \
 	Referee Repository Rooms Simulation StoreReplication Text YAML)
 END_TO_END = $(addprefix end-to-end/,$(or $(shell $(SWIFT_TESTS) --list-tests | \
 	sed -nE 's,^EndToEnd\.EndToEnd/([A-Za-z]+)/.*,\1,p' | sort -u),$(error the test program lists no end-to-end suite)))

@@ -1,17 +1,16 @@
 internal import Glibc
 
-/// The metadata of a file. If two stamps are equal, the file was neither replaced nor written.
+/// The metadata of a file. If two stamps are equal, the file was neither replaced nor written, and
+/// has the same permissions.
 package struct FileStamp: Equatable, Sendable {
     private let device: UInt
     private let inode: UInt
     private let size: Int
     private let seconds: Int
     private let nanoseconds: Int
-
-    /// The time of the last change, since 1970.
-    package var milliseconds: Int64 {
-        Int64(max(0, seconds)) &* 1_000 + Int64(nanoseconds / 1_000_000)
-    }
+    private let changedAt: [Int]
+    /// Whether it is neither a regular file nor a folder, so that it may be readable only once.
+    package let isPipe: Bool
 
     package init?(_ path: String) {
         var status = stat()
@@ -21,5 +20,7 @@ package struct FileStamp: Equatable, Sendable {
         size = Int(status.st_size)
         seconds = status.st_mtim.tv_sec
         nanoseconds = status.st_mtim.tv_nsec
+        changedAt = [status.st_ctim.tv_sec, status.st_ctim.tv_nsec]
+        isPipe = ![S_IFREG, S_IFDIR].contains(status.st_mode & S_IFMT)
     }
 }

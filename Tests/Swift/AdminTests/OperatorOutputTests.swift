@@ -77,7 +77,7 @@ import Text
                 """)
     }
 
-    @Test func `the status names starting servers, the provisioner's error and unused files`()
+    @Test func `the status names starting servers and the provisioner's error`()
         throws
     {
         var status = Sample.status
@@ -85,11 +85,9 @@ import Text
         status.servers = .init(
             ready: 3, wanted: 4, booting: [.init(name: "auto-7", seconds: 12)],
             lastError: "quota exceeded")
-        status.scaler?.otherFiles = ["m2"]
         let lines = StatusScreen(status: try value(status), style: plain).lines
         #expect(lines.contains("servers  3 ready, 4 wanted; starting: auto-7 for 12s"))
         #expect(lines.contains("error    quota exceeded"))
-        #expect(lines.contains("unused   the policy file of m2, which differs"))
     }
 
     @Test func `the status screen shows the stored rooms when one was lost`() throws {

@@ -70,23 +70,6 @@ import Testing
         #expect(text.hasPrefix("f:2: ") && text.contains(reason) && !text.contains(Self.two))
     }
 
-    @Test func `an edit takes effect, and a broken or missing file changes nothing`() throws {
-        let folder = try TemporaryFolder()
-        let path = folder.write("tokens", "old:\(Self.one)\n")
-        let current = CurrentTokens(try TokenFile(path: path).tokens, path: path, log: quiet)
-        var now = ContinuousClock.now
-        func names() -> [String?] {
-            now += CurrentTokens.interval
-            return current.tokens(at: now).map(\.owner.name)
-        }
-        _ = folder.write("tokens", "")
-        #expect(names() == ["old"])
-        unlink(path)
-        #expect(names() == ["old"])
-        _ = folder.write("tokens", "new:\(Self.two)\n")
-        #expect(names() == ["new"])
-    }
-
     @Test func `a login is recorded once for each operator and interval`() {
         var throttle = AuditedActions.loginThrottle
         let start = Instant.origin

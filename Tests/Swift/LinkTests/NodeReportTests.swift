@@ -96,8 +96,7 @@ import Testing
             refusal: "policy.yaml:4:18: unknown key 'mux'")
         policy.node = "m2"
         var (scaling, metrics) = (report, ReportedMetrics(instance: 1, uptimeSeconds: 2))
-        (metrics.downSeconds, metrics.settings) = (0, [7, 0, .max])
-        metrics.policy = PolicyStamp(time: 1_764_000_000_000, digest: .max)
+        metrics.downSeconds = 0
         scaling.status.metrics = metrics
         scaling.status.scaler = ScalerDigest(
             instances: 2, decision: nil, action: nil, policy: policy)

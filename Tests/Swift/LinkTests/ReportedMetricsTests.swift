@@ -56,7 +56,6 @@ import Testing
             steering: [3, 97, 99, 116, 1, 112, 1, 114, 1, 115, 3, 1, 101, 1, 1, 98, 4],
             author: [0, 5, 0, 0, 0, 0, 0, 0, 0, 1], adding: [9, 9])
         var report = Self.report
-        report.status.policyFile = .init(digest: 5, isIgnored: true)
         report.status.cluster?.lastError = "e"
         report.status.cluster?.balancersWanted = 3
         report.status.cluster?.booting = [.init(name: "b", seconds: 4)]

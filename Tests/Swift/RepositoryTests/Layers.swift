@@ -8,7 +8,7 @@ struct Layers {
     static let pure: Set<String> = [
         "Core", "SVG", "Text", "URLs", "JSON", "YAML", "Game", "PlayerProtocol", "Keys",
         "Policy", "Backtest", "Referee", "EmbeddedFiles", "StoreReplication", "Simulation",
-        "ClusterSimulation", "MemoryStore", "ClusterModel",
+        "ClusterSimulation", "MemoryStore", "ClusterModel", "ClusterConfiguration",
     ]
 
     /// What a target must not reach, not even through others.

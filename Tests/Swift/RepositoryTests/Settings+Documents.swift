@@ -1,3 +1,5 @@
+import ClusterConfiguration
+
 @testable import hokmd
 
 extension Settings {
@@ -32,7 +34,7 @@ extension Settings {
                 "`\(setting.name)` `\(form)\(setting.arity == .list ? ",…" : "")`",
                 setting.help + (setting.inFile ? "" : " It has no key in the file."),
                 setting.defaultText.map { "`\($0)`" } ?? setting.absent ?? "",
-                setting.inherited.rawValue,
+                setting.scopeText,
             ]
             text += "| \(cells.joined(separator: " | ")) |\n"
         }
@@ -84,13 +86,55 @@ extension Settings {
         `hokmd audit verify` needs its exact bytes. If a file has invalid JSON, a byte in another encoding, or a
         non-breaking space in place of a plain one, the error names the line and the column.
 
+        ## The cluster's configuration
+
+        A cluster has one numbered configuration: the policy, the options that the table below marks `cluster`, and the
+        content of their files. **To change it, edit the file on any machine.** Within a second, the node applies your
+        edit to the version in force, checks the result, and has a quorum store it. Removing a line is an edit too,
+        which sets the default on all nodes. A changed flag or variable counts at the node's next start.
+
+        Only what you have changed counts. So the files on the other machines become outdated and do no harm, also
+        after a restore, and you can deploy one file to all machines in any order.
+
+        | command | effect |
+        |---|---|
+        | `hokmd config` | Shows the version in force, the latest changes, and where this machine's files differ. It prints no secret. |
+        | `sudo hokmd config pull` | Brings this machine's files up to date. Without the package, add `--config` or `--policy`. |
+        | `sudo hokmd config revert [VERSION]` | Goes back to one of the last ten versions. The result is a new version, and all files stay as they are. |
+        | `sudo hokmd config push [OPTION…]` | Gives the cluster this machine's values of the settings that an alarm names, or of these options, or its `policy`. |
+
+        - **An edit that is not in force raises an alarm**, which names the file and the line: `configuration_refused`,
+          or the alarm for that kind of file. The edit may have a mistake, lack a quorum, or undo a change that the node
+          did not have when you made it.
+        - **Some options need a restart**: `replicas`, `durability`, `bots`, `bot-think`, `results-size`, `webhook-url`,
+          `webhook-events`, and adding or removing a file of the webhook or of the database. The alarm `restart_needed`
+          names each node that still needs one. Replace a launched server with `hokmd drain`.
+        - **A machine that joins changes nothing.** If it has other values than the cluster, apart from shipped
+          defaults, its log and its status name them, and it does not serve until you pull or push. Only the first
+          server, balancer, scaler or node with a `state-dir` brings the options of its kind. Launched servers ignore
+          their own values.
+        - **A node without a `state-dir`** is known by its name. Under another name it joins anew. The cluster
+          remembers 32 such nodes.
+        - **A secret goes only to the nodes that use it.** Scalers also keep the balancers' secrets, for the balancers
+          that they launch.
+
+        ### Values of a machine's own
+
+        A machine may keep its own *listener*: `players`, `redirect`, `players-tls`, the certificate and the
+        `proxy-protocol…` options, as one group. The same holds for `store-url-file`, `connections-max` and
+        `drain-spread`. The first machine that sets one of them gives it to the cluster, and its later edits go there too.
+        Another machine that sets other values keeps them for itself, unless you push them. A new certificate for the
+        same host names replaces the cluster's.
+
+        A balancer without a listener takes the cluster's if that has `tls-cert` or `redirect`. Launched balancers take
+        it in any case, and only they take `connections-max` and `drain-spread`.
+
         ## Options
 
-        The column *inherited* shows whether the
-        [servers that a scaler launches](provisioners.md#what-servers-inherit) get the scaler's value of the
-        option. "With `process`" means that they get it only from that provisioner.
+        The last column shows whether an option belongs to the cluster or to a machine, and whether the
+        [servers that a scaler launches](provisioners.md#what-servers-inherit) inherit the scaler's value.
 
-        | option | meaning | default | inherited |
+        | option | meaning | default | belongs to |
         |---|---|---|---|
 
         """
@@ -105,10 +149,9 @@ extension Settings {
         server waits for its rooms to move, and a node with a `state-dir` until another disk has its data. A second
         signal ends the process at once.
 
-        **SIGHUP** makes the node read its configuration again. It applies `log-level` and `dry-run`, reloads
-        the keys in `key-file` and the certificate, and reopens the audit log if that was moved. Other changed
-        options need a restart, and the node names them in its log. If the file is invalid, the node logs
-        `reload refused` and keeps its configuration.
+        **SIGHUP** makes the node read all its files at once. It applies `log-level`, reloads the keys in `key-file`, and
+        reopens the audit log if that was moved. A machine's other options need a restart. If the file is invalid, the
+        node logs `reload refused` and keeps its configuration.
 
         | exit code | meaning |
         |---|---|
@@ -116,8 +159,20 @@ extension Settings {
         | 1 | The node failed while running, or `hokmd check` found a mistake. |
         | 64 | A flag or a variable is invalid. |
         | 69 | An address to listen on is in use or not local, the node's name is taken, its `state-dir` can't be used, or the cluster was recovered without it. |
-        | 78 | The configuration file is invalid, or a key, token or certificate that it names. A node of mode `scaler` also needs a valid policy. The node also exits with 78 if its settings would lose stored rooms, or if the cluster runs an incompatible release. |
+        | 78 | The configuration file is invalid, or a key or token that it names. Without a stored copy of the cluster's configuration, this includes the certificate, the secrets, and the policy in mode `scaler`. The node also exits with 78 if its settings would lose stored rooms, or if the cluster runs an incompatible release. |
         | 130, 143 | A second signal ended the node at once: 130 for SIGINT, and 143 for SIGTERM. |
 
         """
+}
+
+extension Setting {
+    fileprivate var scopeText: String {
+        switch scope {
+        case .cluster(let part): part.isOffered ? "cluster, or own" : "cluster"
+        case .machine: "machine"
+        case .inherited: "machine, inherited"
+        case .inheritedOnThisMachine: "machine, inherited with `process`"
+        case .assigned: "machine, set by the provisioner"
+        }
+    }
 }

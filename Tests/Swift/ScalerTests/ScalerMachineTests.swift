@@ -206,7 +206,9 @@ import Testing
     @Test func `a call has the timeout of the policy, also after a reload`() throws {
         var fixture = ScalerFixture(try testPolicy())
         fixture.run(5)
-        fixture.machine.reload(try testPolicy(), answersWithin: .seconds(125))
+        var settings = fixture.machine.context.settings
+        settings.outcomeWithin = .seconds(125)
+        fixture.machine.reload(try testPolicy(), settings: settings)
         fixture.change("auto-1") { ($0.state, $0.isInView, $0.rooms) = (.left, false, 0) }
         fixture.run(10)
         fixture.answersCalls = false

@@ -104,7 +104,7 @@ import Testing
     {
         let disk = try Disk()
         try PrivateFile.create(disk.path, Array(text.utf8))
-        let outcome = Result { try PostgresURL(file: disk.path).description }
+        let outcome = Result { try PostgresURL(PostgresURL.read(disk.path)).description }
         #expect((try? outcome.get()) == place && !"\(outcome)".contains("SECRET"))
     }
 
@@ -127,8 +127,10 @@ import Testing
     func `a URL's error names its fault`(text: String, fault: String) throws {
         let disk = try Disk()
         try PrivateFile.create(disk.path, Array(text.utf8))
-        let reason = try #require(throws: StoreFailure.self) { try PostgresURL(file: disk.path) }
-            .reason
+        let reason = try #require(throws: StoreFailure.self) {
+            try PostgresURL(PostgresURL.read(disk.path))
+        }
+        .reason
         #expect(reason.contains(fault) && !reason.contains("SECRET"), "\(reason)")
     }
 }

@@ -37,7 +37,8 @@ struct Subject {
 extension TestDatabase {
     /// A new connection with a claim.
     func open(_ key: Key = Disk.key, sizeMax: Int = 1 << 30) throws -> PostgresStore {
-        let session = PostgresSession(try PostgresURL(file: urlFile), timeLimit: .seconds(60))
+        let session = PostgresSession(
+            try PostgresURL(PostgresURL.read(urlFile)), timeLimit: .seconds(60))
         let store = PostgresStore(session, sizeMax: sizeMax, keyring: Keyring(primary: key))
         try store.acquireAgain()
         return store

@@ -25,8 +25,12 @@ import Testing
     {
         try WebhookSender(
             to: try #require(WebhookAddress(url ?? "http://127.0.0.1:\(site.port)")),
-            secretFile: office.secretFile, timeMax: timeMax,
+            secrets: secrets(), timeMax: timeMax,
             log: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+    }
+
+    private func secrets() throws(WebhookSecrets.FileError) -> WebhookSecrets {
+        try WebhookSecrets(WebhookSecrets.read(office.secretFile), path: office.secretFile)
     }
 
     private func writeSecrets(_ text: String) throws {
@@ -37,7 +41,7 @@ import Testing
     /// The example of the specification's reference libraries.
     @Test func `a signature is that of Standard Webhooks`() throws {
         try writeSecrets("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")
-        let signatures = try WebhookSecrets(path: office.secretFile).signatures(
+        let signatures = try secrets().signatures(
             id: "msg_p5jXN8AQM9LWM0D4loKWxJek", timestamp: 1_614_265_330,
             body: Array(#"{"test": 2432232314}"#.utf8))
         #expect(signatures == "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=")
@@ -171,26 +175,23 @@ import Testing
                     reason: "the site answered 429", retryAfter: wait.map { .milliseconds($0) }))
     }
 
-    @Test func `each secret signs, and the last valid file stays`() async throws {
+    @Test func `each secret signs`() async throws {
         let (sender, old, new) = (try sender(), office.secret, SiteSecret())
         func signers(after text: String) async throws -> [Bool] {
             try writeSecrets(text)
-            sender.reloadSecrets()
+            sender.use(try secrets())
             #expect(await sender.post("a") == .accepted)
             return [old, new].map(try #require(site.posts.last).isSigned)
         }
         #expect(try await signers(after: "# two\r\n\(new.line)\r\n \(old.line)") == [true, true])
         #expect(try await signers(after: new.line) == [false, true])
-        #expect(try await signers(after: old.line + "whsec_") == [false, true])
-        #expect(sender.secretProblem?.contains("line 2") == true)
         #expect(try await signers(after: old.line) == [true, false])
-        #expect(sender.secretProblem == nil)
     }
 
     @Test func `a bad secret file is named, and never quoted`() throws {
         func reason() -> String? {
             #expect(throws: WebhookSecrets.FileError.self) {
-                try WebhookSecrets(path: office.secretFile)
+                try secrets()
             }.map { String($0.description.trimmingPrefix("\(office.secretFile): ")) }
         }
         let line = office.secret.line

@@ -34,15 +34,13 @@ import Testing
 
     @Test mutating func `each problem of the store has its alarm`() {
         #expect(alarms(waitedFor: 9_000) == [])
-        (store.failure, store.secretProblem, store.isTooLarge) = (
-            StoreFailure("full"), "empty", true
-        )
+        (store.failure, store.isTooLarge) = (StoreFailure("full"), true)
         (store.discarded, store.discardedAt, store.busySince) = (
             "damaged", .now, .now - .seconds(2)
         )
         #expect(
             alarms(waitedFor: 10_000).map(\.name) == [
-                "webhook_secret_refused", "store_not_writable", "store_discarded", "disk_slow",
+                "store_not_writable", "store_discarded", "disk_slow",
                 "results_too_large", "results_waiting",
             ])
     }

@@ -61,6 +61,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "Scalers alone, with a cloud that refuses, hangs and keeps dead machines.")
     var fleet = false
 
+    @Flag(help: "Clusters whose operators edit, join and restore the files of the configuration.")
+    var edits = false
+
     @Flag(help: "With --cluster: power cuts and clean stops, which the rooms must outlive.")
     var power = false
 
@@ -123,10 +126,14 @@ struct Simulate: ParsableCommand {
 
     mutating func run() throws {
         setenv(Invariants.variable, "1", 1)
-        if brokenPaths || viewChurn || lastingFaults || restarts || fleet {
+        if brokenPaths || viewChurn || lastingFaults || restarts || fleet || edits {
             let first = seed ?? UInt64.random(in: 1...(1 << 40))
             let range = first..<first + (seeds ?? (trace ? 1 : 100))
             if restarts { return try RestartCommand(seeds: range, isTraced: trace).run() }
+            if edits {
+                let bug = try chosenBug(or: InjectedConfigurationBug.none)
+                return try EditsCommand(seeds: range, bug: bug, isTraced: trace).run()
+            }
             if fleet { return try FleetCommand(seeds: range, isTraced: trace).run() }
             let command = LastingCommand(seeds: range, isTraced: trace)
             if viewChurn { return try command.runViewChurn() }

@@ -58,6 +58,8 @@ package enum ActorInput: Equatable, Sendable {
     /// Whether the node sees a majority of the voters, and whether it considers itself isolated.
     /// Only sent if the world has a controller.
     case reachability(seesMajority: Bool, isIsolated: Bool)
+    /// A direct message of gossip from the actor of another node.
+    case direct([UInt8], from: NodeID)
     case opened(WorldLinkID, with: NodeID, isDialled: Bool)
     case openFailed(NodeID, isRefused: Bool)
     case frame(WorldLinkID, [UInt8])
@@ -94,6 +96,10 @@ package enum ActorEffect: Equatable, Sendable {
     /// The store's primary requests these replicas for the next view.
     case requestReplicas(ReplicaRequest)
     case requestCordons(CordonRequest)
+    case requestConfiguration(ConfigurationRequest)
+    /// The node announces `Metadata.configurationRevision`.
+    case configurationRevision(UInt64)
+    case direct([UInt8], to: NodeID)
     case sendOutside(SocketID, [UInt8])
     case closeOutside(SocketID, code: UInt16)
 }

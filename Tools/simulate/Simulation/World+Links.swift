@@ -3,6 +3,9 @@ internal import Gossip
 
 // Runs the actors, and the links between actors of different nodes.
 extension World {
+    /// Replaces the product's `Envelope`. No message of the view machine begins with it.
+    static let actorEnvelope = [UInt8](repeating: 0xFF, count: 9)
+
     mutating func sendToActors(_ index: Int, _ input: ActorInput) {
         for actor in nodes[index].actors.indices { sendToActor(index, actor, input) }
     }
@@ -63,6 +66,17 @@ extension World {
             case .requestCordons(let request):
                 hasActorChanges = true
                 sendToViews(index, .cordon(request))
+            case .requestConfiguration(let request):
+                hasActorChanges = true
+                sendToViews(index, .configure(request))
+            case .configurationRevision(let revision):
+                hasActorChanges = true
+                var metadata = nodes[index].swim.own.metadata
+                metadata.configurationRevision = revision
+                nodes[index].swim.update(metadata, now: local(index))
+            case .direct(let bytes, let target):
+                hasActorChanges = true
+                nodes[index].send(Self.actorEnvelope + bytes, to: target, now: local(index))
             case .sendOutside(let socket, let bytes): sendOutside(bytes, on: socket)
             case .closeOutside(let socket, let code): closeOutside(socket, code: code)
             }

@@ -121,7 +121,10 @@ extension World {
             sendToViews(index, .forgotten(id))
         case .message(let bytes, let source):
             guard !(bug == .deafViews && index == nodes.count - 1) else { return }
-            if let message = try? ViewMessage(decoding: bytes.span.bytes) {
+            if bytes.starts(with: Self.actorEnvelope) {
+                let body = Array(bytes.dropFirst(Self.actorEnvelope.count))
+                sendToActors(index, .direct(body, from: source))
+            } else if let message = try? ViewMessage(decoding: bytes.span.bytes) {
                 sendToViews(index, .message(message, from: source))
             }
         case .isolated(let isIsolated):
@@ -177,6 +180,7 @@ extension World {
         }
         return "view \(view.number) servers=\(servers) voters=\(voters)"
             + (view.store.map(describe) ?? "")
+            + (view.configuration.map { " configuration=\($0.revision)" } ?? "")
     }
 
     /// Passes on changes of the node's own record, for which gossip emits no event.

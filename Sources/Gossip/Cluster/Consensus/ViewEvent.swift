@@ -29,6 +29,8 @@ public enum ViewEvent: Equatable, Sendable {
     case replicas(ReplicaRequest)
     /// This node's scaler requests these cordons for the next view. It repeats the request itself.
     case cordon(CordonRequest)
+    /// This node requests this configuration for the next view. It repeats the request itself.
+    case configure(ConfigurationRequest)
     case message(ViewMessage, from: NodeID)
     /// The addresses of the nodes that this node is configured to join. `areAll` is false while
     /// some names are being looked up for the first time.

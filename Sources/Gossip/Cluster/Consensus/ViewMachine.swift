@@ -200,6 +200,8 @@ public struct ViewMachine: Sendable {
             report(storeChanges.request(request, at: node))
         case .cordon(let request):
             for id in electors { reply(.cordon(request), id, now, &generator) }
+        case .configure(let request):
+            for id in electors { reply(.configure(request), id, now, &generator) }
         case .message(let message, let source):
             receive(message, from: source, now: now, using: &generator)
         case .seeds(let addresses, let areAll):
@@ -286,7 +288,7 @@ public struct ViewMachine: Sendable {
                 send(.have(writes.storedNumber), to: source)
             }
         case .prepare, .promise, .accept, .accepted, .outbid, .disagree, .recover, .recoveryAnswer,
-            .change, .prepareChange, .ended, .cordon:
+            .change, .prepareChange, .ended, .cordon, .configure:
             guard message.lineage == lineage else { return }
             deliver(message.body, from: source, now: now, using: &generator)
         }
@@ -363,7 +365,8 @@ public struct ViewMachine: Sendable {
     }
 
     /// Replaces the current view by `newer` without checking number or lineage.
-    private mutating func adopt(_ newer: View, now: Instant) {
+    private mutating func adopt(_ chosen: View, now: Instant) {
+        let newer = chosen.keepingConfiguration(of: view)
         // Only the view that removes this node from the voters must be confirmed: the voters that
         // decide a later view have that one on disk. Before the first view, all founders are
         // voters.
@@ -424,7 +427,7 @@ public struct ViewMachine: Sendable {
         guard let view else { return false }
         let latest = voter.accepted?.view ?? view
         return [view, latest].allSatisfy { $0.voters.members == [voterID] }
-            && newer.number >= latest.number && newer != latest
+            && newer.number >= latest.number && newer.keepingConfiguration(of: latest) != latest
     }
 
     /// Gives up this node's vote, because its files lack promises that it may have made.
@@ -536,16 +539,29 @@ public struct ViewMachine: Sendable {
     }
 
     /// The part of the plan that can be proposed now. The voters change only when each new one has confirmed
-    /// recently that it runs and has the current view. Returns nil if nothing else would change.
+    /// recently that it runs and has the current view, and has stored the configuration. Returns nil if nothing
+    /// else would change.
     private mutating func confirmedPart(_ plan: View, now: Instant) -> View? {
         guard let view else { return plan }
         let newcomers = plan.voters.members.filter { !view.voters.contains($0) }.map(\.node)
         let unconfirmed = newcomers.filter {
             !confirmations.hasConfirmedRecently($0, within: timing.silence, now: now)
+                || lacksConfiguration($0, of: view)
         }
         guard !unconfirmed.isEmpty else { return plan }
         requestConfirmation(unconfirmed, now: now)
         return self.plan.keepingVoters(of: view)
+    }
+
+    /// Whether a member has yet to store the view's configuration, which this node could send it. The version
+    /// would be lost if the present voters then left.
+    private func lacksConfiguration(_ id: NodeID, of view: View) -> Bool {
+        guard let revision = view.configuration?.revision,
+            let other = evidence.member(id)?.metadata,
+            let own = evidence.member(configuration.id)?.metadata
+        else { return false }
+        return other.capabilities.contains(.configuration) && other.configurationRevision < revision
+            && own.configurationRevision >= revision
     }
 
     /// Sends the current request to these voters. While a cluster is being founded, the list of
@@ -636,6 +652,10 @@ public struct ViewMachine: Sendable {
         case .cordon(let request):
             guard request.view == number else { return }
             evidence.cordonRequest = request
+            plan.isStale = true
+        case .configure(let request):
+            guard request.view == number else { return }
+            evidence.configurationRequest = request
             plan.isStale = true
         case .prepare(let ballot, let intended):
             guard mayVote(intended.number, from: source) else { return }

@@ -5,15 +5,12 @@ package import Keys
 /// What a new node needs to join a cluster.
 package struct InvitationGrant: Equatable, Sendable {
     package var keyring: Keyring
-    /// The options that the new node must share with the cluster, by name. An empty text unsets one.
+    /// The options that the new node needs in order to meet the cluster, by name.
     package var options: [String: String] = [:]
     /// The gossip addresses of further members.
     package var members: [String] = []
-    /// The names of all options that the inviting node has set.
+    /// The names of options that the inviting node has set, and that the new node does not get from the cluster.
     package var configured: [String] = []
-    /// The contents of the files that those options name, in URL-safe base64. The key is the option's name,
-    /// and for a file in a folder also a slash and the file's name.
-    package var files: [String: String] = [:]
 
     package init(keyring: Keyring) { self.keyring = keyring }
 }
@@ -69,7 +66,7 @@ package struct InvitationRequest: Sendable {
 }
 
 extension InvitationAnswer {
-    /// A refusal is one list of texts, and a grant is five or seven. A later release may add lists.
+    /// A refusal is one list of texts, and a grant is five. A reader skips further lists.
     fileprivate func encode() -> [UInt8] {
         let lists =
             switch self {
@@ -78,7 +75,6 @@ extension InvitationAnswer {
                 [
                     [grant.keyring.fileText], Array(grant.options.keys),
                     Array(grant.options.values), grant.members, grant.configured,
-                    Array(grant.files.keys), Array(grant.files.values),
                 ]
             }
         var writer = WireWriter()
@@ -109,7 +105,6 @@ extension InvitationAnswer {
         grant.options = Dictionary(zip(lists[1], lists[2])) { $1 }
         grant.members = lists[3]
         grant.configured = lists[4]
-        if lists.count >= 7 { grant.files = Dictionary(zip(lists[5], lists[6])) { $1 } }
         self = .granted(grant)
     }
 }

@@ -271,6 +271,28 @@ public final class GossipService: Sendable {
         run { driver in driver.input { driver.retire(now: $0) } }
     }
 
+    // MARK: The configuration
+
+    /// Passes a request for another configuration to the voters, once.
+    public func request(_ request: ConfigurationRequest) {
+        run { driver in driver.input { _ in driver.viewInputs.append(.configure(request)) } }
+    }
+
+    /// Sends a member a message about the configuration, without a guarantee of delivery.
+    package func send(configuration bytes: [UInt8], to target: NodeID) {
+        run { driver in
+            driver.input { now in
+                let message = Envelope.configuration(bytes).bytes
+                driver.messages.send(message, to: target, by: &driver.swim, now: now)
+            }
+        }
+    }
+
+    /// Sets the function that receives such messages, on the event loop of gossip.
+    package func receiveConfiguration(_ handler: @escaping @Sendable ([UInt8], NodeID) -> Void) {
+        run { $0.onConfigurationMessage = handler }
+    }
+
     // MARK: Keys
 
     /// Applies the keys of a key file that was read again, if they have changed.

@@ -12,6 +12,8 @@ public struct Capabilities: OptionSet, Sendable {
     ///
     /// Bits 0 to 3 must stay clear: a node of release 0.4.0 lists a member that has bit 0 in its views.
     public static let required = Self(rawValue: 0b11_1111_0000)
+    /// The node follows the configuration that the view names, and keeps it in the views that it passes on.
+    public static let configuration = Self(rawValue: 1 << 10)
     /// The capabilities of this program.
-    public static let ours: Self = [.required]
+    public static let ours: Self = [.required, .configuration]
 }

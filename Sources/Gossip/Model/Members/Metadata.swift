@@ -60,10 +60,12 @@ public struct Metadata: Equatable, Sendable {
     public var diskPace = DiskPace.quick
     /// Whether the node drains in order to leave the cluster for good (`hokmd leave`).
     public var isRetiring = false
-    /// Identifies the players' options that the node has of its cluster; 0 if it keeps none.
+    /// Identifies the players' options that a node of the previous release shares; 0 for any other node.
     public var optionsDigest: UInt32 = 0
     /// The players that all servers of the node's machine can carry together; 0 if that is unknown.
     public var machineSeats: UInt32 = 0
+    /// The revision of the latest version of the configuration that the node has in force and has stored.
+    public var configurationRevision: UInt64 = 0
     /// The fields that a newer release has appended. This node forwards them with the record.
     private var unknownFields: [UInt8] = []
 
@@ -147,6 +149,9 @@ public struct Metadata: Equatable, Sendable {
             for number in [optionsDigest, machineSeats] {
                 lastBytes += (0..<4).map { UInt8(truncatingIfNeeded: number >> (8 * $0)) }
             }
+            lastBytes += (0..<8).map {
+                UInt8(truncatingIfNeeded: configurationRevision >> (8 * $0))
+            }
             // A reader takes 0 for each of these that is missing.
             while unknownFields.isEmpty, lastBytes.last == 0 { lastBytes.removeLast() }
             body.raw(lastBytes + unknownFields)
@@ -190,6 +195,8 @@ public struct Metadata: Equatable, Sendable {
             let bytes = try body.take(min(body.remaining, 4))
             self[keyPath: number] = bytes.reversed().reduce(0) { $0 << 8 | UInt32($1) }
         }
+        let revision = try body.take(min(body.remaining, 8))
+        configurationRevision = revision.reversed().reduce(0) { $0 << 8 | UInt64($1) }
         unknownFields = try body.take(body.remaining)
     }
 }

@@ -1,16 +1,21 @@
 public import Core
 
 extension StoreView {
-    /// The formats of views with a store. The second adds a list of disks that only release 0.4.0 used,
-    /// and the third also `cordoned`. The reader drops that list (docs/decisions/releases.md#stored-views).
+    /// The formats of views with a store. The second adds a list of words, and the third also `cordoned`. The
+    /// list has the configuration, or the disks that release 0.4.0 stored (docs/decisions/releases.md#stored-views).
     static let formats: ClosedRange<UInt8> = 4...cordonedFormat
     private static let cordonedFormat: UInt8 = 6
-    private static let droppedDisksMax = 12
+    private static let listWordsMax = 12
+    /// The first word of a list that has the configuration: "hokmconf". The stamp has three more.
+    private static let configurationTag: UInt64 = 0x666E_6F63_6D6B_6F68
+    private static let configurationWords = 4
     /// Release 0.4.0 has stored the phases 1 and 3 for a store in use.
     private static let storedPhases: [StorePhase] = [.inUse, .inUse, .importing, .inUse]
 
     /// The oldest format that can express this store.
-    public var format: UInt8 { cordoned.isEmpty ? Self.formats.lowerBound : Self.cordonedFormat }
+    public var format: UInt8 {
+        cordoned.isEmpty && configuration == nil ? Self.formats.lowerBound : Self.cordonedFormat
+    }
 
     public func encode(into writer: inout WireWriter) {
         replicas.encode(into: &writer)
@@ -24,7 +29,11 @@ extension StoreView {
         for number in serverChanges { writer.varint(number) }
         writer.nodes(stopping)
         guard format == Self.cordonedFormat else { return }
-        writer.nodes([])
+        writer.count(configuration == nil ? 0 : Self.configurationWords)
+        if let configuration {
+            writer.fixed(Self.configurationTag)
+            configuration.encode(into: &writer)
+        }
         writer.nodes(cordoned)
     }
 
@@ -40,9 +49,24 @@ extension StoreView {
             serverChanges.append(try reader.varint())
         }
         stopping = try reader.nodes(max: GossipLimits.serversMax)
-        if format > Self.formats.lowerBound { _ = try reader.nodes(max: Self.droppedDisksMax) }
+        if format > Self.formats.lowerBound {
+            configuration = try Self.configuration(from: &reader)
+        }
         if format >= Self.cordonedFormat { cordoned = try reader.nodes(max: Self.cordonedMax) }
         guard isWellFormed else { throw .badValue }
+    }
+
+    @_lifetime(reader: copy reader)
+    private static func configuration(from reader: inout WireReader) throws(WireError)
+        -> ConfigurationStamp?
+    {
+        let words = try reader.count(max: listWordsMax)
+        guard words > 0 else { return nil }
+        guard try reader.fixed(UInt64.self) == configurationTag, words == configurationWords else {
+            try reader.skip((words - 1) * MemoryLayout<UInt64>.size)
+            return nil
+        }
+        return try ConfigurationStamp(from: &reader)
     }
 }
 

@@ -87,6 +87,8 @@ public struct StoreView: Equatable, Sendable {
     /// The launched servers that a scaler is ending, in ascending order. No instance of them becomes a server
     /// or voter of the next view.
     public var cordoned: [NodeID] = []
+    /// See `View.configuration`. Only this part of a view has a place for it that the previous release skips.
+    public var configuration: ConfigurationStamp?
 
     public init(replicas: [Replica] = [], minimum: Int = 1, departed: [Departed] = []) {
         self.replicas = replicas

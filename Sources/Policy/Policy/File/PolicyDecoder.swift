@@ -9,18 +9,15 @@ extension ScalingPolicy {
     ///     there is none.
     ///   - hasZones: whether the machine has any time zones. If it has none, a missing time zone is
     ///     an error only if the active policy or one that it refers to needs it.
-    ///   - provisioner: replaces the provisioner that the file names.
     package init(
-        _ bytes: Span<UInt8>, file: String, hasZones: Bool = true,
-        provisioner: ProvisionerChoice? = nil, zone: (String) -> [UInt8]?
+        _ bytes: Span<UInt8>, file: String, hasZones: Bool = true, zone: (String) -> [UInt8]?
     ) throws(YAMLError) {
         guard let root = try YAMLNode.parse(bytes, file: file)?.rejoiningCalls() else {
             throw YAMLError(at: SourcePosition(file: file, line: 1, column: 1), "the file is empty")
         }
         let zones = try PolicyZones(root, hasZones: hasZones, zone: zone)
-        self = try PolicyDecoder(root: root, zones: zones).policy(with: provisioner)
-        let shared = try root.mapping().filter { !ProvisionerChoice.keys.contains($0.key) }
-        sharedText = YAMLNode(mark: root.mark, content: .mapping(shared)).canonicalText
+        self = try PolicyDecoder(root: root, zones: zones).policy()
+        settings = root.settings()
         try requireUsable(active)
         warnings = Lint(policy: self, root: root).warnings
         if let fatal = warnings.first(where: \.isFatal) {
@@ -34,7 +31,7 @@ private struct PolicyDecoder {
     let root: YAMLNode
     let zones: PolicyZones
 
-    func policy(with given: ProvisionerChoice?) throws(YAMLError) -> ScalingPolicy {
+    func policy() throws(YAMLError) -> ScalingPolicy {
         let known = [
             "apiVersion", "kind", "policy", "mode", "limits", "capacity", "cost", "guards",
             "policies", "provisioner", "rollout", "balancers", "dns",
@@ -72,7 +69,7 @@ private struct PolicyDecoder {
             throw YAMLError(at: use.mark, "no policy \(quoted(use.name)); \(hint)")
         }
         try PolicyReferences(policies: policies).check()
-        let provisioner = if let given { given } else { try provisioner(root["provisioner"]) }
+        let provisioner = try provisioner(root["provisioner"])
         // Programs that read YAML 1.1, such as Ansible, write `off` back as `false`.
         let isOff = try root["mode"]?.string().lowercased() == "false"
         return ScalingPolicy(

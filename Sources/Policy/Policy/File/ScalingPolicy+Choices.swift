@@ -53,8 +53,8 @@ extension ScalingPolicy {
 
     /// Whether this file differs from the former one, but only in what the active policy does not use.
     package func isIdleEdit(of former: ScalingPolicy) -> Bool {
-        let before = Self.settings(in: former.sharedText)
-        let after = Self.settings(in: sharedText)
+        let before = Dictionary(former.settings.map { ($0.name, $0.text) }) { $1 }
+        let after = Dictionary(settings.map { ($0.name, $0.text) }) { $1 }
         let changed = Set(before.keys).union(after.keys).filter { before[$0] != after[$0] }
         let used = names(usedBy: active)
         let isIdle = changed.allSatisfy { key in

@@ -17,8 +17,8 @@ package struct ScalingPolicy: Equatable, Sendable {
     var conflicts: [PolicyConflict]
     /// Settings that are valid but probably not intended.
     package var warnings: [PolicyWarning]
-    /// The file as other scalers get it: without its comments, its provisioner and its `dns`.
-    package internal(set) var sharedText = ""
+    /// The values of the file, without its comments and its layout.
+    package internal(set) var settings: [PolicySetting] = []
     package internal(set) var tier = Tier.server
 
     package enum Mode: String, CaseIterable, Sendable {
@@ -109,17 +109,10 @@ package struct ProvisionerChoice: Equatable, Sendable {
     /// The other settings of the provisioner, which reads them itself.
     package var settings: YAMLNode?
 
-    /// The section `dns`. It names a program too, so no other node may set it.
+    /// The section `dns`.
     package var dns: YAMLNode?
 
-    /// The keys of the sections that are each machine's own.
     static let keys = ["provisioner", "dns"]
-
-    /// These sections, which complete a `sharedText` to a policy file.
-    package var text: String {
-        zip(Self.keys, [settings, dns]).flatMap { $1?.lines(after: "\($0):") ?? [] }
-            .map { $0 + "\n" }.joined()
-    }
 
     package enum Kind: String, CaseIterable, Sendable {
         case process, systemd, command, docker, kubernetes, nomad, ecs

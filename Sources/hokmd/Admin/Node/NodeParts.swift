@@ -15,6 +15,7 @@ package protocol NodeParts: Sendable {
     var store: StoreService? { get }
     var importer: Importer? { get }
     var scaler: ScalerService? { get }
+    var configuration: any ConfigurationOffice { get }
 
     var version: String { get }
     var mode: String { get }

@@ -12,7 +12,8 @@ struct Hokmd: AsyncParsableCommand {
         groupedSubcommands: [
             .watching,
             group(
-                "setting up", CheckCommand.self, HTTPSCommand.self, KeygenCommand.self,
+                "setting up", ConfigCommand.self, CheckCommand.self, HTTPSCommand.self,
+                KeygenCommand.self,
                 KeysCommand.self),
             .machines,
             group(

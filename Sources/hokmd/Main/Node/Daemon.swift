@@ -1,3 +1,4 @@
+import ClusterConfiguration
 import Gossip
 import Keys
 import Logging
@@ -55,17 +56,22 @@ struct Daemon: Sendable {
         let connectionsMax = raiseDescriptors(log)
         logCapacity(to: log)
         let keyring = try KeyFile.keyring(of: settings)
-        // A node of mode `all` also has games, which need no policy.
-        if settings.mode == .scaler { _ = try InitialPolicy(settings) }
+        var configuration = try ConfigurationStart(settings, reread: reload)
         try FilesCheck(settings: settings).requireUsable()
+        try configuration.requireUsable()
         try settings.requireAddresses()
-        let store = try await StoreStart(settings, keyring: keyring, log: log)
+        let provisional = configuration.provisional
+        let store = try await StoreStart(provisional, keyring: keyring, log: log)
         let folder = settings.stateDirectory?.text
         if let folder { ClockFile(folder: folder).load(log: log) }
         // Before gossip starts: from then on the node is a member, and has to leave in order.
         let signals = await Signals(log: log)
         let inheritance = try await predecessor?.inherit(settings, connections: connectionsMax)
-        let gossip = try await startGossip(keyring, inheriting: inheritance?.gossip, log: log)
+        if let copy = inheritance?.configuration.flatMap(StoredConfiguration.init) {
+            configuration.stored = copy
+        }
+        let gossip = try await startGossip(
+            provisional, keyring, inheriting: inheritance?.gossip, log: log)
         if let folder {
             MachineFile(folder: folder).save()
             ClockFile(folder: folder).keepSaving()
@@ -75,6 +81,7 @@ struct Daemon: Sendable {
         if Lifeline.isHeld { try await Lifeline.watch(gossip) }
         let start = NodeServices.Start(
             settings: settings, reload: reload, keyring: keyring, gossip: gossip, store: store,
+            configuration: configuration,
             inheritance: inheritance, manager: manager, output: output, log: log)
         let services = NodeServices(start)
         let outcome = await result {
@@ -110,7 +117,7 @@ struct Daemon: Sendable {
             tasks.addTask {
                 await signals.run {
                     services.supervisor?.reloading()
-                    services.reloader.run()
+                    await services.reloader.run()
                     services.supervisor?.reloaded()
                 } stop: { signal in
                     await upgrader?.stop()
@@ -241,7 +248,8 @@ struct Daemon: Sendable {
 
     /// Starts gossip before anything else, so that the node does not start if the port is in use.
     private func startGossip(
-        _ keyring: Keyring, inheriting inheritance: GossipInheritance?, log: Logger
+        _ settings: Settings, _ keyring: Keyring, inheriting inheritance: GossipInheritance?,
+        log: Logger
     ) async throws -> GossipService {
         var options = settings.gossip(
             name: settings.nodeName, keyring: keyring, version: Hokmd.version)

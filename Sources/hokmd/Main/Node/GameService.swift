@@ -1,4 +1,5 @@
 import Calls
+import ClusterConfiguration
 import Gateway
 import Gossip
 import Keys
@@ -11,11 +12,11 @@ import Rooms
 import ServiceLifecycle
 import Sockets
 import StoreMessages
+import StorePostgres
 import StoreRuntime
 
 /// Runs what a node does for players: its storage, and its rooms, its gateway, or both.
 struct GameService: Service {
-    let settings: Settings
     let game: RunningGame
     let queries: NodeQueries
     let keyring: Keyring
@@ -24,7 +25,7 @@ struct GameService: Service {
     let journal: RoomJournal
     let certificates: Certificates
     let revocations: RevocationFollower
-    let options: OptionFollower
+    let configuration: ConfigurationService
     let siteEvents: SiteEvents
     let succession: Succession
     let log: Logger
@@ -48,12 +49,20 @@ struct GameService: Service {
         guard let tokens = keyring.seatTokens else {
             throw Failure(.failed, "there is no locked memory for keys")
         }
+        let first = await cancelWhenGracefulShutdown {
+            await configuration.state(where: \.status.mayServe)
+        }
+        guard first != nil else { return }
         await gossip.wait(within: Self.settlingMax) { $0.view != nil }
+        let settings = configuration.state.settings
+        configuration.note { $0.running = settings }
+        gossip.update { $0.deliversResults = settings.deliversResults }
+        let webhook = try settings.stateDirectory == nil ? nil : settings.makeWebhook(log: log)
         // The loop is not shut down, because the admin port may still ask it for its totals.
         let loop = SocketLoop()
         instruments.loops.add(loop)
         defer { instruments.loops.remove(loop) }
-        let store = try await makeStore(on: loop)
+        let store = try await makeStore(settings, webhook: webhook, on: loop)
         let importer = store.map(makeImporter)
         // In a handover the old process has the store until this one has taken over.
         if inheritance == nil { await store?.open() }
@@ -76,17 +85,23 @@ struct GameService: Service {
                 await revocations.attach(rooms.service)
                 await store?.attach(rooms.service)
             }
-            var needs = playersNeeds(rooms, tokens)
-            if settings.playersAddress != nil {
-                guard let inForce = await cancelWhenGracefulShutdown(options.settingsForStart)
-                else { return await stop(nil, rooms, store, isOrderly: true) }
-                needs.settings = inForce
-            }
-            players = try await startPlayers(needs)
+            let needs = playersNeeds(settings, rooms, tokens)
+            var gateways = GatewayFollower(
+                needs, game: game, configuration: configuration, succession: succession)
+            players = try await gateways.start()
             var parts = RunningGame.Parts(
                 rooms: rooms?.service, players: players, store: store, importer: importer)
             game.phase = .running(parts)
-            await cancelWhenGracefulShutdown { [needs] in await followOptions(needs) }
+            await cancelWhenGracefulShutdown { [gateways] in
+                var gateways = gateways
+                for await state in configuration.states() {
+                    // The version's check has accepted these secrets.
+                    if let secrets = try? state.settings.webhookSecrets() {
+                        webhook?.sender.use(secrets)
+                    }
+                    await gateways.follow(state.settings)
+                }
+            }
             parts = game.parts ?? parts
             game.phase = .stopping(parts)
             // The task is cancelled if the node has failed, for example because it is fenced. No
@@ -99,12 +114,18 @@ struct GameService: Service {
     }
 
     /// Nil without a state directory.
-    private func makeStore(on loop: SocketLoop) async throws -> StoreService? {
+    private func makeStore(_ settings: Settings, webhook: SiteWebhook?, on loop: SocketLoop)
+        async throws -> StoreService?
+    {
         guard let folder = settings.stateDirectory?.text else { return nil }
+        var database = try storeStart.settled(with: settings, keyring: keyring, log: log).database
+        database?.source = { [configuration] in
+            configuration.state.settings.content(of: \.site.storeURLFile)
+        }
         let options = StoreOptions(
-            cluster: settings.cluster.text, folder: folder, database: storeStart.database,
+            cluster: settings.cluster.text, folder: folder, database: database,
             bytesMax: settings.site.resultsSize.bytes,
-            site: try settings.makeWebhook(log: log), timeScale: settings.timeScale)
+            site: webhook, timeScale: settings.timeScale)
         let disk = StoreThread(options, keyring: keyring, log: log) {
             [counted = instruments.counted] in
             counted.storeWrites.record($0)
@@ -127,6 +148,7 @@ struct GameService: Service {
         _ players: PlayersRuntime?, _ rooms: RoomsRuntime?, _ store: StoreService?,
         isOrderly: Bool
     ) async {
+        let settings = configuration.state.settings
         let hasStore = gossip.snapshot.view?.store != nil
         let timeMax = hasStore ? settings.replicaStopTimeMax : settings.stopTimeMax
         // Other nodes began to take the rooms and the store over while the players moved.
@@ -154,7 +176,8 @@ struct GameService: Service {
         await store?.stop(within: isOrderly ? timeLeft : Self.closingMin)
     }
 
-    private func playersNeeds(_ rooms: RoomsRuntime?, _ tokens: SeatTokens) -> PlayersRuntime.Needs
+    private func playersNeeds(_ settings: Settings, _ rooms: RoomsRuntime?, _ tokens: SeatTokens)
+        -> PlayersRuntime.Needs
     {
         PlayersRuntime.Needs(
             settings: settings, gossip: gossip, keyring: keyring, tokens: tokens, reports: reports,
@@ -162,51 +185,5 @@ struct GameService: Service {
             revocations: revocations,
             challenges: ACMEChallenges(queries), rooms: rooms?.service, inheritance: inheritance,
             log: log)
-    }
-
-    /// A balancer of the operator that can't open the cluster's ports keeps its own. It still follows the other
-    /// options, and the cluster keeps its vote.
-    private func startPlayers(_ needs: PlayersRuntime.Needs) async throws -> PlayersRuntime? {
-        do {
-            let players = try await PlayersRuntime.start(needs)
-            instruments.alarms.post(.settingsDiffer, nil)
-            return players
-        } catch {
-            guard !settings.isLaunched,
-                let own = SharedGroup.ports.unfollowed(in: needs.settings, own: settings)
-            else { throw error }
-            refuseOptions(because: error)
-            var needs = needs
-            needs.settings = own
-            return try await PlayersRuntime.start(needs)
-        }
-    }
-
-    private func refuseOptions(because error: any Error) {
-        let reason = Failure.reason(of: error)
-        log.error("cluster's options refused", metadata: ["reason": "\(reason)"])
-        instruments.alarms.post(.settingsDiffer, "It can't use the cluster's options: \(reason).")
-    }
-
-    /// Replaces the gateway whenever the cluster's options change, until the task is cancelled. The new gateway
-    /// opens beside the old one, whose players then move as in a handover.
-    private func followOptions(_ first: PlayersRuntime.Needs) async {
-        var needs = first
-        for await settings in options.changes {
-            guard var parts = game.parts, let old = parts.players,
-                gossip.snapshot.own.state != .draining, !succession.isReplaced
-            else { continue }
-            needs.settings = settings
-            needs.replaces = (old.generation, old.address)
-            do {
-                needs.keyring = try await gossip.keyring()
-                parts.players = try await startPlayers(needs)
-            } catch {
-                refuseOptions(because: error)
-                continue
-            }
-            game.phase = .running(parts)
-            Task { await old.giveWay() }
-        }
     }
 }

@@ -16,6 +16,7 @@ struct NodeServices: Sendable {
         let keyring: Keyring
         let gossip: GossipService
         let store: StoreStart
+        let configuration: ConfigurationStart
         /// Nil unless this process takes the node over from another one.
         let inheritance: NodeInheritance?
         let manager: ServiceManager?
@@ -39,7 +40,7 @@ struct NodeServices: Sendable {
     private let certificates: Certificates
     private let siteEvents: SiteEvents
     private let revocations: RevocationFollower
-    private let options: OptionFollower
+    private let configuration: ConfigurationService
 
     init(_ start: Start) {
         let settings = start.settings
@@ -53,7 +54,10 @@ struct NodeServices: Sendable {
             keyring: start.keyring, timeScale: gossip.timeScale, counted: instruments.counted,
             log: start.log)
         siteEvents = SiteEvents(queries)
-        options = OptionFollower(settings, gossip: gossip, log: start.log)
+        configuration = ConfigurationService(
+            start.configuration, settings: settings, isHandover: start.inheritance != nil,
+            gossip: gossip, succession: succession,
+            log: ConfigurationLog(log: start.log, audit: audit))
         revocations = RevocationFollower(queries, stateFolder: settings.stateDirectory?.text)
         recent = settings.stateDirectory.map { [history, succession] folder in
             RecentFile(
@@ -73,7 +77,7 @@ struct NodeServices: Sendable {
             !settings.mode.hasScaler
             ? nil
             : ScalerRuntime(
-                settings, queries: queries,
+                settings, configuration: configuration, queries: queries,
                 keyring: start.keyring, reports: reports,
                 instruments: instruments, audit: audit, siteEvents: siteEvents, log: start.log)
         instruments.loops.add(gossip.eventLoop)
@@ -85,14 +89,13 @@ struct NodeServices: Sendable {
     var reloader: Reloader {
         Reloader(
             settings: start.settings, read: start.reload, output: start.output, log: start.log,
-            gossip: start.gossip, audit: audit, certificates: certificates,
-            alarms: instruments.alarms,
-            scaler: scaler)
+            gossip: start.gossip, audit: audit, configuration: configuration)
     }
 
     func balancerParts(with admin: AdminService) -> BalancerParts {
         BalancerParts(
-            settings: start.settings, game: game, succession: succession, gossip: start.gossip,
+            settings: start.settings, game: game, configuration: configuration,
+            succession: succession, gossip: start.gossip,
             admin: admin,
             supervisor: supervisor, log: start.log)
     }
@@ -105,20 +108,16 @@ struct NodeServices: Sendable {
             needsLinks: settings.mode != .scaler,
             storedView: start.store.viewNumber)
         let game = GameService(
-            settings: settings, game: game, queries: queries, keyring: start.keyring,
+            game: game, queries: queries, keyring: start.keyring,
             reports: reports,
             instruments: instruments, journal: journal, certificates: certificates,
-            revocations: revocations, options: options,
+            revocations: revocations, configuration: configuration,
             siteEvents: siteEvents, succession: succession, log: start.log, storeStart: start.store,
             inheritance: start.inheritance?.players)
         let follower = KeyFollower(settings: settings, gossip: start.gossip, reload: start.reload)
-        let unusedPolicy = UnusedPolicyWatch(
-            settings: settings, gossip: start.gossip, reports: reports, alarms: instruments.alarms,
-            log: start.log)
         let all: [(any Service)?] = [
             cluster, supervisor, JournalLog(journal: journal, gossip: start.gossip, log: start.log),
-            options, admin, game, MainNode.isBeside ? follower : nil,
-            scaler == nil && !MainNode.isBeside ? unusedPolicy : nil, scaler,
+            configuration, admin, game, MainNode.isBeside ? follower : nil, scaler,
         ]
         return all.compactMap { $0 }
     }
@@ -128,10 +127,12 @@ struct NodeServices: Sendable {
         let settings = start.settings
         let gossip = start.gossip
         let invitations = InvitationHandler(
-            settings: settings, gossip: gossip, audit: audit, scaler: scaler, log: start.log)
-        gossip.answerGuests { [options] in options.answer($0) ?? invitations.answer($0, from: $1) }
+            settings: settings, gossip: gossip, audit: audit, scaler: scaler,
+            configuration: configuration, log: start.log)
+        gossip.answerGuests { invitations.answer($0, from: $1) }
         let causes = NodeCauses(
-            scaler: scaler, audit: audit, certificates: certificates, board: instruments.alarms)
+            scaler: scaler, audit: audit, certificates: certificates, board: instruments.alarms,
+            configuration: configuration)
         let alarms = AlarmWatch(
             settings: settings, gossip: gossip, reports: reports, history: history, game: game,
             node: causes,
@@ -139,18 +140,19 @@ struct NodeServices: Sendable {
         let parts = ProcessParts(
             start, game: game, scaler: scaler, history: history, alarms: alarms,
             invitations: invitations,
-            revocations: revocations, audit: audit)
+            revocations: revocations, configuration: configuration, audit: audit)
         let node = AdminNode(
             parts, queries: queries, reports: reports, history: history, journal: journal,
             metrics: instruments.metrics)
         let sampling = NodeSampler.Needs(
             gossip: gossip, game: game, scaler: scaler, counted: instruments.counted,
-            options: options, alarms: alarms, audit: audit, reports: reports,
+            alarms: alarms, audit: audit, reports: reports,
             history: history)
         return AdminService(
             settings: settings, node: node, parts: parts, sampling: sampling,
             instruments: instruments,
-            certificates: certificates, audit: audit, inherits: start.inheritance != nil,
+            certificates: certificates, configuration: configuration, audit: audit,
+            inherits: start.inheritance != nil,
             log: start.log)
     }
 }

@@ -1,7 +1,8 @@
+import ClusterConfiguration
 import Glibc
 import Gossip
 import Logging
-import Monitoring
+import NIOCore
 import Platform
 
 /// Reads the configuration again for SIGHUP, and applies what a running node can change.
@@ -13,50 +14,43 @@ struct Reloader: Sendable {
     let log: Logger
     let gossip: GossipService
     let audit: AuditTrail
-    let certificates: Certificates
-    let alarms: AlarmBoard
-    let scaler: ScalerRuntime?
+    let configuration: ConfigurationService
 
-    private static func summary(ofWaiting options: [String]) -> String {
-        "The change of \(options.joined(separator: ", ")) takes effect only after a restart"
-    }
+    /// The command that has sent the signal waits a second longer.
+    private static let editTimeMax = TimeAmount.seconds(2)
 
-    func run() {
+    func run() async {
         // Also needed if the configuration is refused: logrotate(8) sends SIGHUP after it has
         // renamed the log.
         audit.log?.reopenIfNeeded()
-        var problem: String?
-        do {
-            let waiting = try apply(read())
-            alarms.post(
-                .restartNeeded, waiting.isEmpty ? nil : Self.summary(ofWaiting: waiting) + ".")
-            if !waiting.isEmpty {
-                log.warning(
-                    "changed, and in force after a restart only",
-                    metadata: ["options": "\(waiting.joined(separator: ","))"])
-                problem = Self.summary(ofWaiting: waiting) + ": systemctl restart hokmd"
-            }
-        } catch {
+        await configuration.reload()
+        do { try apply(read()) } catch {
             log.error("reload refused", metadata: ["reason": "\(Failure.reason(of: error))"])
-            problem = "The node has refused the configuration; hokmd check names the reason"
+            return ReloadOutcome.report(
+                "The node has refused the configuration; hokmd check names the reason")
         }
-        scaler?.reload()
-        ReloadOutcome.report(problem)
+        // A signal to stop must not wait for the quorum.
+        Task { await reportOutcome() }
     }
 
-    /// - Returns: the changed options that need a restart.
-    private func apply(_ new: Settings) throws(Failure) -> [String] {
+    private func apply(_ new: Settings) throws(Failure) {
         let keyring = try KeyFile.keyring(of: new)
         if new.keyFile != nil, new.keyFile == settings.keyFile { gossip.setKeyring(keyring) }
         output.level = new.logLevel
-        scaler?.setDryRun(new.dryRun)
-        certificates.reload()
         log.notice("reloaded", metadata: ["log-level": "\(new.logLevel.text)"])
-        // A running node needs no seeds, and a further server's seeds follow the main node.
-        let harmless: [PartialKeyPath<Settings>] = [\.logLevel, \.dryRun, \.join]
-        return Settings.table.filter {
-            !harmless.contains(where: $0.sets) && $0.texts(new) != $0.texts(settings)
-        }.map(\.name)
+    }
+
+    private func reportOutcome() async {
+        let waiting = Task { await configuration.state { !$0.status.isEditing } }
+        let limit = gossip.eventLoop.scheduleTask(in: Self.editTimeMax) { waiting.cancel() }
+        let state = await waiting.value
+        limit.cancel()
+        guard let state, state.findings.isEmpty else {
+            return ReloadOutcome.report("An edit is not in force; hokmd config names the reason")
+        }
+        let options = state.awaitingRestart
+        let restart = ConfigurationState.restartText(options) + ": systemctl restart hokmd"
+        ReloadOutcome.report(options.isEmpty ? nil : restart)
     }
 }
 

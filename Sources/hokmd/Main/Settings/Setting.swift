@@ -1,3 +1,4 @@
+import ClusterConfiguration
 import YAML
 
 /// The description of one option: a row of `Settings.table`.
@@ -11,15 +12,33 @@ struct Setting: Sendable {
         case list
     }
 
-    /// Whether a server that the scaler launches gets the scaler's value of the option.
-    enum Inheritance: String, Sendable {
-        case never = "no"
+    /// Whether an option belongs to the cluster or to a machine. For the latter, it also tells whether a server
+    /// that the scaler launches gets the scaler's value.
+    enum Scope: Equatable, Sendable {
+        case cluster(Part)
+        case machine
         /// With every provisioner, unless the server has a value of its own.
-        case always = "yes"
+        case inherited
         /// Only with the provisioner `process`: the value is a file or a place of this machine.
-        case onThisMachine = "with `process`"
+        case inheritedOnThisMachine
         /// The provisioner gives the server a value of its own.
-        case assigned = "set by the provisioner"
+        case assigned
+    }
+
+    /// Where a node has the value of an option from.
+    enum Place: Equatable, Sendable {
+        case file(SourcePosition)
+        /// The flag or the variable.
+        case argument(String)
+
+        var isInFile: Bool { if case .file = self { true } else { false } }
+
+        var text: String {
+            switch self {
+            case .file(let mark): "\(mark.file):\(mark.line)"
+            case .argument(let name): name
+            }
+        }
     }
 
     /// The key in the file, such as `log-level`. The flag is the same with `--` before it.
@@ -38,7 +57,7 @@ struct Setting: Sendable {
     let help: String
     /// Whether the configuration file may contain the option.
     let inFile: Bool
-    let inherited: Inheritance
+    let scope: Scope
     /// Returns the current values as a user would write them.
     let texts: @Sendable (Settings) -> [String]
     /// Parses the values and replaces the current ones. No values unset an option that has no default.
@@ -67,11 +86,16 @@ struct Setting: Sendable {
     var isFolder: Bool { placeholder == FolderPath.placeholder }
     var isPath: Bool { isFile || isFolder }
 
-    /// Whether a name of `Settings.files`, which another node has sent, belongs to this option.
-    func hasFile(named file: String) -> Bool {
-        let parts = file.split(separator: "/")
-        return parts.first == name[...] && parts.count == (isFolder ? 2 : 1)
+    var isURL: Bool { placeholder == URLSetting.placeholder }
+
+    /// Nil unless the option belongs to the cluster.
+    var key: SettingKey? {
+        guard case .cluster(let part) = scope else { return nil }
+        return SettingKey(part, name)
     }
+
+    /// Whether a scaler passes its value on. Servers of the previous release get the options of rooms only so.
+    var isInherited: Bool { scope == .inherited || scope == .cluster(.rooms) }
 
     var flag: String { "--\(name)" }
     var variable: String { "HOKMD_" + name.uppercased().map { $0 == "-" ? "_" : "\($0)" }.joined() }
@@ -81,12 +105,12 @@ extension Setting {
     /// An option that always has a value.
     init<Value: SettingValue>(
         _ name: String, _ path: any WritableKeyPath<Settings, Value> & Sendable,
-        inherited: Inheritance, _ help: String
+        scope: Scope, _ help: String
     ) {
         self.init(
             name: name, path: path, arity: Value.self == Bool.self ? .boolean : .one,
             placeholder: Value.placeholder, defaultText: Settings()[keyPath: path].text,
-            absent: nil, help: help, inFile: true, inherited: inherited,
+            absent: nil, help: help, inFile: true, scope: scope,
             texts: { [$0[keyPath: path].text] }
         ) { settings, values throws(InvalidValue) in
             settings[keyPath: path] = try Value(text: try Setting.single(values))
@@ -96,13 +120,13 @@ extension Setting {
     /// An option whose value must be in a range.
     init<Value: SettingValue & Comparable>(
         _ name: String, _ path: any WritableKeyPath<Settings, Value> & Sendable,
-        in range: ClosedRange<Value>, inherited: Inheritance, _ help: String
+        in range: ClosedRange<Value>, scope: Scope, _ help: String
     ) {
         let bounds = "From \(range.lowerBound.text) to \(range.upperBound.text)"
         self.init(
             name: name, path: path, arity: .one, placeholder: Value.placeholder,
             defaultText: Settings()[keyPath: path].text, absent: nil,
-            help: "\(help) \(bounds).", inFile: true, inherited: inherited,
+            help: "\(help) \(bounds).", inFile: true, scope: scope,
             texts: { [$0[keyPath: path].text] }
         ) { settings, values throws(InvalidValue) in
             let text = try Setting.single(values)
@@ -119,11 +143,11 @@ extension Setting {
     init<Value: SettingValue>(
         _ name: String, optional path: any WritableKeyPath<Settings, Value?> & Sendable,
         absent: String,
-        inFile: Bool = true, inherited: Inheritance, _ help: String
+        inFile: Bool = true, scope: Scope, _ help: String
     ) {
         self.init(
             name: name, path: path, arity: .one, placeholder: Value.placeholder, defaultText: nil,
-            absent: absent, help: help, inFile: inFile, inherited: inherited,
+            absent: absent, help: help, inFile: inFile, scope: scope,
             texts: { $0[keyPath: path].map { [$0.text] } ?? [] }
         ) { settings, values throws(InvalidValue) in
             settings[keyPath: path] =
@@ -134,12 +158,12 @@ extension Setting {
     /// An option with any number of values; `absent` describes what happens without one.
     init<Value: SettingValue>(
         _ name: String, list path: any WritableKeyPath<Settings, [Value]> & Sendable,
-        absent: String, inherited: Inheritance,
+        absent: String, scope: Scope,
         _ help: String
     ) {
         self.init(
             name: name, path: path, arity: .list, placeholder: Value.placeholder, defaultText: nil,
-            absent: absent, help: help, inFile: true, inherited: inherited,
+            absent: absent, help: help, inFile: true, scope: scope,
             texts: { $0[keyPath: path].map(\.text) }
         ) { settings, values throws(InvalidValue) in
             var list: [Value] = []

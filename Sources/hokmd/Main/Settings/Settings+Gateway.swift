@@ -22,7 +22,9 @@ extension Settings {
     var playersAddress: HostPort? {
         switch mode {
         case .all, .balancer: players ?? HostPort(host: "::", port: 8080)
-        case .server, .scaler: players
+        // A further server reads the file of its machine's main node, and must leave the port to it.
+        case .server: players == nil || isFurther ? nil : players
+        case .scaler: players
         }
     }
 
@@ -33,21 +35,16 @@ extension Settings {
     func certificate() throws(Failure) -> CertificateFiles? {
         switch (tlsCertificate, tlsKey) {
         case (let certificate?, let key?):
-            CertificateFiles(certificate: certificate.text, key: key.text)
+            CertificateFiles(
+                certificate: certificate.text, key: key.text,
+                contents: content(of: \.tlsCertificate).map { PackedFiles($0).pair })
         case (nil, nil): nil
         default:
             throw Failure(.badUsage, "--tls-cert and --tls-key go together: one of them is missing")
         }
     }
 
-    /// The file of the word filter; nil if there is none, or if this node has no player port.
-    var wordFilterPath: String? { playersAddress == nil ? nil : wordFilter?.text }
-
-    /// The keys for players' tokens; nil if there are none, or if this node has no player port.
     var checksTokens: Bool { playersAddress != nil && site.auth != .off }
-
-    /// The folder of the brand; nil if there is none, or if this node has no player port.
-    var brandPath: String? { playersAddress == nil ? nil : site.brandFolder?.text }
 
     /// The files of the player port, still without the brand.
     var webSite: WebSite {

@@ -1,8 +1,9 @@
+import ClusterConfiguration
 import Glibc
 import Rooms
 import URLs
 
-/// Passes the options of a scaler to the servers that it launches, by `Setting.inherited`.
+/// Passes the options of a scaler to the servers that it launches, by `Setting.scope`.
 ///
 /// Every provisioner passes one variable with all of them. It contains no secret, only the names of
 /// files. A server uses its values only where it has none of its own.
@@ -13,7 +14,7 @@ extension Settings {
 
     /// The value of `inheritedVariable`; empty if all options have their defaults.
     var inheritedText: String {
-        (Self.table + Self.testTable).filter { $0.inherited == .always && !hasDefault($0) }
+        (Self.table + Self.testTable).filter { $0.isInherited && !hasDefault($0) }
             .map { "\($0.name)=\(PercentEncoding.encode(text(of: $0)))" }.joined(separator: ",")
     }
 
@@ -32,7 +33,8 @@ extension Settings {
         ]
         return Self.table.filter { setting in
             if constant.contains(where: setting.sets) { return true }
-            guard [.always, .onThisMachine].contains(setting.inherited), !hasDefault(setting)
+            guard setting.isInherited || setting.scope == .inheritedOnThisMachine,
+                !hasDefault(setting)
             else { return false }
             // An audit log has one writer, and a pipe with tokens can be read only once.
             return !setting.sets(\.auditLog)
@@ -53,7 +55,7 @@ extension Settings {
             // The scaler may be of a newer release, with other options and values.
             guard pair.count == 2,
                 let setting = (Self.table + Self.testTable).first(where: { $0.name == pair[0] }),
-                setting.inherited == .always || setting.sets(\.machine), hasDefault(setting)
+                setting.isInherited || setting.sets(\.machine), hasDefault(setting)
             else { continue }
             let value = PercentEncoding.decode(pair[1])
             if setting.sets(\.auditLog) {

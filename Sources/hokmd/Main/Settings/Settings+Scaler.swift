@@ -3,7 +3,7 @@ import Policy
 import Provisioners
 
 extension Settings {
-    /// The policy to start with: the configured file, or the one that is part of the program.
+    /// This machine's policy: the configured file, or the one that is part of the program.
     func scalingPolicy() throws(Failure) -> ScalingPolicy {
         do throws(Failure) {
             let read =

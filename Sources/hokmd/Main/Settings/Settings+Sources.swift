@@ -1,3 +1,5 @@
+import ClusterConfiguration
+import Platform
 import YAML
 
 extension Settings {
@@ -8,7 +10,8 @@ extension Settings {
     /// over a variable, a variable over the file, and the file over what a scaler passes on.
     ///
     /// `variable` returns the value of an environment variable, and `read` the content of a file. Options
-    /// that need each other are checked only if the sources are `isWhole`.
+    /// that need each other are checked only if the sources are `isWhole`. Those of the cluster are not whole on a
+    /// node that has stored the cluster's configuration: they are checked together with that.
     init(
         flags arguments: [String], isWhole: Bool = true,
         variable: (String) -> String?,
@@ -48,6 +51,13 @@ extension Settings {
         try requireTest(variable)
         guard isWhole else { return }
         try checkLocation()
+        let stored = stateDirectory.flatMap {
+            FileStamp("\($0.text)/\(StoredConfiguration.fileName)")
+        }
+        if stored == nil { try checkClusterOptions() }
+    }
+
+    func checkClusterOptions() throws(SettingsError) {
         try checkDurability()
         try checkProxies()
         try checkSite()
@@ -57,6 +67,7 @@ extension Settings {
         for (setting, values) in flags.given {
             do {
                 try setting.apply(&self, values)
+                places[setting.name] = .argument(setting.flag)
             } catch {
                 throw .flag("\(setting.flag): \(error.reason)")
             }
@@ -72,6 +83,7 @@ extension Settings {
             if text.last == "\r" { text.removeLast() }
             do {
                 try setting.apply(&self, setting.values(in: text))
+                places[setting.name] = .argument(setting.variable)
             } catch {
                 throw .variable("\(setting.variable): \(error.reason)")
             }
@@ -91,6 +103,7 @@ extension Settings {
             }
             do throws(InvalidValue) {
                 try setting.apply(&self, values.map(\.text))
+                places[setting.name] = .file(entry.keyMark)
             } catch {
                 let mark = values.isEmpty ? entry.value.mark : values[error.index].mark
                 throw YAMLError(at: mark, "\(setting.name): \(error.reason)")

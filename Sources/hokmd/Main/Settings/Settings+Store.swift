@@ -1,5 +1,7 @@
+import ClusterConfiguration
 import Keys
 import Logging
+import StoreMessages
 import StorePostgres
 import StoreRuntime
 import StoreSQLite
@@ -8,44 +10,42 @@ extension Settings {
     /// Whether this node can post events to the site.
     var deliversResults: Bool { site.webhookURL != nil && stateDirectory != nil }
 
-    /// Nil without a `webhook-url`. It reads the secret file, which blocks.
+    /// Nil without a `webhook-url`.
     func makeWebhook(log: Logger) throws(Failure) -> SiteWebhook? {
-        guard let url = site.webhookURL, let file = site.webhookSecretFile else { return nil }
+        guard let url = site.webhookURL, let secrets = try webhookSecrets() else { return nil }
         guard let address = WebhookAddress(url.text) else {
             throw Failure(.badConfiguration, "webhook-url: expected \(WebhookAddress.forms)")
         }
-        do throws(WebhookSecrets.FileError) {
-            return SiteWebhook(
-                sender: try WebhookSender(
-                    to: address, secretFile: file.text,
-                    authorizationFile: site.webhookAuthorizationFile?.text, log: log),
-                address: address.description, events: Set(site.webhookEvents + [.matchEnded]))
-        } catch { throw Failure(.badConfiguration, error.description) }
+        return SiteWebhook(
+            sender: WebhookSender(to: address, secrets: secrets, log: log),
+            address: address.description, events: Set(site.webhookEvents + [.matchEnded]))
     }
 
-    /// Checks the webhook's secret file; nil without one.
-    var webhookFinding: CheckFinding? {
-        guard let path = site.webhookSecretFile?.text else { return nil }
-        let subject = "webhook secrets"
-        guard deliversResults else {
-            return CheckFinding(
-                subject, .ok, "not needed: only nodes with a state-dir send webhooks")
-        }
-        return .of(subject) {
-            _ = try WebhookSecrets(path: path, authorization: site.webhookAuthorizationFile?.text)
-            return path
+    func webhookSecrets() throws(Failure) -> WebhookSecrets? {
+        guard let text = content(of: \.site.webhookSecretFile) else { return nil }
+        return try failing(as: .badConfiguration) {
+            let header = try content(of: \.site.webhookAuthorizationFile).map {
+                try WebhookSecrets.headerValue($0, path: site.webhookAuthorizationFile?.text ?? "")
+            }
+            return try WebhookSecrets(
+                text, path: site.webhookSecretFile?.text ?? "", authorization: header)
         }
     }
-}
 
-extension Settings {
     /// Nil without the option, and on a node that can't be a replica. Under systemd, a launched server has a state
-    /// directory and its scaler's configuration. It reads the file, which blocks.
+    /// directory and its scaler's configuration. It loads libpq, which blocks.
     func storeURL() throws(Failure) -> PostgresURL? {
-        guard let path = site.storeURLFile?.text, stateDirectory != nil, !isLaunched else {
-            return nil
+        guard let bytes = content(of: \.site.storeURLFile), role.hasDisk else { return nil }
+        return try Self.database(site.storeURLFile?.text ?? "") { () throws(StoreFailure) in
+            try PostgresURL(bytes)
         }
-        do { return try PostgresURL(file: path) } catch {
+    }
+
+    /// Names the file in an error about the database's URL.
+    static func database<Value>(_ path: String, _ body: () throws(StoreFailure) -> Value)
+        throws(Failure) -> Value
+    {
+        do { return try body() } catch {
             throw Failure(.badConfiguration, "store-url-file \(path): \(error.reason)")
         }
     }

@@ -9,7 +9,7 @@ extension Settings {
 
     static let testTable: [Setting] = [
         Setting(
-            "time-scale", \.timeScale, in: TimeScale(0.01)...TimeScale(100), inherited: .never,
+            "time-scale", \.timeScale, in: TimeScale(0.01)...TimeScale(100), scope: .machine,
             "Real seconds per second of this node's clock. Must be the same on all nodes.")
     ]
 

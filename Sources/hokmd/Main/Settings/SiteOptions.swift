@@ -1,3 +1,4 @@
+import ClusterConfiguration
 import Gateway
 import StoreMessages
 import URLs
@@ -23,66 +24,69 @@ struct SiteOptions: Sendable {
 }
 
 extension Settings {
-    /// Launched servers inherit none of these: they have no player port, and no state directory.
     static let siteTable: [Setting] = [
         Setting(
-            "auth", \.site.auth, inherited: .never,
+            "auth", \.site.auth, scope: .cluster(.players),
             "Whether players need a token that the site signed. `optional` also admits guests."),
         Setting(
-            "auth-keys-file", optional: \.site.authKeysFile, absent: "none", inherited: .never,
-            "The JWKS or PEM file with the keys that verify players' tokens. A valid edit takes effect within seconds."
+            "auth-keys-file", optional: \.site.authKeysFile, absent: "none",
+            scope: .cluster(.players),
+            "The JWKS or PEM file with the keys that verify players' tokens."
         ),
         Setting(
-            "auth-keys-url", optional: \.site.authKeysURL, absent: "none", inherited: .never,
+            "auth-keys-url", optional: \.site.authKeysURL, absent: "none",
+            scope: .cluster(.players),
             "The URL of a JWKS with further public keys. A node with a `state-dir` stores a copy, which it can use after a restart."
         ),
         Setting(
-            "auth-user-claim", optional: \.site.authUserClaim, absent: "`sub`", inherited: .never,
+            "auth-user-claim", optional: \.site.authUserClaim, absent: "`sub`",
+            scope: .cluster(.players),
             "The token's claim that contains the user's ID."),
         Setting(
-            "auth-name-claim", optional: \.site.authNameClaim, absent: "`name`", inherited: .never,
+            "auth-name-claim", optional: \.site.authNameClaim, absent: "`name`",
+            scope: .cluster(.players),
             "The token's claim that contains the user's name."),
         Setting(
-            "auth-issuer", optional: \.site.authIssuer, absent: "any", inherited: .never,
+            "auth-issuer", optional: \.site.authIssuer, absent: "any", scope: .cluster(.players),
             "The `iss` that a token must have."),
         Setting(
             "auth-audience", optional: \.site.authAudience,
-            absent: "none: a token with `aud` is refused", inherited: .never,
+            absent: "none: a token with `aud` is refused", scope: .cluster(.players),
             "The `aud` that a token must have."),
         Setting(
-            "embed-origin", list: \.site.embedOrigins, absent: "none", inherited: .never,
+            "embed-origin", list: \.site.embedOrigins, absent: "none", scope: .cluster(.players),
             "An origin whose pages may show the game in a frame."),
         Setting(
-            "base-path", \.site.basePath, inherited: .never,
+            "base-path", \.site.basePath, scope: .cluster(.players),
             "The path below which the player port serves everything."),
         Setting(
-            "brand-dir", optional: \.site.brandFolder, absent: "none", inherited: .never,
+            "brand-dir", optional: \.site.brandFolder, absent: "none", scope: .cluster(.players),
             "A folder with the page's title, logo, colours, card back and texts."),
         Setting(
-            "webhook-url", optional: \.site.webhookURL, absent: "none", inherited: .never,
+            "webhook-url", optional: \.site.webhookURL, absent: "none", scope: .cluster(.results),
             "The URL to which nodes with a `state-dir` post each match's result."),
         Setting(
             "webhook-secret-file", optional: \.site.webhookSecretFile, absent: "none",
-            inherited: .never,
+            scope: .cluster(.results),
             "The file with the `whsec_…` secrets that sign webhooks, one per line. It needs the same permissions as `key-file`."
         ),
         Setting(
             "webhook-authorization-file", optional: \.site.webhookAuthorizationFile, absent: "none",
-            inherited: .never,
+            scope: .cluster(.results),
             "The file with the value of the webhooks' `Authorization` header. It needs the same permissions as `key-file`."
         ),
         Setting(
             "webhook-events", list: \.site.webhookEvents, absent: "only `match.ended`",
-            inherited: .never, "The events to post to `webhook-url` besides `match.ended`."),
+            scope: .cluster(.results), "The events to post to `webhook-url` besides `match.ended`."),
         Setting(
             "results-size", \.site.resultsSize,
             in: ByteSize(bytes: 1 << 20)...ByteSize(bytes: 1 << 40),
-            inherited: .never,
+            scope: .cluster(.results),
             "The maximum disk space for results, in `state-dir` or in PostgreSQL."),
         Setting(
             "store-url-file", optional: \.site.storeURLFile, absent: "the built-in store",
-            inherited: .never,
-            "The file with the libpq URL of a PostgreSQL database that stores the rooms, orders and results. The file needs the same permissions as `key-file`. Set the option on every node with a `state-dir`. `hokmd store import` moves existing data."
+            scope: .cluster(.database),
+            "The file with the libpq URL of a PostgreSQL database that stores the rooms, orders and results. The file needs the same permissions as `key-file`. `hokmd store import` moves existing data."
         ),
     ]
 

@@ -60,7 +60,7 @@ package final class ProcessProvisioner: Provisioner {
     /// is unique.
     package static var ownStart: UInt64 { ProcessTable.identity(getpid())?.startTicks ?? 0 }
 
-    private let template: Template
+    private let settings: Mutex<Template>
     /// Reads /proc and starts programs, which both block. It does one at a time.
     private let thread: NIOThreadPool
     private let loop: any EventLoop
@@ -78,10 +78,17 @@ package final class ProcessProvisioner: Provisioner {
 
     /// - Parameter loop: used for timers.
     package init(_ template: Template, thread: NIOThreadPool, loop: any EventLoop) {
-        self.template = template
+        settings = Mutex(template)
         self.thread = thread
         self.loop = loop
         state = Mutex(State(table: ProcessTable(scope: template.scope)))
+    }
+
+    /// New settings must keep the scope. They go to this provisioner, because only the one that has started a
+    /// process collects its exit status.
+    package var template: Template {
+        get { settings.withLock { $0 } }
+        set { settings.withLock { $0 = newValue } }
     }
 
     package var defaultVersion: String? { template.programs?.version(of: template.program) }

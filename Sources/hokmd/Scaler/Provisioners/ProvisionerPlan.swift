@@ -84,15 +84,6 @@ package enum ProvisionerPlan: Equatable, Sendable {
         }
     }
 
-    /// Whether a running scaler can change the settings, which replaces the provisioner.
-    package var isReloadable: Bool {
-        switch self {
-        // Only the provisioner that started a child process collects its exit status.
-        case .process: false
-        case .command, .systemd, .docker, .kubernetes, .nomad, .ecs: true
-        }
-    }
-
     /// An upper limit for the duration of any call.
     package var answersWithin: Duration {
         switch self {

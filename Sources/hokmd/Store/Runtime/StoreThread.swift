@@ -58,7 +58,6 @@ package final class StoreThread: Sendable {
         }
         timer = DispatchSource.makeTimerSource(queue: queue)
         timer.setEventHandler { [weak self] in
-            self?.site?.sender.reloadSecrets()
             self?.work { _ in self?.inspectFolder() }
         }
         timer.activate()
@@ -150,7 +149,6 @@ package final class StoreThread: Sendable {
             backend.maintain()
             meter.update {
                 $0.busySince = nil
-                $0.secretProblem = site?.sender.secretProblem
             }
         }
     }

@@ -34,5 +34,4 @@ package struct StoreTotals: Equatable, Sendable {
     var busySince: ContinuousClock.Instant?
     /// The time of a recent write for which a primary would not wait.
     var slowWrite: Duration?
-    package var secretProblem: String?
 }

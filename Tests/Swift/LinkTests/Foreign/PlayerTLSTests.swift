@@ -169,22 +169,22 @@ import Testing
                     .map(String.init)
             }
             #expect(try await subject() == "subject=CN = first")
-            #expect(try !current.reloadIfChanged())
+            let files = CertificateFiles(
+                certificate: certificates.path("first.pem"), key: certificates.path("first.key"))
             // The certificate is replaced, but not its key.
             certificates.move("second.pem", to: "first.pem")
             #expect {
-                try current.reloadIfChanged()
+                try current.replace(by: [files])
             } throws: { error in
                 "\(error)".hasPrefix("\(certificates.path("first.key")): key values mismatch")
             }
             #expect(try await subject() == "subject=CN = first")
-            #expect(try !current.reloadIfChanged())
             certificates.move("second.key", to: "first.key")
-            #expect(try current.reloadIfChanged())
+            try current.replace(by: [files])
             #expect(try await subject() == "subject=CN = second")
             certificates.move("none", to: "first.pem")
             certificates.move("third.key", to: "first.pem")
-            #expect(throws: TLSError.self) { try current.reload() }
+            #expect(throws: TLSError.self) { try current.replace(by: [files]) }
             #expect(try await subject() == "subject=CN = second")
         }
     }

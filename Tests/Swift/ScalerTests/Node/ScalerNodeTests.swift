@@ -2,6 +2,7 @@ import Core
 import Gossip
 import Link
 import Policy
+import Provisioners
 import Testing
 import YAML
 
@@ -70,14 +71,33 @@ import YAML
         #expect(effects == [.log(.invalidState(from: other))])
     }
 
-    @Test mutating func `a reload may change the limits but not the kind of provisioner`() throws {
+    @discardableResult
+    private mutating func configure(_ policy: ScalingPolicy, refusal: String? = nil) throws
+        -> [ScalerNode.Effect]
+    {
+        var configuration = ScalerConfiguration(
+            policy: policy, settings: try ProvisionerPlan(policy.provisioner).scalerSettings)
+        configuration.refusal = refusal
+        return handle(.configured(configuration))
+    }
+
+    @Test mutating func `a new policy may change the limits and the kind of provisioner`() throws {
         var policy = try testPolicy(limits: "{min: 3, max: 6}")
-        handle(.policyFile(.loaded(policy)))
+        try configure(policy)
         #expect(node.machine.policy.limits.min == 3)
-        (policy.limits.min, policy.provisioner.type) = (4, .systemd)
-        handle(.policyFile(.loaded(policy)))
-        #expect(node.machine.policy.limits.min == 3)
-        #expect(node.status.policy.refusals == 1 && node.status.provisioner == "process")
+        policy.provisioner.type = .systemd
+        let effects = try configure(policy)
+        #expect(
+            effects.contains { if case .replaceProvisioner(.systemd) = $0 { true } else { false } })
+        #expect(node.status.provisioner == "systemd" && node.status.policy.loads == 3)
+    }
+
+    @Test mutating func `a refused edit counts once, and changes nothing`() throws {
+        let policy = node.machine.policy
+        for _ in 0..<2 { try configure(policy, refusal: "p:3: no such key") }
+        #expect(node.status.policy.refusals == 1 && node.status.policy.loads == 1)
+        try configure(policy)
+        #expect(node.status.policy.refusal == nil)
     }
 
     @Test mutating func `a reloaded image with a version as its tag allows rollbacks`() throws {
@@ -86,7 +106,7 @@ import YAML
         policy.provisioner.settings = try YAMLNode.parse("image: hokmd", file: "p")
         node = try Self.node(policy)
         policy.provisioner.settings = try YAMLNode.parse("image: hokmd:1.2.3", file: "p")
-        handle(.policyFile(.loaded(policy)))
+        try configure(policy)
         #expect(node.machine.context.settings.choosesVersion)
     }
 }

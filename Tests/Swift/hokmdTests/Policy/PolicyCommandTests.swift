@@ -64,11 +64,10 @@ import Testing
             fclose(file)
             let failure = #expect(throws: Failure.self) { try run("check", path) }
             #expect(failure?.reason.contains("bad.yaml:1:1: 104857600 bytes, above") == true)
-            guard case .refused(let reason) = PolicyFile.reload(path) else {
-                Issue.record("a running scaler took it")
-                return
-            }
-            #expect(reason.contains("above the limit"))
+            var settings = Settings()
+            settings.policy = try FilePath(text: path)
+            let mistakes = OwnFiles(settings) { [settings] in settings }.mistakes
+            #expect(mistakes.first?.reason.contains("above the limit") == true)
         }
     }
 

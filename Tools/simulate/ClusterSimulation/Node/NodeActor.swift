@@ -99,6 +99,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             links.received(bytes, on: link, now: now, using: &generator)
         case .closed(let link): links.closed(link, now: now, using: &generator)
         case .joined: rooms?.joined(now: time)
+        case .direct: break
         case .reachability(let seesMajority, _):
             rooms?.update(seesMajority: seesMajority, now: time)
             store?.updateCluster(now: now)

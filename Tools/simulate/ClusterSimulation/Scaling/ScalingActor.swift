@@ -54,7 +54,7 @@ final class ScalingActor: SimulatedActor, @unchecked Sendable {  // One thread r
         case .frame(let link, let bytes):
             links.received(bytes, on: link, now: now, using: &generator)
         case .closed(let link): links.closed(link, now: now, using: &generator)
-        case .keyring, .joined, .reachability, .socket, .stop, .ended: break
+        case .keyring, .joined, .reachability, .socket, .stop, .ended, .direct: break
         }
         scaler?.observe(input, now: now)
         handleLinkEvents(now)

@@ -30,6 +30,13 @@ package struct Violation: Error, Equatable, Sendable, CustomStringConvertible {
         case oneOwner = "R8: a restored room has no second owner"
         case results = "R9: a match has one result, which reaches the site"
         case fairness = "R9: no user forfeits for a fault of the cluster"
+        case oneConfiguration = "C1: a cluster has one configuration for each number"
+        case onlyOperators = "C2: only an operator changes the configuration"
+        case checkedWhole = "C3: no other node gets an invalid version"
+        case storedByQuorum = "C4: a quorum has stored the version in force"
+        case servesConfigured = "C5: a node serves only with the cluster's configuration"
+        case inForceOrAlarm = "C6: an edit is in force, or an alarm names it"
+        case secretsStay = "C7: a node gets only the secrets that it needs"
         case stated = "an invariant that the code states"
         case injectedNothing = "a run injects at least one fault"
     }

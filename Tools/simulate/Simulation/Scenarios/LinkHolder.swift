@@ -17,7 +17,7 @@ package struct LinkHolder: SimulatedActor {
     ) -> [ActorEffect] {
         switch input {
         case .start(let member): own = member.id
-        case .view, .frame, .keyring, .joined, .reachability, .socket, .stop, .ended: break
+        case .view, .frame, .keyring, .joined, .reachability, .socket, .stop, .ended, .direct: break
         case .member(let member):
             guard member.id > own, member.status == .alive, links[member.id] == nil else {
                 if !member.status.isPresent { wanted[member.id] = nil }

@@ -16,6 +16,7 @@ extension ViewMessage {
         case prepareChange = 11
         case ended = 12
         case cordon = 13
+        case configure = 14
     }
 
     public func encode() -> [UInt8] {
@@ -76,6 +77,10 @@ extension ViewMessage {
             writer.byte(Kind.cordon.rawValue)
             writer.varint(request.view)
             writer.nodes(request.servers)
+        case .configure(let request):
+            writer.byte(Kind.configure.rawValue)
+            writer.varint(request.view)
+            request.stamp.encode(into: &writer)
         }
         return writer.bytes
     }
@@ -132,6 +137,10 @@ extension ViewMessage {
             let request = CordonRequest(view: view, servers: servers)
             guard request.servers == servers else { throw .badValue }
             body = .cordon(request)
+        case .configure:
+            let view = try reader.varint()
+            let stamp = try ConfigurationStamp(from: &reader)
+            body = .configure(ConfigurationRequest(view: view, stamp: stamp))
         }
         try reader.finish()
     }

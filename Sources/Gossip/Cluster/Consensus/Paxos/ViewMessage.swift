@@ -42,5 +42,6 @@ public struct ViewMessage: Equatable, Sendable {
         /// Reports departed servers that have certainly ended to a voter.
         case ended([StoreView.Departed])
         case cordon(CordonRequest)
+        case configure(ConfigurationRequest)
     }
 }

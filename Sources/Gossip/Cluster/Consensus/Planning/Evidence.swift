@@ -46,6 +46,8 @@ struct Evidence: Sendable {
     private var foundingEnd = Instant.never
     var departed = DepartedServers()
     var cordonRequest: CordonRequest?
+    /// The latest request of a node that has a new configuration.
+    var configurationRequest: ConfigurationRequest?
     /// When a `WeightRamp` may take its next step.
     var nextRampStep = Instant.origin
     /// When the voters may change again for a better choice alone.

@@ -24,11 +24,12 @@ struct PlannedView: Sendable {
     /// Whether something waits for the planned view, so that it should not wait for further changes.
     ///
     /// Rooms wait for a server's removal, and commits for a change of the replicas. A voter that stops
-    /// waits for its replacement, and a new node for its vote.
+    /// waits for its replacement, and a new node for its vote and for its configuration.
     func isUrgent(after current: View) -> Bool {
         guard let view else { return false }
         return change != nil || view.voters != current.voters
             || view.store?.replicas != current.store?.replicas
+            || view.configuration != current.configuration
             || current.servers.contains { view.server($0.id) == nil }
     }
 }

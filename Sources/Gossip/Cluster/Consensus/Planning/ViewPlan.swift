@@ -15,8 +15,15 @@ struct ViewPlan {
             servers[index].isRegional = !servers[index].location.region.isEmpty
         }
         CopyZones(evidence: evidence).assign(to: &servers)
-        let voters = VoterSelection(evidence: evidence, now: now).next(after: view, of: present)
-        let store = store(after: view, servers: servers, with: change)
+        var voters = VoterSelection(evidence: evidence, now: now).next(after: view, of: present)
+        var store = store(after: view, servers: servers, with: change)
+        if let request = evidence.configurationRequest, request.view == view.number,
+            request.stamp.revision > view.configuration?.revision ?? 0, view.store != nil
+        {
+            store?.configuration = request.stamp
+            // The present voters have stored that version. New ones must fetch it before they vote.
+            voters = nil
+        }
         guard servers != view.servers || voters != nil || store != view.store || change != nil
         else {
             return nil
@@ -54,6 +61,7 @@ struct ViewPlan {
                 && (view.store?.stopping.contains(server.id) == true
                     || evidence.member(server.id)?.metadata.state == .draining)
         }.map(\.id)
+        store.configuration = view.configuration
         store.cordoned = view.store?.cordoned ?? []
         if let request = evidence.cordonRequest, request.view == view.number {
             store.cordoned = request.granted(among: servers, store)

@@ -15,6 +15,8 @@ enum Envelope {
     case retiredKeys([RetiredKey])
     /// Direct message: the names of nodes that the sender's view lists and that are absent.
     case names([String])
+    /// Direct message: a message of the machine that follows the cluster's configuration.
+    case configuration([UInt8])
 
     private enum Kind: UInt8 {
         case announcement = 0
@@ -23,6 +25,7 @@ enum Envelope {
         case drain = 3
         case retiredKeys = 4
         case names = 5
+        case configuration = 6
     }
 
     /// Returns nil for a kind that this version does not know. A newer node may have sent it.
@@ -31,6 +34,7 @@ enum Envelope {
         switch kind {
         case .announcement: self = .announcement(Array(bytes.dropFirst()))
         case .view: self = .view(Array(bytes.dropFirst()))
+        case .configuration: self = .configuration(Array(bytes.dropFirst()))
         case .dismissal, .drain:
             guard bytes.count >= 17 else { return nil }
             let id = NodeID(rawValue: Envelope.number(bytes[1..<9]))
@@ -53,6 +57,7 @@ enum Envelope {
         switch self {
         case .announcement(let bytes): [Kind.announcement.rawValue] + bytes
         case .view(let bytes): [Kind.view.rawValue] + bytes
+        case .configuration(let bytes): [Kind.configuration.rawValue] + bytes
         case .dismissal(let id, let instance):
             [Kind.dismissal.rawValue] + Envelope.bytes(id.rawValue) + Envelope.bytes(instance)
         case .drain(let id, let instance):

@@ -39,6 +39,8 @@ final class GossipDriver {
     let diskWatch: DiskWatch?
     var names: NodeNames
     var messages = DirectMessageQueue()
+    /// Receives the messages about the configuration; nil until the node follows it.
+    var onConfigurationMessage: (@Sendable ([UInt8], NodeID) -> Void)?
 
     /// This node's record as the view machine and the subscribers last received it.
     private var reportedOwn: Member
@@ -365,6 +367,8 @@ final class GossipDriver {
             swim.merge(keys)
         case .names(let names):
             if remember(names) { discovery.savePeers(hasNewNames: true, driver: self) }
+        case .configuration(let body):
+            onConfigurationMessage?(body, source)
         case .announcement, .dismissal, .drain, nil:
             break
         }
@@ -378,7 +382,7 @@ final class GossipDriver {
             dismiss(id, instance: instance, now: now)
         case .drain(let id, let instance):
             drain(id, instance: instance, now: now)
-        case .view, .retiredKeys, .names, nil:
+        case .view, .retiredKeys, .names, .configuration, nil:
             break
         }
     }

@@ -15,9 +15,4 @@ package final class AlarmBoard: Sendable {
     package func post(_ kind: AlarmKind, _ summary: String?) {
         posted.withLock { $0[kind] = summary.map { .advising(kind, $0) } }
     }
-
-    /// - Parameter reason: why the latest content of a reloaded file is not used; nil if it is.
-    package func post(_ kind: AlarmKind, refusal reason: String?) {
-        post(kind, reason.map { "The last valid content stays in use, if there is one: \($0)." })
-    }
 }

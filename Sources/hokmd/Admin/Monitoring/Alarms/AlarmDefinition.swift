@@ -79,9 +79,6 @@ package struct AlarmDefinition: Sendable {
         ),
         // A restart causes it for a few seconds.
         .init(
-            .settingsDiffer, .warning, after: .seconds(10),
-            todo: "Give all nodes the same values and files, and restart the changed ones."),
-        .init(
             .roomsUnreplicated, .warning,
             todo: "Start another server."),
         .init(
@@ -161,8 +158,11 @@ package struct AlarmDefinition: Sendable {
             .certificateExpires, .warning,
             todo: "Renew it. After `hokmd https`, run `sudo certbot renew` and read its error."),
         .init(
+            .configurationRefused, .warning,
+            todo: "Correct or undo the edit. `hokmd config` shows where the files differ."),
+        .init(
             .restartNeeded, .warning,
-            todo: "Restart the node, or undo the change and reload."),
+            todo: "Restart the node, or undo the change."),
         .init(
             .invariantBroken, .critical,
             todo: "Report it with the log line `room broke an invariant`."),
@@ -202,7 +202,7 @@ package struct AlarmDefinition: Sendable {
         // MARK: Scaling
         .init(
             .policyRefused, .warning,
-            todo: "Correct or undo the edit, or make it in the file that decides."),
+            todo: "Correct or undo the edit."),
         .init(
             .scalerBudgetSpent, .warning,
             logged: "the day's budget keeps servers away",

@@ -27,7 +27,6 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case serversNotSpread = "servers_not_spread"
     case singleLocation = "single_location"
     case migrationSlow = "migration_slow"
-    case settingsDiffer = "settings_differ"
     // Alarms of one node, which reports them to the others.
     case auditNotWritable = "audit_not_writable"
     case keyFileNotWritten = "key_file_not_written"
@@ -51,6 +50,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case wordFilterRefused = "word_filter_refused"
     case certificateExpired = "certificate_expired"
     case certificateExpires = "certificate_expires"
+    case configurationRefused = "configuration_refused"
     case restartNeeded = "restart_needed"
     // Alarms of the active scaler.
     case policyRefused = "policy_refused"

@@ -90,9 +90,9 @@ extension ScalingReport {
 extension PolicyStatus {
     var digest: PolicyDigest {
         var digest = PolicyDigest(
-            name: policy.active, file: origin?.file ?? source,
+            name: policy.active, file: source,
             milliseconds: loadedAt.milliseconds, refusal: refusal)
-        digest.node = origin?.node
+        digest.node = author
         return digest
     }
 }

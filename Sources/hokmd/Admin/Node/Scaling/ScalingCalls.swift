@@ -8,7 +8,7 @@ package import Scaler
 extension NodeCalls {
     static let scaling: [any NodeCall.Type] = [
         GetScaling.self, GetScalingTrace.self, GetCosts.self, GetRevenue.self, GetPolicies.self,
-        SwitchPolicy.self, SelectPolicy.self, GetPolicyEdition.self,
+        SwitchPolicy.self, SelectPolicy.self,
     ]
 }
 
@@ -159,11 +159,5 @@ package struct SwitchPolicy: RoutedCall, NodeCall {
 extension SelectPolicy: NodeCall {
     func answer(on node: AdminNode) async throws -> ActionReport {
         try await node.scaler().switchPolicy(self)
-    }
-}
-
-extension GetPolicyEdition: NodeCall {
-    func answer(on node: AdminNode) async throws -> CallReply {
-        try await node.scaler().policyEdition()
     }
 }

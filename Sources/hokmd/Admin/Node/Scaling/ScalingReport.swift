@@ -44,8 +44,6 @@ package struct ScalerSummary: Codable, Sendable {
     package var lastDecision: DecisionReport?
     /// The latest decision that changed the number of servers.
     package var lastAction: DecisionReport?
-    /// The scalers whose own file is not the policy in force.
-    package var otherFiles: [String]?
 }
 
 /// The scaling policy in force.

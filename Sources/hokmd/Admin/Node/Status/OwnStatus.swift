@@ -23,7 +23,6 @@ extension NodeReport.Status {
                     name: $0.name, isCritical: $0.severity == .critical, text: $0.text,
                     ageSeconds: $0.ageSeconds)
             }, metrics: metrics, cluster: scaler?.metrics)
-        policyFile = scaler?.edition == nil ? nil : scaler?.file
     }
 }
 

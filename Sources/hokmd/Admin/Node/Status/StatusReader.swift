@@ -45,11 +45,6 @@ struct StatusReader {
             now: RFC3339.text(nanoseconds: now))
         let (seats, today) = history.read { $0.overview(reading) }
         status.addOverview(reading, seats: seats, today: today)
-        let newest = reading.metrics.compactMap(\.policy).max()
-        status.scaler?.otherFiles = reading.statuses.filter { _, status in
-            guard let newest, let file = status.policyFile else { return false }
-            return file.digest != newest.digest
-        }.map(\.member.name).sorted()
         status.backupAgeSeconds = parts.store?.meter.totals.backupAgeSeconds
         return status
     }

@@ -69,7 +69,7 @@ struct GetDeliveries: NodeCall {
             oldestUndeliveredSeconds: totals.backlog?.ageSeconds,
             lastFailure: totals.lastDeliveryFailure, pausedSeconds: totals.pausedSeconds,
             bytes: totals.bytes, bytesMax: totals.bytesMax,
-            problem: totals.failure?.reason ?? totals.secretProblem
+            problem: totals.failure?.reason
                 ?? (totals.isFull ? "results-size is used up, so orders are refused" : nil)
         ).reply
     }

@@ -21,7 +21,7 @@ struct AdminResponder: Sendable {
         to request: AdminRequest, from peer: AdminPeer, isFirst: Bool, onAccess: () -> Void
     ) -> AdminReply {
         let accessGuard = AdminGuard(
-            host: configuration.host, tokens: tokens?.tokens(at: .now) ?? [],
+            host: configuration.host, tokens: tokens?.tokens ?? [],
             isLocked: configuration.isLocked, issuedTokens: issuedTokens.tokens(at: .now))
         let entries = router.entries(at: request.path)
         let entry = entries.first { request.method.selects($0.route.method) }

@@ -16,6 +16,7 @@ package struct AdminServer: Sendable {
     package let descriptor: CInt
     private let channel: any Channel
     private let connections: AdminConnections
+    private let tokens: CurrentTokens?
 
     /// Starts to listen. Throws `ListenError` or `AdminStartError`.
     ///
@@ -31,10 +32,11 @@ package struct AdminServer: Sendable {
         else {
             throw ListenError.unknownHost(configuration.host)
         }
-        let tokens = try protection(configuration, wanted)
+        let first = try protection(configuration, wanted)
+        let tokens = configuration.tokenFile.map { _ in CurrentTokens(first, log: log) }
         let responder = AdminResponder(
             configuration: configuration,
-            tokens: configuration.tokenFile.map { CurrentTokens(tokens, path: $0, log: log) },
+            tokens: tokens,
             source: source, router: AdminRouter(source.calls + [IssueToken.self]),
             actions: AuditedActions(audit: audit ?? configuration.remoteAudit, log: log))
         let connections = AdminConnections(limit: configuration.connectionsMax)
@@ -53,11 +55,14 @@ package struct AdminServer: Sendable {
             return AdminServer(
                 address: channel.localAddress ?? wanted, descriptor: socket.descriptor,
                 channel: channel,
-                connections: connections)
+                connections: connections, tokens: tokens)
         } catch let error as IOError {
             throw ListenError(error.errnoCode, wanted)
         }
     }
+
+    /// Accepts these tokens from now on, if the port has started with tokens.
+    package func use(_ file: TokenFile) { tokens?.replace(by: file.tokens) }
 
     /// Stops listening, and returns when all connections are closed.
     ///

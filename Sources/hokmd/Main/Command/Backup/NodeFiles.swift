@@ -1,9 +1,9 @@
 import Admin
+import ClusterConfiguration
 import Glibc
 import JSON
 import Keys
 import Platform
-import Scaler
 
 /// Writes the files of a running node to a backup. Its votes and its rooms are left out: with old ones, two
 /// servers could run one room.
@@ -37,7 +37,7 @@ struct NodeFiles {
             try add(folder, followsLinks: true, isRecursive: false, to: &backup)
             trees +=
                 [Keyring.developmentFile(in: folder)]
-                + ["history", ScalerService.policyFile, ClusterOptions.fileName].map {
+                + ["history", StoredConfiguration.fileName].map {
                     "\(folder)/\($0)"
                 }
         }

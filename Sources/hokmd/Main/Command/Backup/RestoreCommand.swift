@@ -121,7 +121,7 @@ struct RestoreCommand: ParsableCommand {
         do {
             return try ConfigurationFile(
                 item.path, text: String(decoding: TextDecoder.decode(bytes), as: UTF8.self),
-                isWhole: backup.manifest.isService)
+                isWhole: false)
         } catch {
             throw Failure(
                 .failed,

@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterConfiguration
 import Gateway
 import JSON
 
@@ -40,7 +41,7 @@ struct CheckCommand: AsyncParsableCommand {
             let text = "its keys, folders and ports were not checked; run sudo hokmd check"
             findings.append(CheckFinding("service", .warning, text))
         } else {
-            findings += await Self.findings(for: settings, isService: isService)
+            findings += await Self.findings(for: settings, reread: given.read, isService: isService)
         }
         let errors = findings.filter { $0.outcome == .error }
         if printsJSON {
@@ -55,7 +56,10 @@ struct CheckCommand: AsyncParsableCommand {
         }
     }
 
-    private static func findings(for settings: Settings, isService: Bool) async -> [CheckFinding] {
+    private static func findings(
+        for settings: Settings, reread: @escaping @Sendable () throws(SettingsError) -> Settings,
+        isService: Bool
+    ) async -> [CheckFinding] {
         let service = isService ? ServiceSandbox() : nil
         var findings =
             EnvironmentVariables.unknown().map {
@@ -66,7 +70,8 @@ struct CheckCommand: AsyncParsableCommand {
             } + FilesCheck(settings: settings).findings
             + MachineCheck(settings: settings, service: service).findings + proxyFindings(settings)
         findings += service?.findings(for: settings) ?? []
-        findings += DatabaseCheck(settings: settings).findings
+        let cluster = ClusterCheck(settings, reread: reread)
+        findings += cluster.findings + cluster.databaseFindings
         return await findings + ProvisionerCheck(settings: settings).findings()
     }
 

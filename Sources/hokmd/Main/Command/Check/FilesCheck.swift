@@ -1,5 +1,7 @@
 import Admin
+import ClusterConfiguration
 import Core
+import Gateway
 import Glibc
 import Gossip
 import Keys
@@ -13,31 +15,38 @@ struct FilesCheck {
     let settings: Settings
 
     var findings: [CheckFinding] {
-        [keyFile, stateDirectory] + policy + auditLog + adminPort + certificate + contents + secrets
+        [keyFile, stateDirectory] + policy + auditLog + adminPort + certificate + contents
     }
 
-    /// Throws if the admin port, a file with secrets or a certificate would prevent the node
-    /// from starting. Called before gossip starts: otherwise the node would join or found a cluster, or
-    /// launch servers, only to leave at once.
+    /// Throws if the admin port would prevent the node from starting. Called before gossip starts: otherwise the
+    /// node would join or found a cluster, or launch servers, only to leave at once.
     func requireUsable() throws(Failure) {
-        if let wrong = (adminPort + secrets).first(where: { $0.outcome == .error }) {
+        if let wrong = adminPort.first(where: { $0.outcome == .error }) {
             throw Failure(.badConfiguration, "\(wrong.subject): \(wrong.text)")
         }
-        guard let files = try settings.certificate() else { return }
-        _ = try failing(as: .badConfiguration) { try files.validity() }
+        _ = try settings.certificate()
     }
 
-    /// A node starts although these have a mistake, since they protect nothing.
+    /// The certificate and the database have checks of their own.
     private var contents: [CheckFinding] {
-        [
-            settings.wordFilterPath.map(WordFilterFile.finding),
-            settings.brandPath.map(BrandFolder.finding),
-        ]
-        .compactMap(\.self)
-    }
-
-    private var secrets: [CheckFinding] {
-        [settings.webhookFinding].compactMap(\.self) + AuthKeys.findings(for: settings)
+        let files: [OptionFile] = [.wordFilter, .brand, .webhookSecrets, .authorization, .authKeys]
+        let findings = files.filter { !settings.hasDefault($0.row) }.compactMap {
+            file -> CheckFinding? in
+            let path = settings.text(of: file.row)
+            guard file.row.key.map({ settings.role.uses($0.part) }) == true else {
+                let text = "not needed: only nodes with a state-dir send webhooks"
+                return file.row.sets(\.site.webhookSecretFile)
+                    ? CheckFinding(file.subject, .ok, text) : nil
+            }
+            let finding = CheckFinding.of(file.subject) {
+                try file.check(file.read(path, settings), path, settings)
+            }
+            guard finding.outcome == .ok, file.row.isFolder,
+                let warning = try? BrandFiles(folder: path).warning
+            else { return finding }
+            return CheckFinding(file.subject, .warning, warning)
+        }
+        return findings + AuthKeys.warnings(for: settings)
     }
 
     private var keyFile: CheckFinding {

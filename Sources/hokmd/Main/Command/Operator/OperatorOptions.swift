@@ -108,7 +108,8 @@ struct OperatorOptions: ParsableArguments {
             (variable("HOKMD_CONFIG") ?? variable("HOKMD_ADMIN")) == nil
             && PackageService.isInstalled
         let flags = isService ? ["--config", PackageService.configuration] : []
-        var settings = try? Settings(flags: flags, variable: variable, read: TextFile.read)
+        var settings = try? Settings(
+            flags: flags, isWhole: false, variable: variable, read: TextFile.read)
         // A user who may not read the service's tokens can still ask for its readiness.
         if isService, let file = settings?.adminTokenFile, access(file.text, R_OK) != 0 {
             settings?.adminTokenFile = nil

@@ -40,7 +40,6 @@ struct StatusScreen {
             "answers": shown(availability.map(plain), from: .metrics),
             "scaler": plain(scaler), "servers": servers.map(plain),
             "error": status.servers.lastError.map { style.text($0, .warning) },
-            "policy": policyFile.map(plain), "unused": unusedFiles.map(plain),
             "fallback": shown(fallback.map(plain), from: .reasons),
             "decided": shown(decision.map(plain), from: .reasons),
             "changed": shown(change.map(plain), from: .reasons),
@@ -160,16 +159,6 @@ struct StatusScreen {
         let share = (good * 10_000 / (good + missed)).rounded(.down) / 100
         return "\(share) % within a second today, \(today.requestsMissed) missed"
             + (down.map { "; \($0)" } ?? "")
-    }
-
-    private var policyFile: String? {
-        guard let policy = status.scaler?.policy, let node = policy.node else { return nil }
-        return "\(policy.file) of \(node) decides"
-    }
-
-    private var unusedFiles: String? {
-        guard let nodes = status.scaler?.otherFiles, !nodes.isEmpty else { return nil }
-        return "the policy file of \(nodes.joined(separator: ", ")), which differs"
     }
 
     private var scaler: String {

@@ -40,34 +40,10 @@ enum PolicyFile {
         } catch { throw Failure(.badConfiguration, error.description) }
     }
 
-    /// The result of reading the file for a running scaler: the new policy, or the reason to refuse
-    /// it.
-    static func reload(_ path: String) -> PolicyChange {
-        checked { () throws(Failure) in try read(path) }
-    }
-
-    /// The same for the text of another scaler, with the provisioner of this one's policy.
-    static func adopt(_ bytes: [UInt8], beside own: ScalingPolicy) -> PolicyChange {
-        checked { () throws(Failure) in
-            try parse(bytes, "the cluster's policy", provisioner: own.provisioner)
-        }
-    }
-
-    private static func checked(_ read: () throws(Failure) -> ScalingPolicy) -> PolicyChange {
-        do throws(Failure) {
-            let policy = try read()
-            try checkProvisioner(of: policy)
-            return .loaded(policy)
-        } catch { return .refused(error.reason) }
-    }
-
-    private static func parse(
-        _ bytes: [UInt8], _ name: String, provisioner: ProvisionerChoice? = nil
-    ) throws(Failure) -> ScalingPolicy {
+    static func parse(_ bytes: [UInt8], _ name: String) throws(Failure) -> ScalingPolicy {
         do throws(YAMLError) {
             return try ScalingPolicy(
-                bytes.span, file: name, hasZones: access("\(zones)/Etc/UTC", R_OK) == 0,
-                provisioner: provisioner, zone: zone)
+                bytes.span, file: name, hasZones: access("\(zones)/Etc/UTC", R_OK) == 0, zone: zone)
         } catch { throw Failure(.failed, error.description) }
     }
 

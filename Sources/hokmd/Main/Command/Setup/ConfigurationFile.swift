@@ -14,11 +14,11 @@ struct ConfigurationFile {
     private let isWhole: Bool
 
     /// A missing file counts as an empty one.
-    init(_ path: String) throws(Failure) {
+    init(_ path: String, isWhole: Bool = true) throws(Failure) {
         do throws(SettingsError) {
             let isMissing = access(path, F_OK) != 0 && errno == ENOENT
             let bytes = isMissing ? [] : try TextFile.readText(path)
-            try self.init(path, text: String(decoding: bytes, as: UTF8.self))
+            try self.init(path, text: String(decoding: bytes, as: UTF8.self), isWhole: isWhole)
         } catch { throw Failure(error) }
     }
 

@@ -1,3 +1,4 @@
+import ClusterConfiguration
 import Glibc
 import Gossip
 import Monitoring
@@ -24,10 +25,10 @@ struct FormerMembership {
                     try DatabaseFiles(path: "\(folder)/\(ReplicaFile.name)").putAside()
                     try FormerFiles(in: folder).putResultsAside()
                 }
-                for name in [
-                    ScalerService.stateFile, ScalerService.policyFile, RecentFile.name,
-                    ClusterOptions.fileName,
-                ] {
+                let names = [
+                    ScalerService.stateFile, RecentFile.name, StoredConfiguration.fileName,
+                ]
+                for name in names + LegacyState.fileNames {
                     try FormerFile.putAside("\(folder)/\(name)")
                 }
             }

@@ -4,6 +4,7 @@ import Glibc
 import Gossip
 import NIOCore
 import NIOPosix
+import NodeAdmin
 import Platform
 import YAML
 
@@ -80,6 +81,7 @@ struct HTTPSCommand: ParsableCommand {
         try Program.run(["install", "-d", "-m", "755", folder])
         if answering.text != old.text || PortOwner(of: plain) == nil {
             try PackageService.restart(with: answering, or: old)
+            if answering.settings.redirect != old.settings.redirect { share(answering) }
         }
         waitForOtherBalancers()
         try obtainCertificate(webroot: folder)
@@ -92,9 +94,18 @@ struct HTTPSCommand: ParsableCommand {
         if serving.text != answering.text || PortOwner(of: secure) == nil {
             try PackageService.restart(with: serving, or: answering)
         }
+        share(serving)
         print(
             "players connect to https://\(domains.prefix { $0 != "," })\(serving.settings.site.basePath.prefix)/"
         )
+    }
+
+    /// Makes this machine's ports and certificate the cluster's, also if another balancer has set those before.
+    private func share(_ file: ConfigurationFile) {
+        let call = PushConfiguration { $0.options = Settings.row(\.tlsCertificate).name }
+        do { _ = try AdminClient.owner(of: file.settings).send(call) } catch {
+            Failure.printError("the other balancers do not follow this one: \(error.reason)")
+        }
     }
 
     private func requireFree(_ port: HostPort) throws(Failure) {

@@ -1,6 +1,4 @@
-import Admin
 import ArgumentParser
-import Gateway
 import Gossip
 import Keys
 import NIOCore
@@ -12,7 +10,7 @@ struct JoinCommand: ParsableCommand {
         commandName: "join",
         abstract: "Joins this machine to a cluster, with the line that hokmd invite printed.",
         discussion: """
-            Fetches the cluster's key and its shared options, with their files. Writes them, and \
+            Fetches the cluster's key, writes it, and \
             restarts the package's service. Returns when the node is ready and has its vote and \
             its copy of the store if the cluster needs them.
             """)
@@ -68,21 +66,19 @@ struct JoinCommand: ParsableCommand {
         if !force { try old.requireNothingToLose() }
 
         let grant = try redeem(secret, at: seed.address, as: new.settings.nodeName)
-        let shared = SharedFiles(grant, beside: new.path)
-        var options = shared.options
+        var options = grant.options.filter { $0.key == Settings.row(\.cluster).name }
         options["join"] = ([seed.text] + grant.members).joined(separator: ",")
         new = try new.setting(options)
-        if !shared.missing.isEmpty {
-            let names = shared.missing.joined(separator: ", ")
-            Failure.printError("copy these options and their files from the other node: \(names)")
+        let lacking = Settings.table.filter {
+            grant.configured.contains($0.name) && new.settings.hasDefault($0) && !$0.sets(\.cluster)
         }
-        if let site = new.settings.site.webhookURL, Loopback.includes(site.origin.host) {
+        if !lacking.isEmpty, !new.settings.isLaunched {
+            let names = lacking.map(\.name).joined(separator: ", ")
             Failure.printError(
-                "webhook-url is on loopback; give all nodes one that each of them reaches")
+                "if this machine needs them, copy these options from the other node: \(names)")
         }
         func install(servers: [String]) throws(Failure) {
             try FormerMembership(settings: new.settings, servers: servers).end(takesResults: true)
-            try shared.write()
             try new.store(grant.keyring)
             try new.write()
         }

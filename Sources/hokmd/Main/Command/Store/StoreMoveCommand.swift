@@ -39,6 +39,6 @@ struct StoreMoveCommand: ParsableCommand {
     private static func settings(_ arguments: SettingsArguments) throws -> Settings {
         var arguments = arguments
         try arguments.assumeService()
-        return try arguments.settings()
+        return try arguments.settingsInForce()
     }
 }

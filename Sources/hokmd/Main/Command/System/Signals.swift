@@ -31,11 +31,11 @@ struct Signals: Sendable {
     /// - Parameters:
     ///   - reload: called for each SIGHUP.
     ///   - stop: called for the first SIGTERM or SIGINT, with the signal.
-    func run(reload: @Sendable () -> Void, stop: @Sendable (UnixSignal) async -> Void) async {
+    func run(reload: @Sendable () async -> Void, stop: @Sendable (UnixSignal) async -> Void) async {
         var stopping = false
         for await signal in sequence {
             if signal == .sighup {
-                reload()
+                await reload()
             } else if stopping {
                 log.warning("stopped at once", metadata: ["signal": "\(signal)"])
                 ProcessExit.now(code: 128 + (signal == .sigint ? SIGINT : SIGTERM))

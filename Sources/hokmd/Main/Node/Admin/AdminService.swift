@@ -20,6 +20,7 @@ actor AdminService: Service {
     private let instruments: Instruments
     private let certificates: Certificates
     private let trail: AuditTrail
+    private let configuration: ConfigurationService
     private let log: Logger
     /// Whether the port and the audit log are still the old process's when this one starts.
     private let inherits: Bool
@@ -35,7 +36,8 @@ actor AdminService: Service {
     init(
         settings: Settings, node: AdminNode, parts: ProcessParts,
         sampling: NodeSampler.Needs,
-        instruments: Instruments, certificates: Certificates, audit: AuditTrail, inherits: Bool,
+        instruments: Instruments, certificates: Certificates, configuration: ConfigurationService,
+        audit: AuditTrail, inherits: Bool,
         log: Logger
     ) {
         self.settings = settings
@@ -44,6 +46,7 @@ actor AdminService: Service {
         self.sampling = sampling
         self.instruments = instruments
         self.certificates = certificates
+        self.configuration = configuration
         trail = audit
         self.inherits = inherits
         self.log = log
@@ -104,7 +107,10 @@ actor AdminService: Service {
     private func serve(_ descriptor: CInt?, _ audit: AuditLog?) async throws {
         let gossip = node.queries.gossip
         let isLocal = Loopback.includes(settings.admin.host)
-        let tls = try isLocal ? nil : settings.certificate().map { try certificates.load($0) }
+        let state = self.configuration.state
+        // At a start with a mistake in the machine's own files, the stored certificate is the last valid one.
+        let certificate = try state.files.certificate ?? state.settings.certificate()
+        let tls = try isLocal ? nil : certificate.map { try certificates.load($0) }
         node.queries.accept(NodeCalls.all)
         var configuration = AdminConfiguration(
             host: settings.admin.host, port: settings.admin.port,
@@ -122,7 +128,14 @@ actor AdminService: Service {
         let address = HostPort(
             host: server.address.ipAddress ?? settings.admin.host,
             port: server.address.port ?? settings.admin.port)
-        let refreshing = tls?.startReloading(gossip, on: group.next())
+        let stopRefreshing = tls?.startRefreshing(gossip, on: group.next())
+        let following = Task { [states = self.configuration.states()] in
+            for await state in states {
+                if let tokens = state.files.tokens { server.use(tokens) }
+                // Reading the files has checked the certificate.
+                if let certificate = state.files.certificate { try? tls?.use(certificate) }
+            }
+        }
         parts.adminPort.withLock { $0 = address }
         trail.log = audit
         // Gossip announces the port only if other nodes can reach it: when it listens on the
@@ -140,7 +153,8 @@ actor AdminService: Service {
             await server.stop(grace: grace)
             measuring.cancel()
             subscription.cancel()
-            refreshing?.cancel()
+            stopRefreshing?()
+            following.cancel()
             audit?.note(AuditEvent("stopped"))
             delivering.cancel()
             await delivering.value

@@ -1,12 +1,12 @@
 internal import Admin
 internal import Calls
+internal import ClusterConfiguration
 internal import Core
 internal import Gossip
 internal import Keys
 internal import Link
 internal import Logging
 internal import NIOCore
-internal import NIOPosix
 internal import Scaler
 internal import Synchronization
 internal import YAML
@@ -17,6 +17,7 @@ final class InvitationHandler: Sendable {
     private let gossip: GossipService
     private let audit: AuditTrail
     private let scaler: ScalerRuntime?
+    private let configuration: ConfigurationService
     private let log: Logger
     private let book = Mutex(InvitationBook())
 
@@ -26,8 +27,9 @@ final class InvitationHandler: Sendable {
 
     init(
         settings: Settings, gossip: GossipService, audit: AuditTrail, scaler: ScalerRuntime?,
-        log: Logger
+        configuration: ConfigurationService, log: Logger
     ) {
+        self.configuration = configuration
         self.log = log
         self.settings = settings
         self.gossip = gossip
@@ -126,13 +128,14 @@ final class InvitationHandler: Sendable {
         if let refusal { return .refused(refusal) }
 
         var grant = InvitationGrant(keyring: keyring)
-        let shared = SharedSettings(settings: settings)
-        guard let values = try? await NIOThreadPool.singleton.runIfActive({ shared.forInvitation })
-        else { return .refused("the node is stopping") }
-        (grant.options, grant.files) = values
-        // A reload changes this option, and it means nothing on a node without a scaler.
-        grant.options["dry-run"] = scaler?.status.map { "\($0.isDryRun)" }
-        grant.configured = SharedSettings.sent.filter { !settings.hasDefault($0) }.map(\.name)
+        grant.options = [Settings.row(\.cluster).name: settings.cluster.text]
+        // Until all nodes have this release, the new node gets no configuration from its cluster.
+        let state = configuration.state
+        let unshared = Settings.shared.filter { _, key in
+            [.rooms, .results, .database].contains(key.part) && state.status.version == nil
+        }
+        grant.configured = ([Settings.row(\.adminTokenFile)] + unshared.map(\.row))
+            .filter { !state.settings.hasDefault($0) }.map(\.name)
         grant.members = gossip.snapshot.present.filter {
             $0.name != gossip.snapshot.own.name && !$0.isLaunched
         }

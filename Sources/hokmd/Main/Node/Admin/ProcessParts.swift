@@ -23,6 +23,7 @@ final class ProcessParts: NodeParts {
     private let revocations: RevocationFollower
     private let trail: AuditTrail
     private let output: LogOutput
+    private let desk: ConfigurationDesk
     /// Nil until the admin port listens.
     let adminPort = Mutex<HostPort?>(nil)
 
@@ -33,8 +34,9 @@ final class ProcessParts: NodeParts {
         _ start: NodeServices.Start, game: RunningGame, scaler: ScalerRuntime?,
         history: SharedHistory,
         alarms: AlarmWatch, invitations: InvitationHandler, revocations: RevocationFollower,
-        audit: AuditTrail
+        configuration: ConfigurationService, audit: AuditTrail
     ) {
+        desk = ConfigurationDesk(service: configuration, node: start.gossip.snapshot.own.name)
         settings = start.settings
         gossip = start.gossip
         output = start.output
@@ -52,6 +54,7 @@ final class ProcessParts: NodeParts {
     var store: StoreService? { game.store }
     var importer: Importer? { game.parts?.importer }
     var scaler: ScalerService? { scalerRuntime?.service }
+    var configuration: any ConfigurationOffice { desk }
 
     var version: String { Hokmd.version }
     var mode: String { settings.mode.text }
@@ -66,12 +69,22 @@ final class ProcessParts: NodeParts {
 
     func notReadyReason() async -> String? {
         switch game.phase {
-        case .starting: gossip.snapshot.refusal ?? "starting"
+        case .starting: startingReason
         case .stopping: "stopping"
         case .running:
             await UnlinkedServer(gossip.snapshot, game.totals)?.reason
                 ?? gossip.snapshot.notReadyReason ?? storeReason
         }
+    }
+
+    private var startingReason: String {
+        let snapshot = gossip.snapshot
+        guard let waiting = desk.service.state.waitingReason else {
+            return snapshot.refusal ?? "starting"
+        }
+        // Without a quorum or a cluster, the configuration is not the cause.
+        return snapshot.refusal ?? (snapshot.seesMajority ? nil : snapshot.notReadyReason)
+            ?? waiting
     }
 
     /// Why the store is about to take its first order; nil if it takes orders, or none is expected.

@@ -40,6 +40,21 @@ struct StoreStart: Sendable {
             with: database, log: log)
     }
 
+    /// Checks the files again if the cluster's configuration has changed whether the node uses a database.
+    func settled(with settings: Settings, keyring: Keyring, log: Logger) throws(Failure)
+        -> StoreStart
+    {
+        var settled = self
+        settled.database = try settings.storeURL()
+        if let folder = settings.stateDirectory?.text,
+            (settled.database == nil) != (database == nil)
+        {
+            try DatabaseStart(settings: settings, keyring: keyring, folder: folder).run(
+                with: settled.database, log: log)
+        }
+        return settled
+    }
+
     /// A process that has the file open has a newer view.
     private static func isLocked(_ file: ReplicaFile) -> Bool {
         do throws(StoreProblem) { try file.open() } catch { return error == .locked }

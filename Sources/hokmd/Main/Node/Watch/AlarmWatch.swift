@@ -101,7 +101,6 @@ final class AlarmWatch: Sendable {
             founders: settings.bootstrapExpect, replaced: replacedServers(snapshot, reading),
             hasStore: !snapshot.replicas.isEmpty,
             hadBalancer: hadBalancer.load(ordering: .relaxed), diagnosis: advice?.cause)
-        let digests = reading.statuses.map { ($0.member.name, $0.status.metrics?.settings ?? []) }
         let spread = ServerSpread(snapshot: snapshot) { id in
             reading.statuses.first { $0.member.id == id }?.status.metrics?.machine
         }
@@ -110,7 +109,7 @@ final class AlarmWatch: Sendable {
             resumes: activity.resumes, lastMinute: activity.lastMinute, slowest: reading.slowest,
             override: reading.scaling?.override, now: now / 1_000_000)
         let single = [
-            SharedSettings.disagreement(among: digests), spread.cause,
+            spread.cause,
             game.importReport(in: snapshot)?.cause,
             snapshot.hasWebhook && lacksSender(snapshot) ? ResultCauses.withoutSender : nil,
         ]
@@ -122,6 +121,8 @@ final class AlarmWatch: Sendable {
     ) -> [AlarmCause] {
         let name = snapshot.own.name
         var causes = node.all(in: snapshot)
+        let state = node.configuration.state
+        let settings = state.running ?? state.settings
         if let broken = totals?.brokenRoomCause(on: name) { causes.append(broken) }
         var ofStore = game.store.map { DatabaseCauses(name: name, meter: $0.meter).all } ?? []
         let expectsStore = settings.rooms.durability != .off && snapshot.view?.awaitsImport != true

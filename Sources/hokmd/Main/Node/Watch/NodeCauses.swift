@@ -14,13 +14,11 @@ struct NodeCauses: Sendable {
     let audit: AuditTrail
     let certificates: Certificates
     let board: AlarmBoard
+    let configuration: ConfigurationService
 
     func all(in snapshot: ClusterSnapshot) -> [AlarmCause] {
         let name = snapshot.own.name
         var causes = scaler?.status?.causes(at: .now) ?? []
-        if let mistake = scaler?.policyMistake {
-            causes.append(.advising(.policyRefused, "\(name) runs without scaling: \(mistake)."))
-        }
         if let fault = audit.log?.fault {
             causes.append(
                 .init(
@@ -35,7 +33,13 @@ struct NodeCauses: Sendable {
                     "The key-file cannot be written and lacks the key in use: write the key there by "
                         + "hand and reload, or this node may be locked out after a restart."))
         }
-        causes += board.causes
+        let configured = configuration.state.causes
+        // The file with the keys and their URL have one alarm.
+        causes +=
+            configured
+            + board.causes.filter { posted in
+                !configured.contains { $0.alarm.name == posted.alarm.name }
+            }
         if let cause = certificates.validity?.cause(at: SystemClock.seconds) {
             causes.append(cause)
         }
@@ -82,9 +86,6 @@ extension ScalerStatus {
     fileprivate func causes(at now: Moment) -> [AlarmCause] {
         var causes = report.raisedAlarms.map {
             AlarmCause($0.alarm, $0.text, age: max(.zero, now - $0.since))
-        }
-        if let refusal = policy.refusal {
-            causes.append(.init(.policyRefused, "The previous policy stays in force: \(refusal)"))
         }
         if let storeFault {
             causes.append(

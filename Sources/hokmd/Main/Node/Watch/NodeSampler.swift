@@ -18,7 +18,6 @@ final class NodeSampler {
         let game: RunningGame
         let scaler: ScalerRuntime?
         let counted: NodeMetrics
-        let options: OptionFollower
         let alarms: AlarmWatch
         let audit: AuditTrail
         let reports: ReportStore
@@ -113,8 +112,6 @@ final class NodeSampler {
         metrics.commitP99Seconds = commitP99 == 0 ? nil : commitP99
         metrics.machine = MachineMetrics.bootID
         metrics.downSeconds = needs.history.read { $0.formerRun?.downSeconds }
-        metrics.policy = needs.scaler?.status?.edition
-        metrics.settings = needs.options.digests
         metrics.database = needs.game.store?.meter.database
         metrics.advice = needs.alarms.advice?.report
         metrics.spectators = rooms?.spectators ?? 0

@@ -3,10 +3,9 @@ import Gossip
 import Logging
 import Monitoring
 import NIOCore
-import NIOPosix
 import Synchronization
 
-/// Keeps the keys for players' tokens up to date, from `auth-keys-file` and `auth-keys-url`. While a source
+/// Keeps the keys for players' tokens up to date, from `auth-keys-file` and `auth-keys-url`. While the URL
 /// fails, its last keys stay in use and the node has an alarm.
 final class AuthKeys: Sendable {
     private struct Source {
@@ -15,10 +14,8 @@ final class AuthKeys: Sendable {
     }
 
     private struct State {
-        var file = Source()
+        var file = VerificationKeys()
         var url = Source()
-        /// The latest read of the file, so that each change is handled and logged once.
-        var content: Result<AuthKeysFile, SettingsError>?
         var fetchedAt = ContinuousClock.now
         var hasWarned = false
     }
@@ -30,8 +27,9 @@ final class AuthKeys: Sendable {
     private let alarms: AlarmBoard
     private let log: Logger
     private let state = Mutex(State())
-    private let isReading = Atomic(false)
 
+    /// Room for about 500 keys with their certificates.
+    static let bytesMax = 1 << 20
     /// A key that the provider has withdrawn is refused after this time.
     private static let fetchInterval = Duration.seconds(300)
     /// Any client can send a token with an unknown `kid`.
@@ -40,7 +38,7 @@ final class AuthKeys: Sendable {
         "without auth-audience, each token that has the claim aud is refused"
 
     init(_ settings: Settings, alarms: AlarmBoard, revocations: RevocationFollower, log: Logger)
-        async throws(SettingsError)
+        async throws(Failure)
     {
         site = settings.site
         url = AuthKeysURL(settings)
@@ -54,15 +52,7 @@ final class AuthKeys: Sendable {
             mode: site.auth, keys: VerificationKeys(), issuer: site.authIssuer?.text,
             audience: site.authAudience?.text, names: names)
         await revocations.attach(authenticator)
-        if let path = site.authKeysFile?.text {
-            let content = AuthKeysFile.read(path)
-            let keys = try content.get().keys()
-            change {
-                $0.content = content
-                $0.file.keys = keys
-            }
-            log.info("auth keys loaded", metadata: ["keys": "\(keys.summary)"])
-        }
+        try use(settings, event: "loaded")
         guard let stored = url?.storedKeys() else {
             await fetch()
             return
@@ -72,19 +62,25 @@ final class AuthKeys: Sendable {
         Task { await fetch() }
     }
 
-    /// Checks the options and the file. It sends no request.
-    static func findings(for settings: Settings) -> [CheckFinding] {
+    /// Uses the content that `auth-keys-file` has in these settings.
+    func use(_ settings: Settings, event: String) throws(Failure) {
+        guard let bytes = settings.content(of: \.site.authKeysFile) else { return }
+        let keys: VerificationKeys
+        do { keys = try VerificationKeys(jwks: bytes) } catch {
+            throw Failure(.badConfiguration, "auth-keys-file: \(error.reason)")
+        }
+        change { $0.file = keys }
+        log.info("auth keys \(event)", metadata: ["keys": "\(keys.summary)"])
+    }
+
+    /// Finds options that may not work as intended. It reads the file, but sends no request.
+    static func warnings(for settings: Settings) -> [CheckFinding] {
         guard settings.checksTokens else { return [] }
         var findings = [CheckFinding]()
-        var isPublic = settings.site.authKeysURL != nil
-        if let path = settings.site.authKeysFile?.text {
-            findings.append(
-                .of("auth keys") {
-                    let keys = try AuthKeysFile.read(path).get().keys()
-                    isPublic = isPublic || keys.hasPublicKey
-                    return "\(path): \(keys.summary)"
-                })
-        }
+        let bytes =
+            settings.site.authKeysFile == nil ? nil : try? OptionFile.authKeys.load(settings).get()
+        let keys = bytes.flatMap { try? VerificationKeys(jwks: $0) }
+        let isPublic = settings.site.authKeysURL != nil || keys?.hasPublicKey == true
         if settings.site.authKeysURL != nil, settings.stateDirectory == nil {
             let text =
                 "without a state-dir, a node that starts while auth-keys-url is down lacks its keys"
@@ -101,9 +97,8 @@ final class AuthKeys: Sendable {
             by: "reason", AuthRefusal.allCases.map { ($0.rawValue, Double(refusals[$0] ?? 0)) })
     }
 
-    /// Starts the reads that are due. Call it every few seconds.
+    /// Starts the request if it is due. Call it every few seconds.
     func refresh() {
-        NIOThreadPool.singleton.submit { _ in self.reloadFile() }
         if site.authAudience == nil, authenticator.refusals[.audience] != nil,
             state.withLock({ !exchange(&$0.hasWarned, with: true) })
         {
@@ -122,23 +117,6 @@ final class AuthKeys: Sendable {
             return true
         }
         if isDue { Task { await fetch() } }
-    }
-
-    /// Reads the file, which blocks.
-    func reloadFile() {
-        guard let path = site.authKeysFile?.text, !isReading.exchange(true, ordering: .acquiring)
-        else { return }
-        defer { isReading.store(false, ordering: .releasing) }
-        let content = AuthKeysFile.read(path)
-        guard state.withLock({ exchange(&$0.content, with: content) }) != content else { return }
-        do throws(SettingsError) {
-            let keys = try content.get().keys()
-            change { $0.file = Source(keys: keys) }
-            log.notice("auth keys reloaded", metadata: ["keys": "\(keys.summary)"])
-        } catch {
-            change { $0.file.problem = error.description }
-            log.error("auth keys refused", metadata: ["reason": "\(error)"])
-        }
     }
 
     private func fetch() async {
@@ -164,8 +142,8 @@ final class AuthKeys: Sendable {
     private func change(_ body: (inout State) -> Void) {
         state.withLock { state in
             body(&state)
-            authenticator.keys = state.file.keys.adding(state.url.keys)
-            let problem = state.file.problem ?? state.url.problem
+            authenticator.keys = state.file.adding(state.url.keys)
+            let problem = state.url.problem
             let hasKeys = !authenticator.keys.algorithms.isEmpty
             let effect =
                 hasKeys ? "The last valid content stays in use" : "No token can be verified"

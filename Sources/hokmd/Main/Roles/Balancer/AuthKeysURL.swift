@@ -28,13 +28,13 @@ struct AuthKeysURL: Sendable {
     func storedKeys() -> VerificationKeys? {
         copyPath.flatMap {
             try? VerificationKeys(
-                jwks: File.read($0, bytesMax: AuthKeysFile.bytesMax), isPublished: true)
+                jwks: File.read($0, bytesMax: AuthKeys.bytesMax), isPublished: true)
         }
     }
 
     func fetch() async -> Result<VerificationKeys, Failure> {
         do {
-            let request = HTTPClient.Request("GET", target, responseBytesMax: AuthKeysFile.bytesMax)
+            let request = HTTPClient.Request("GET", target, responseBytesMax: AuthKeys.bytesMax)
             let response = try await client.response(to: request, until: .now() + Self.timeMax)
             guard response.status == 200 else {
                 return failure("the server answered \(response.status)")
@@ -47,7 +47,7 @@ struct AuthKeysURL: Sendable {
 
     /// On a full disk, the keys still serve until the next start.
     private func store(_ bytes: [UInt8]) {
-        guard let copyPath, (try? File.read(copyPath, bytesMax: AuthKeysFile.bytesMax)) != bytes
+        guard let copyPath, (try? File.read(copyPath, bytesMax: AuthKeys.bytesMax)) != bytes
         else { return }
         try? AtomicFile.write(bytes, to: copyPath)
     }

@@ -4,17 +4,16 @@ import Keys
 import Logging
 import Monitoring
 import NIOCore
-import NIOPosix
 import Platform
 import Sockets
 import Synchronization
 
-/// TLS for the player port, and for the admin port beyond loopback. It reloads the certificate when
-/// its files change. The keys of session tickets change every day and with the cluster's keys.
+/// TLS for the player port, and for the admin port beyond loopback. The keys of session tickets change every day and with the cluster's keys.
 final class PlayerTLS: Sendable {
     private struct State {
         var keyring: Keyring
         var day: UInt64
+        var files: CertificateFiles
         /// One for each event loop that has accepted a connection.
         var loops: [ObjectIdentifier: NIOLoopBound<TLSLoop>] = [:]
     }
@@ -36,7 +35,7 @@ final class PlayerTLS: Sendable {
         do throws(TLSError) {
             certificates = try TLSCertificates([files], tickets: tickets)
         } catch { throw Failure(.badConfiguration, "\(error)") }
-        state = Mutex(State(keyring: keyring, day: day))
+        state = Mutex(State(keyring: keyring, day: day, files: files))
         var limits = TLSLimits()
         limits.handshakeTimeMax = timeScale.duration(limits.handshakeTimeMax)
         self.limits = limits
@@ -77,10 +76,36 @@ final class PlayerTLS: Sendable {
         }.value
     }
 
-    /// Reloads the certificate if its files have changed, and changes the ticket keys on a new day.
-    /// If the new certificate is invalid, the previous one stays in use.
-    private func refresh() {
-        reload { () throws(TLSError) in try certificates.reloadIfChanged() }
+    /// Serves this certificate from now on. If it is invalid, the previous one stays in use.
+    func use(_ files: CertificateFiles) throws(TLSError) {
+        guard state.withLock({ $0.files.contents != files.contents }) else { return }
+        try certificates.replace(by: [files])
+        state.withLock { $0.files = files }
+        exportExpiry()
+        log.notice("certificate reloaded")
+    }
+
+    /// Follows the cluster's keys and the day with the keys of the tickets, until the returned function is called.
+    func startRefreshing(_ gossip: GossipService, on eventLoop: any EventLoop)
+        -> @Sendable () -> Void
+    {
+        let subscription = gossip.subscribe { [weak self] in self?.use($0.keyring) }
+        let timer = eventLoop.scheduleRepeatedTask(
+            initialDelay: Self.interval, delay: Self.interval
+        ) {
+            [weak self] _ in self?.followDay()
+        }
+        return { [self] in
+            subscription.cancel()
+            timer.cancel()
+            // They would keep the stopped event loops, and their descriptors.
+            state.withLock { $0.loops = [:] }
+        }
+    }
+
+    private static let interval = TimeAmount.seconds(2)
+
+    private func followDay() {
         let day = Self.today
         state.withLock { state in
             guard state.day != day else { return }
@@ -88,37 +113,6 @@ final class PlayerTLS: Sendable {
             tickets.update(keyring: state.keyring, day: day)
         }
     }
-
-    /// Reloads the files now, whether they changed or not. SIGHUP calls this.
-    func reload() {
-        reload { () throws(TLSError) in
-            try certificates.reload()
-            return true
-        }
-    }
-
-    private func reload(_ read: () throws(TLSError) -> Bool) {
-        do throws(TLSError) {
-            guard try read() else { return }
-            exportExpiry()
-            log.notice("certificate reloaded")
-        } catch {
-            log.error("certificate refused", metadata: ["reason": "\(error)"])
-        }
-    }
-
-    /// Checks the files every two seconds on a background thread, and follows changes of the
-    /// cluster's keys.
-    func startReloading(_ gossip: GossipService, on eventLoop: any EventLoop) -> RepeatedTask {
-        gossip.subscribe { self.use($0.keyring) }
-        return eventLoop.scheduleRepeatedTask(
-            initialDelay: Self.interval, delay: Self.interval
-        ) { _ in
-            NIOThreadPool.singleton.submit { _ in self.refresh() }
-        }
-    }
-
-    private static let interval = TimeAmount.seconds(2)
 
     private func use(_ keyring: Keyring) {
         state.withLock { state in

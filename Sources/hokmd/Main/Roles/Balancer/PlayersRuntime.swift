@@ -29,7 +29,9 @@ struct PlayersRuntime {
     private let links = GatewayLoops()
     private let report: CounterReport
     private let reporting: RepeatedTask
-    private let refreshing: RepeatedTask?
+    private let files: SiteFiles
+    private let tls: PlayerTLS?
+    private let stopRefreshing: (@Sendable () -> Void)?
     private let moderating: RepeatedTask
     private let live: LiveLoops
     private let rooms: RoomsService?
@@ -106,10 +108,10 @@ struct PlayersRuntime {
     private init(at players: HostPort, on group: SocketLoopGroup, _ needs: Needs) async throws {
         let settings = needs.settings
         let gossip = needs.gossip
-        let tls = try (settings.playersTLS ? settings.certificate() : nil).map {
+        tls = try (settings.playersTLS ? settings.certificate() : nil).map {
             try needs.certificates.load($0)
         }
-        let files = try await SiteFiles(
+        files = try await SiteFiles(
             settings, alarms: needs.instruments.alarms, revocations: needs.revocations,
             log: needs.log)
         keys = files.keys
@@ -133,7 +135,7 @@ struct PlayersRuntime {
             isShared: needs.shares(players),
             group: group, limits: limits, routes: routes, timeScale: gossip.timeScale,
             secure: tls?.secure, log: needs.log
-        ) { [links, numbers] loop in
+        ) { [links, numbers, files] loop in
             try Self.makeSessions(on: loop, number: numbers.next(), addingTo: links, files, needs)
         }
         address = HostPort(
@@ -146,10 +148,10 @@ struct PlayersRuntime {
         reporting = group.next().scheduleRepeatedTask(
             initialDelay: Self.reportInterval, delay: Self.reportInterval
         ) { [report] _ in report.log() }
-        moderating = files.startReloading(on: group.next(), timeScale: gossip.timeScale)
+        moderating = files.startRefreshing(on: group.next(), timeScale: gossip.timeScale)
         live = needs.instruments.loops
         live.add(group)
-        refreshing = tls?.startReloading(gossip, on: group.next())
+        stopRefreshing = tls?.startRefreshing(gossip, on: group.next())
         self.group = group
         acmeWebroot = settings.acmeWebroot?.text
         rooms = needs.rooms
@@ -178,6 +180,12 @@ struct PlayersRuntime {
         links.start(sessions)
         all.add(links, on: loop.eventLoop)
         return sessions
+    }
+
+    /// Takes the new contents of the files. The options must be those of the start.
+    func use(_ new: Settings, after former: Settings) throws {
+        try files.use(new, after: former)
+        if let certificate = try new.certificate() { try tls?.use(certificate) }
     }
 
     /// The servers to which every event loop has a link.
@@ -218,7 +226,6 @@ struct PlayersRuntime {
     func stop(spread: Duration) async {
         reporting.cancel()
         moderating.cancel()
-        refreshing?.cancel()
         moves.close()
         await listener.closeAll(.closing(within: spread))
         report.log()
@@ -226,6 +233,7 @@ struct PlayersRuntime {
         await rooms?.unregister(numbers.all)
         live.remove(group)
         try? await group.shutdownGracefully()
+        stopRefreshing?()
     }
 }
 

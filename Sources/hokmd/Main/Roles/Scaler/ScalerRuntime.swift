@@ -1,5 +1,6 @@
 internal import Admin
 internal import Calls
+internal import ClusterConfiguration
 internal import Glibc
 internal import Gossip
 internal import Keys
@@ -22,8 +23,7 @@ internal import Synchronization
 /// that end with this process are stopped last, when the cluster no longer needs them.
 final class ScalerRuntime: Service {
     private let settings: Settings
-    /// Why the scaler does not run yet; nil unless it waits for a valid policy.
-    private let mistake = Mutex<String?>(nil)
+    private let configuration: ConfigurationService
     private let reports: ReportStore
     private let instruments: Instruments
     private let audit: AuditTrail
@@ -42,8 +42,7 @@ final class ScalerRuntime: Service {
     /// Whether the launched servers end with this node: without a state directory no later scaler
     /// could find them, and after Ctrl-C the user expects an empty process list.
     private let endsServers: Mutex<Bool>
-    /// A reload may change `dry-run` before the service runs.
-    private let running: Mutex<(service: ScalerService?, isDryRun: Bool)>
+    private let running = Mutex<ScalerService?>(nil)
 
     /// How long launched servers may take to end, if they always end with this process.
     private static let endTimeMax = Duration.seconds(1)
@@ -51,15 +50,15 @@ final class ScalerRuntime: Service {
     /// rooms to other nodes first.
     private static let drainTimeMax = Duration.seconds(10)
     private static let settlingMax = Duration.seconds(2)
-    /// How often an invalid policy file is read while the scaler waits for a valid one.
-    private static let policyInterval = TimeAmount.milliseconds(400)
 
     init(
-        _ settings: Settings, queries: NodeQueries, keyring: Keyring,
+        _ settings: Settings, configuration: ConfigurationService, queries: NodeQueries,
+        keyring: Keyring,
         reports: ReportStore, instruments: Instruments, audit: AuditTrail, siteEvents: SiteEvents,
         log: Logger
     ) {
         self.settings = settings
+        self.configuration = configuration
         self.reports = reports
         self.instruments = instruments
         self.audit = audit
@@ -68,7 +67,6 @@ final class ScalerRuntime: Service {
         self.keyring = keyring
         self.log = log
         endsServers = Mutex(settings.serversEndWithScaler)
-        running = Mutex((nil, settings.dryRun))
         disk.start()
         processes.start()
     }
@@ -76,19 +74,54 @@ final class ScalerRuntime: Service {
     private var gossip: GossipService { queries.gossip }
 
     /// Nil until the scaler runs.
-    var service: ScalerService? { running.withLock { $0.service } }
+    var service: ScalerService? { running.withLock { $0 } }
 
     var status: ScalerStatus? { service?.status }
 
-    var policyMistake: String? { mistake.withLock { $0 } }
-
+    /// The games of this node go on without scaling until the cluster has a policy that this scaler can use.
     func run() async throws {
-        guard let initial = try? await cancelWhenGracefulShutdown(validPolicy) else { return }
+        let first = await cancelWhenGracefulShutdown { [configuration] in
+            await configuration.state { $0.status.mayServe && (try? $0.policy?.get()) != nil }
+        }
+        guard let first, let policy = try? first.policy?.get() else { return }
         // Links use this node's instance number, which is final only now.
         await gossip.wait(within: Self.settlingMax) { $0.view != nil }
-        let policy = initial.policy
+        let followed = try scalerConfiguration(policy, in: first)
+        let source = settings.policy?.text ?? DefaultPolicy.name
+        var options = ScalerOptions(
+            configuration: followed, policySource: source,
+            stateFolder: settings.stateDirectory?.text,
+            identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
+            hasRooms: settings.mode.hasRooms, ports: ports)
+        options.formerPlans = try await disk.runIfActive { first.formerProvisioners }
+        options.hasKeyFile = settings.keyFile != nil
+        options.inherited = first.settings.inheritedText
+        options.inheritedOnThisMachine = first.settings.inheritedTextWithMachine
+        let loop = SocketLoop()
+        let service = try await ScalerService.start(
+            options, gossip: gossip, reports: reports, loop: loop, disk: disk, log: log)
+        instruments.loops.add(loop)
+        running.withLock { $0 = service }
+        log.info(
+            "scaler runs",
+            metadata: ["policy": "\(source)", "provisioner": "\(policy.provisioner.type.rawValue)"])
+        try await cancelWhenGracefulShutdown { [self, start = followed] in
+            var followed = start
+            for await state in configuration.states() {
+                let usable = try? state.policy?.get()
+                var new = try scalerConfiguration(usable ?? followed.policy, in: state)
+                new.isOutdated = usable == nil
+                if exchange(&followed, with: new) != new { service.follow(new) }
+            }
+        }
+        await service.stop()
+    }
+
+    private func scalerConfiguration(_ policy: ScalingPolicy, in state: ConfigurationState) throws
+        -> ScalerConfiguration
+    {
         var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
-        scaling.isDryRun = settings.dryRun
+        scaling.isDryRun = state.settings.dryRun
         scaling.launchedShare =
             Double(settings.rooms.capacity) * Double(NodeReport.Load.usualWeight)
         scaling.isLaunchedShareGuessed =
@@ -100,69 +133,21 @@ final class ScalerRuntime: Service {
             ).players
             scaling.machine = .init(name: settings.machineName, seats: seats)
         }
-        var options = ScalerOptions(
-            policy: policy, policyFile: settings.policy?.text, policySignature: initial.signature,
-            settings: scaling, stateFolder: settings.stateDirectory?.text,
-            identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
-            hasRooms: settings.mode.hasRooms, ports: ports)
-        options.hasKeyFile = settings.keyFile != nil
-        options.inherited = settings.inheritedText
-        options.inheritedOnThisMachine = settings.inheritedTextWithMachine
-        if policy.provisioner.type == .systemd { writeInheritedOptions() }
-        let loop = SocketLoop()
-        let service = try await ScalerService.start(
-            options, gossip: gossip, reports: reports, loop: loop, disk: disk, log: log)
-        instruments.loops.add(loop)
-        running.withLock {
-            $0.service = service
-            service.setDryRun($0.isDryRun)
-        }
-        log.info(
-            "scaler runs",
-            metadata: [
-                "policy": "\(settings.policy?.text ?? DefaultPolicy.name)",
-                "provisioner": "\(policy.provisioner.type.rawValue)",
-            ])
-        try? await gracefulShutdown()
-        await service.stop()
-    }
-
-    /// The games of this node go on without scaling until the operator has corrected the file.
-    @Sendable private func validPolicy() async throws -> InitialPolicy {
-        while true {
-            do {
-                let policy = try await disk.runIfActive { [settings] in try InitialPolicy(settings)
-                }
-                mistake.withLock { $0 = nil }
-                return policy
-            } catch let failure as Failure {
-                if mistake.withLock({ exchange(&$0, with: failure.reason) }) != failure.reason {
-                    log.error("policy refused", metadata: ["reason": "\(failure.reason)"])
-                }
-            }
-            try await group.next().scheduleTask(in: Self.policyInterval) {}.futureResult.get()
-            try Task.checkCancellation()
-        }
+        if policy.provisioner.type == .systemd { writeInheritedOptions(of: state.settings) }
+        var followed = ScalerConfiguration(policy: policy, settings: scaling)
+        followed.author = state.policyAuthor
+        followed.refusal = state.findings.first { $0.alarm == .policyRefused }?.reason
+        return followed
     }
 
     /// `systemctl start` passes no variables, so the servers' unit names this file instead.
-    private func writeInheritedOptions() {
+    private func writeInheritedOptions(of settings: Settings) {
         guard let folder = getenv("XDG_RUNTIME_DIR").map({ String(cString: $0) }) else { return }
         do {
             try TextFile.write(settings.inheritedTextWithMachine, to: "\(folder)/hokmd-inherited")
         } catch {
             log.warning(
                 "servers inherit no options", metadata: ["reason": "\(Failure.reason(of: error))"])
-        }
-    }
-
-    /// Reads the policy file again.
-    func reload() { service?.reload() }
-
-    func setDryRun(_ isDryRun: Bool) {
-        running.withLock {
-            $0.isDryRun = isDryRun
-            $0.service?.setDryRun(isDryRun)
         }
     }
 
@@ -223,7 +208,6 @@ final class ScalerRuntime: Service {
                 }
             },
             provisioner: { self.makeProvisioner($0) },
-            read: { PolicyFile.reload($0) }, parse: { PolicyFile.adopt($0, beside: $1) },
             checkServer: SyntheticMatch(settings: settings, gossip: gossip).checkServer,
             movePlayers: { [queries, log] count, balancer, delay in
                 let call = MovePlayers {
@@ -244,9 +228,33 @@ final class ScalerRuntime: Service {
     }
 
     private func makeProcesses(_ plan: ProvisionerPlan.Process) -> ProcessProvisioner {
-        let provisioner = ProcessProvisioner(
-            settings.serverTemplate(plan), thread: processes, loop: group.next())
-        self.provisioner.withLock { $0 = provisioner }
-        return provisioner
+        let template = configuration.state.settings.serverTemplate(plan)
+        return provisioner.withLock { stored in
+            let provisioner =
+                stored ?? ProcessProvisioner(template, thread: processes, loop: group.next())
+            provisioner.template = template
+            stored = provisioner
+            return provisioner
+        }
+    }
+}
+
+extension ConfigurationState {
+    /// The node on which the policy was changed last; nil if the list of changes does not reach back to that.
+    fileprivate var policyAuthor: String? {
+        status.version?.changes.last { $0.keys.contains { $0.part == .policy } }?.node
+    }
+
+    /// The provisioners of the earlier versions, the latest first. It blocks.
+    fileprivate var formerProvisioners: [ProvisionerPlan] {
+        guard let version = status.version else { return [] }
+        return version.changes.reversed().compactMap { change in
+            let isOfProvisioner = change.keys.contains {
+                $0.part == .policy && PolicySetting(path: $0.name, text: "").isOfProvisioner
+            }
+            guard isOfProvisioner, let former = try? version.values(of: change.number - 1)?.policy()
+            else { return nil }
+            return try? ProvisionerPlan(former.provisioner)
+        }
     }
 }

@@ -18,8 +18,6 @@ extension NodeReport {
         public var metrics: ReportedMetrics?
         /// Nil unless the node has the active scaler.
         public var cluster: ScalerMetrics?
-        /// Nil unless the node has a scaler that knows an edition of the policy.
-        public var policyFile: PolicyFileReport?
 
         static let alarmsMax = 16
 
@@ -85,11 +83,7 @@ extension NodeReport.Status {
             // Each has its own length, so that it can get more fields. An absent one is empty.
             writer.run { metrics?.encode(to: &$0) }
             writer.run { cluster?.encode(to: &$0) }
-            guard scaler?.policy?.node != nil || policyFile != nil else { return }
-            writer.digestText(scaler?.policy?.node ?? "")
-            guard let policyFile else { return }
-            writer.fixed(policyFile.digest)
-            writer.bits([policyFile.isIgnored])
+            if let node = scaler?.policy?.node { writer.digestText(node) }
         }
     }
 
@@ -116,9 +110,6 @@ extension NodeReport.Status {
         guard fields.remaining > 0 else { return }
         let node = try fields.digestText()
         scaler?.policy?.node = node.isEmpty ? nil : node
-        guard fields.remaining > 0 else { return }
-        policyFile = PolicyFileReport(
-            digest: try fields.fixed(), isIgnored: try fields.bits(count: 1)[0])
     }
 }
 

@@ -83,10 +83,6 @@ public struct ReportedMetrics: Equatable, Sendable {
     public var machine: UInt64?
     /// For how many seconds the node was down before its start; nil if that is unknown.
     public var downSeconds: Int?
-    /// The edition of the scaling policy that the node's scaler offers.
-    public var policy: PolicyStamp?
-    /// A digest of each option that must agree in the cluster, or 0 if the node does not use it.
-    public var settings: [UInt32] = []
     /// Nil without `store-url-file`.
     public var database: Database?
     /// Nil unless the node is a primary that can't commit.
@@ -113,9 +109,7 @@ public struct ReportedMetrics: Equatable, Sendable {
             writer.metric(traffic.read)
             writer.metric(traffic.written)
         }
-        let hasMore =
-            downSeconds != nil || policy != nil || !settings.isEmpty || database != nil
-            || advice != nil
+        let hasMore = downSeconds != nil || database != nil || advice != nil
         guard store != nil || !awaitedServers.isEmpty || machine != nil || hasMore else { return }
         let awaited = awaitedServers.prefix(Self.awaitedServersMax)
         writer.count(awaited.count)
@@ -128,13 +122,9 @@ public struct ReportedMetrics: Equatable, Sendable {
         if machine != nil || hasMore { writer.fixed(machine ?? 0) }
         guard hasMore else { return }
         writer.metric(downSeconds.map { $0 + 1 } ?? 0)
-        writer.byte(policy == nil ? 0 : 1)
-        if let policy {
-            writer.time(policy.time)
-            writer.fixed(policy.digest)
-        }
-        writer.count(settings.count)
-        for digest in settings { writer.count(Int(digest)) }
+        // The previous release reads an edition of the policy and the digests of options here.
+        writer.byte(0)
+        writer.count(0)
         writer.byte(database == nil ? 0 : 1)
         if let database {
             writer.bytes(Array(database.address.utf8.prefix(Database.addressBytesMax)))
@@ -179,11 +169,10 @@ public struct ReportedMetrics: Equatable, Sendable {
         let down = try reader.metric()
         downSeconds = down == 0 ? nil : down - 1
         if try reader.count(max: 1) == 1 {
-            policy = PolicyStamp(time: try reader.time(), digest: try reader.fixed())
+            _ = try reader.time()
+            _ = try reader.fixed(UInt64.self)
         }
-        for _ in 0..<(try reader.count(max: Self.settingsMax)) {
-            settings.append(UInt32(try reader.count(max: Int(UInt32.max))))
-        }
+        for _ in 0..<(try reader.count(max: Self.settingsMax)) { _ = try reader.varint() }
         if reader.remaining > 0, try reader.count(max: 1) == 1 {
             let address = try reader.bytes(max: Database.addressBytesMax)
             let flags = try reader.bits(count: 2)

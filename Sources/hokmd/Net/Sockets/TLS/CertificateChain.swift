@@ -24,11 +24,12 @@ final class CertificateChain {
 
     init(_ files: CertificateFiles) throws(TLSError) {
         var found: [Certificate] = []
-        for next in try PEMFile(files.certificate).certificates()
+        for next in try PEMFile(files.certificate, content: files.contents?.certificate)
+            .certificates()
         where !found.contains(where: { X509_cmp($0.pointer, next.pointer) == 0 }) {
             found.append(next)
         }
-        let key = try PEMFile(files.key).privateKey()
+        let key = try PEMFile(files.key, content: files.contents?.key).privateKey()
         defer { ErrorQueue.clear() }
         guard let own = found.first(where: { X509_check_private_key($0.pointer, key) == 1 }) else {
             EVP_PKEY_free(key)
@@ -71,6 +72,15 @@ final class CertificateChain {
         guard SSL_CTX_use_PrivateKey(context, key) == 1 else {
             throw .certificate(file: files.key, reason: ErrorQueue.drain())
         }
+    }
+
+    /// The encoded extension `subjectAltName`, which has the host names; nil without one.
+    var hostNames: [UInt8]? {
+        let index = X509_get_ext_by_NID(own.pointer, NID_subject_alt_name, -1)
+        guard index >= 0, let data = X509_EXTENSION_get_data(X509_get_ext(own.pointer, index))
+        else { return nil }
+        let count = Int(ASN1_STRING_length(data))
+        return Array(UnsafeBufferPointer(start: ASN1_STRING_get0_data(data), count: count))
     }
 
     /// What an operator should correct in the certificate's file, although it can be used.

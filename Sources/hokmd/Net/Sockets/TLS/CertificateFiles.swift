@@ -1,17 +1,40 @@
 internal import COpenSSL
 internal import Glibc
 internal import Keys
-internal import Platform
 internal import Synchronization
 
 /// The files of a certificate with its chain, and of its private key.
 public struct CertificateFiles: Hashable, Sendable {
+    public struct Contents: Hashable, Sendable {
+        public let certificate: [UInt8]
+        public let key: [UInt8]
+
+        public init(certificate: [UInt8], key: [UInt8]) {
+            self.certificate = certificate
+            self.key = key
+        }
+    }
+
     public var certificate: String
     public var key: String
+    /// With them, no file is read, and the paths only name the files in errors.
+    public var contents: Contents?
 
-    public init(certificate: String, key: String) {
+    public init(certificate: String, key: String, contents: Contents? = nil) {
         self.certificate = certificate
         self.key = key
+        self.contents = contents
+    }
+
+    /// Reads both files, which blocks.
+    public func read() throws(TLSError) -> Contents {
+        Contents(certificate: try PEMFile.read(certificate), key: try PEMFile.read(key))
+    }
+
+    /// Whether both certificates are valid, and have the same host names.
+    public func hasSameNames(as other: CertificateFiles) -> Bool {
+        guard let names = (try? CertificateChain(self))?.hostNames else { return false }
+        return names == (try? CertificateChain(other))?.hostNames
     }
 
     /// What an operator should correct in files that can be used; `nil` if there is nothing.
@@ -26,61 +49,32 @@ public struct CertificateFiles: Hashable, Sendable {
         let tickets = TicketKeys(keyring: Keyring(primary: key), day: 0)
         return try TLSContext.players(certificates: [self], tickets: tickets).validity
     }
-
-    fileprivate var stamps: [FileStamp?] { [FileStamp(certificate), FileStamp(key)] }
 }
 
 /// The player port's current certificates, which can be replaced at run time.
 ///
-/// Event loops read `context` for each accepted connection. The methods that read files must not
-/// run on an event loop.
+/// Event loops read `context` for each accepted connection. The other methods must not run on an event loop.
 public final class TLSCertificates: Sendable {
-    private struct State {
-        var context: TLSContext
-        var stamps: [FileStamp?]
-    }
-
-    private let files: [CertificateFiles]
     private let tickets: TicketKeys
-    private let state: Mutex<State>
+    private let state: Mutex<TLSContext>
 
     /// - Parameter files: at least one pair. Several pairs must have keys of different types (RSA,
     ///   ECDSA).
     public init(_ files: [CertificateFiles], tickets: TicketKeys) throws(TLSError) {
         precondition(!files.isEmpty, "at least one certificate is required")
-        self.files = files
         self.tickets = tickets
-        let stamps = files.flatMap(\.stamps)
-        let context = try TLSContext.players(certificates: files, tickets: tickets)
-        state = Mutex(State(context: context, stamps: stamps))
+        state = Mutex(try TLSContext.players(certificates: files, tickets: tickets))
     }
 
-    public var context: TLSContext { state.withLock { $0.context } }
+    public var context: TLSContext { state.withLock { $0 } }
 
     /// How long the current certificate is valid.
     public var validity: CertificateValidity? { context.validity }
 
-    /// Reads the files again. If there is an error, the previous certificates stay in use.
-    public func reload() throws(TLSError) {
-        try replace(stamps: files.flatMap(\.stamps))
-    }
-
-    /// Reads the files again if they have changed since the last attempt.
-    ///
-    /// - Returns: whether new certificates are in use.
-    public func reloadIfChanged() throws(TLSError) -> Bool {
-        let stamps = files.flatMap(\.stamps)
-        guard state.withLock({ $0.stamps != stamps }) else { return false }
-        try replace(stamps: stamps)
-        return true
-    }
-
-    /// The stamps must be taken before the files are read, so that a change during the reading is
-    /// noticed the next time.
-    private func replace(stamps: [FileStamp?]) throws(TLSError) {
-        state.withLock { $0.stamps = stamps }
+    /// If there is an error, the previous certificates stay in use.
+    public func replace(by files: [CertificateFiles]) throws(TLSError) {
         let context = try TLSContext.players(certificates: files, tickets: tickets)
-        state.withLock { $0.context = context }
+        state.withLock { $0 = context }
     }
 }
 

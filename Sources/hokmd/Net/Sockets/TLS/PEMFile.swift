@@ -25,9 +25,10 @@ final class PEMFile {
         "CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE",
     ]
 
-    init(_ path: String) throws(TLSError) {
+    /// - Parameter content: nil to read the file.
+    init(_ path: String, content: [UInt8]? = nil) throws(TLSError) {
         self.path = path
-        try read()
+        if let content { bytes = content.map { $0 } } else { bytes = try Self.read(path) }
         // DER is no text, and the notes between the blocks may be in any encoding.
         text = (try? TextDecoder.decode(bytes, wipe: Self.wipe)) ?? bytes.map { $0 }
         try findBlocks()
@@ -44,13 +45,16 @@ final class PEMFile {
 
     func error(_ reason: String) -> TLSError { .certificate(file: path, reason: reason) }
 
-    private func read() throws(TLSError) {
-        do { bytes = try File.read(path, bytesMax: Self.bytesMax + 1) } catch {
-            throw self.error(error.text)
+    static func read(_ path: String) throws(TLSError) -> [UInt8] {
+        let bytes: [UInt8]
+        do { bytes = try File.read(path, bytesMax: bytesMax + 1) } catch {
+            throw .certificate(file: path, reason: error.text)
         }
-        guard bytes.count <= Self.bytesMax else {
-            throw error("the file is too large for certificates or a key")
+        guard bytes.count <= bytesMax else {
+            throw .certificate(
+                file: path, reason: "the file is too large for certificates or a key")
         }
+        return bytes
     }
 
     private func find(_ word: String, in range: Range<Int>) -> Range<Int>? {

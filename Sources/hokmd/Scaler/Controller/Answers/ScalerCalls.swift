@@ -42,10 +42,3 @@ package struct ChangeRollout: AdminCall {
 
     package init() {}
 }
-
-/// Returns the edition of the scaling policy that a scaler offers to the others.
-package struct GetPolicyEdition: AdminCall {
-    package static let topic: UInt8? = 23
-
-    package init() {}
-}

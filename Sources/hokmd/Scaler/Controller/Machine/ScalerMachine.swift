@@ -107,17 +107,14 @@ package struct ScalerMachine: Sendable {
 
     /// Replaces the policy file's policy.
     ///
-    /// - Parameter answersWithin: the longest time that a call to its provisioner may take.
-    package mutating func reload(_ policy: ScalingPolicy, answersWithin: Duration = .zero) {
-        // Never shorter than before: calls of the former policy may still be running.
-        context.settings.outcomeWithin = max(context.settings.outcomeWithin, answersWithin)
+    /// - Parameter settings: nil if they stay.
+    package mutating func reload(_ policy: ScalingPolicy, settings: ScalerSettings? = nil) {
+        let former = context.settings
+        context.settings = settings ?? former
+        // Never shorter than before: calls of the former provisioner may still be running.
+        context.settings.outcomeWithin = max(context.settings.outcomeWithin, former.outcomeWithin)
         planner.use(selection.reload(policy, &context), context)
         balancers.use(policy, context)
-    }
-
-    mutating func setDryRun(_ isDryRun: Bool) {
-        context.settings.isDryRun = isDryRun
-        reload(selection.file)
     }
 
     package mutating func handleAuditResult(_ action: ScalerAction.ID, _ isWritten: Bool) {

@@ -68,9 +68,7 @@ extension ScalerNode {
         /// The metrics of this node.
         case ownReport(NodeReport)
         case sharedState(ScalerMessage)
-        case policyFile(PolicyChange)
-        /// The file of another scaler decides, or no longer does.
-        case policyAdopted(ScalingPolicy)
+        case configured(ScalerConfiguration)
 
         // Answers to effects.
         case saved(failure: String?)

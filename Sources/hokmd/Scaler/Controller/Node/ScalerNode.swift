@@ -9,7 +9,7 @@ package import YAML
 ///
 /// `ScalerMachine` decides which servers to launch and to end. This type connects it to the
 /// cluster: it routes messages between scalers, holds effects back until the state is on disk, and
-/// applies changes of the policy file. `ScalerLoop` drives it in the product, and `SimulatedScaler`
+/// applies changes of the policy. `ScalerLoop` drives it in the product, and `SimulatedScaler`
 /// in the simulator.
 package struct ScalerNode {
     package struct Configuration: Sendable {
@@ -95,11 +95,7 @@ package struct ScalerNode {
                 break
             }
             advance(to: now, in: cluster()) { $0.handleSharedState(state, from: message.scaler) }
-        case .policyFile(let change): apply(change, now: now, in: cluster())
-        case .policyAdopted(let new):
-            policy.policy = new
-            policy.loadedAt = now
-            advance(to: now, in: cluster()) { $0.reload(new) }
+        case .configured(let new): apply(new, now: now, in: cluster())
         case .saved(let failure):
             if let failure, saver.failure == nil { effects.append(.log(.saveFailed(failure))) }
             saver.finish(failure: failure)
@@ -130,8 +126,6 @@ package struct ScalerNode {
     }
 
     // MARK: Inputs of the machine
-
-    mutating func setDryRun(_ isDryRun: Bool) { machine.setDryRun(isDryRun) }
 
     /// Handles an operator's switch of the policy. It takes effect with the next event.
     mutating func switchPolicy(_ command: SelectPolicy) throws(AdminRefusal) -> ActionReport {
@@ -182,39 +176,25 @@ package struct ScalerNode {
         machine.balancers.receive(report, at: now)
     }
 
-    private mutating func apply(_ change: PolicyChange, now: Moment, in cluster: ClusterState) {
-        var change = change
-        if case .loaded(let new) = change, let refusal = refusal(of: new.provisioner) {
-            change = .refused(refusal)
+    private mutating func apply(_ new: ScalerConfiguration, now: Moment, in cluster: ClusterState) {
+        policy.author = new.author
+        if let reason = new.refusal, reason != policy.refusal {
+            policy.refusals += 1
+            effects.append(.log(.policyRefused(file: policy.source, reason: reason)))
         }
-        policy.apply(change, at: now)
-        guard case .loaded(let new) = change else {
-            effects.append(.log(.policyRefused(file: policy.source, reason: policy.refusal ?? "")))
-            return advance(to: now, in: cluster)
+        policy.refusal = new.refusal
+        if new.policy != policy.policy {
+            policy.policy = new.policy
+            policy.loadedAt = now
+            policy.loads += 1
+            effects.append(.log(.policyLoaded(file: policy.source, name: new.policy.active)))
         }
-        if let other = try? ProvisionerPlan(new.provisioner), other != plan {
+        // The caller has checked the policy.
+        if let other = try? ProvisionerPlan(new.policy.provisioner), other != plan {
             plan = other
             effects.append(.replaceProvisioner(other))
         }
-        effects.append(.log(.policyLoaded(file: policy.source, name: new.active)))
-        advance(to: now, in: cluster) { [plan] machine in
-            // It can depend on the provisioner's settings, such as the tag of an image.
-            machine.context.settings.choosesVersion = plan.scalerSettings.choosesVersion
-            machine.reload(new, answersWithin: plan.answersWithin)
-        }
-    }
-
-    /// Why this running scaler can't use the provisioner; nil if it can.
-    func refusal(of choice: ProvisionerChoice) -> String? {
-        let new: ProvisionerPlan
-        do { new = try ProvisionerPlan(choice) } catch { return error.description }
-        // A provisioner of another kind would not list the servers that are running.
-        let isAllowed =
-            new == plan || choice.type == policy.policy.provisioner.type && plan.isReloadable
-        return isAllowed
-            ? nil
-            : "\(policy.source): the scaler has started with the provisioner \(provisionerName), "
-                + "and this change of it needs a restart of the node"
+        advance(to: now, in: cluster) { $0.reload(new.policy, settings: new.settings) }
     }
 
     // MARK: Effects of the machine
@@ -309,9 +289,6 @@ package struct ScalerStatus: Sendable {
     package var override: PolicyOverride?
     /// Nil unless this scaler is the active one.
     package var metrics: ScalerMetrics?
-    /// The edition of the policy that this scaler offers to the others.
-    package var edition: PolicyStamp?
-    package var file: PolicyFileReport?
 }
 
 /// Decides which of the scaler's states are written to disk, and tracks the running write.

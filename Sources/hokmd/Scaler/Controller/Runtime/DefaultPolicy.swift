@@ -1,3 +1,4 @@
+internal import Core
 internal import EmbeddedFiles
 package import Policy
 
@@ -18,11 +19,7 @@ package enum DefaultPolicy {
 
     /// Whether a policy file is still as it was shipped, apart from its comments and its provisioner.
     package static func isShipped(_ policy: ScalingPolicy) -> Bool {
-        digests.contains(policy.digest)
+        let text = PolicySetting.file(of: policy.settings.filter { !$0.isOfProvisioner })
+        return digests.contains(ShortHash.number(of: Array(text.utf8)))
     }
-}
-
-extension ScalingPolicy {
-    /// Identifies the `sharedText` in a `PolicyStamp`.
-    package var digest: UInt64 { PolicyEdition.digest(of: sharedText) }
 }

@@ -36,7 +36,6 @@ struct ScalerLog {
         case .policyLoaded(let file, let name):
             note("policy loaded", [("file", file), ("policy", name)])
         case .policyRefused(let file, let reason):
-            log.error("policy refused", metadata: ["reason": "\(reason)"])
             ports.auditEvent("policy refused", [("file", file), ("reason", reason)])
         case .listFailed(let reason):
             log.warning("servers not listed", metadata: ["reason": "\(reason)"])

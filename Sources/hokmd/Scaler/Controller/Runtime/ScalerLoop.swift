@@ -24,9 +24,8 @@ final class ScalerLoop {
     private let log: Logger
     private let publish: @Sendable (ScalerStatus) -> Void
 
-    private var provisioner: any Provisioner
+    private let provisioner: ProvisionerSuccession
     private var keyring: Keyring?
-    private var watcher: PolicyWatcher?
     private var subscription: ClusterSubscription?
     private var timer: Scheduled<Void>?
     /// Servers whose end this scaler has announced.
@@ -37,7 +36,8 @@ final class ScalerLoop {
     private var forecastsBeforeJump: PolicyEngine?
 
     let recorder: ScalerRecorder
-    let policies: PolicyFollower
+    /// See `ScalerConfiguration.isOutdated`.
+    private var isOutdated = false
     /// Whether the provisioner lists servers on this machine; nil until it has answered.
     private var hasLocalServers: Bool?
     private var launchedAt: ContinuousClock.Instant?
@@ -45,7 +45,7 @@ final class ScalerLoop {
     private var loop: SocketLoop { hub.eventLoop }
 
     init(
-        _ options: ScalerOptions, node: ScalerNode, policy: PolicyFollower.Start,
+        _ options: ScalerOptions, node: ScalerNode,
         records: ClusterRecords,
         gossip: GossipService,
         reports: ReportStore, loop: SocketLoop, disk: NIOThreadPool, store: ScalerStore?,
@@ -67,10 +67,9 @@ final class ScalerLoop {
         recorder = ScalerRecorder(
             records, store: options.stateFolder.map(RecordStore.init), reports: reports, loop: loop,
             disk: disk, log: log)
-        policies = PolicyFollower(
-            policy, options, reports: reports, store: store, loop: loop, disk: disk, log: log)
-        provisioner = options.ports.provisioner(node.plan)
-        policies.onChange = { [unowned self] in handlePolicy(.policyAdopted($0)) }
+        // The former ones come first, because `process` keeps the settings that it has got last.
+        let former = options.formerPlans.map(options.ports.provisioner)
+        provisioner = ProvisionerSuccession(options.ports.provisioner(node.plan), former: former)
         hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handleLinkEvent($0) }
         hub.onFrame = { [unowned self] in receive($0, $1, on: $2, from: $3) }
@@ -87,19 +86,13 @@ final class ScalerLoop {
             }
         }
         subscription = gossip.subscribe(on: loop) { bound.value.handleClusterUpdate($0) }
-        if let file = options.policyFile {
-            watcher = PolicyWatcher(
-                file, known: options.policySignature, loop: loop, thread: disk, log: log,
-                read: options.ports.read
-            ) { bound.value.handlePolicyFile($0) }
-            watcher?.start()
-        }
         if provisioner.launchesOnThisMachine {
             loop.makeFutureWithTask { [provisioner] in try await provisioner.list() }
                 .assumeIsolated().whenComplete { self.noteServers((try? $0.get()) ?? []) }
         } else {
             hasLocalServers = false
         }
+        follow(options.configuration)
         handle(.tick)
     }
 
@@ -108,18 +101,24 @@ final class ScalerLoop {
         isStopped = true
         reports.onScalerInput(nil)
         subscription?.cancel()
-        watcher?.stop()
         timer?.cancel()
         return .andAllComplete([recorder.stop(), hub.stop()], on: loop)
     }
 
-    /// Reads the policy file again, as the operator requested.
-    func reload() { watcher?.reload() }
-
-    func setDryRun(_ isDryRun: Bool) {
-        guard isDryRun != node.machine.context.settings.isDryRun else { return }
-        note("dry-run changed", [("dry-run", "\(isDryRun)")])
-        node.setDryRun(isDryRun)
+    func follow(_ new: ScalerConfiguration) {
+        let former = node.machine.selection.file
+        if new.settings.isDryRun != node.machine.context.settings.isDryRun {
+            note("dry-run changed", [("dry-run", "\(new.settings.isDryRun)")])
+        }
+        if new.policy.isIdleEdit(of: former) {
+            let reason = "the selected policy, \(new.policy.active), does not use what has changed"
+            log.warning("policy edit has no effect yet", metadata: ["reason": "\(reason)"])
+        }
+        isOutdated = new.isOutdated
+        handle(.configured(new))
+        if new.policy != former {
+            recorder.policyChanged(in: node.machine, by: new.author ?? options.identity.name)
+        }
         handle(.tick)
     }
 
@@ -140,21 +139,6 @@ final class ScalerLoop {
 
     // MARK: Events
 
-    private func handlePolicyFile(_ change: PolicyChange) {
-        // A file that this scaler refuses must not reach the others.
-        guard case .loaded(let own) = change, node.refusal(of: own.provisioner) == nil else {
-            return handle(.policyFile(change))
-        }
-        handlePolicy(.policyFile(.loaded(policies.fileChanged(to: own))))
-    }
-
-    private func handlePolicy(_ event: ScalerNode.Event) {
-        let former = node.machine.selection.file
-        handle(event)
-        guard node.machine.selection.file != former else { return }
-        recorder.policyChanged(in: node.machine, by: policies.origin.node)
-    }
-
     private func noteServers(_ listed: [ListedInstance]) {
         let settings = node.machine.context.settings
         // A list can be older than a launch. After a takeover, no further list would show that server.
@@ -164,13 +148,11 @@ final class ScalerLoop {
             && (isLaunching || listed.contains { LaunchedNode.isName($0.id.name) })
     }
 
-    /// Keeps the policy current, and tells the other scalers how well this one is suited to act.
-    private func coordinate() {
+    /// Tells the other scalers how well this one is suited to act.
+    private func announceRank() {
         let snapshot = gossip.snapshot
-        policies.poll(snapshot, isActing: node.machine.isActing)
         let isReserve =
-            node.machine.context.settings.isDryRun || !policies.hasCaughtUp
-            || policies.refusal != nil || hasLocalServers == nil
+            node.machine.context.settings.isDryRun || isOutdated || hasLocalServers == nil
         let rank: ScalerRank = isReserve ? .reserve : hasLocalServers == true ? .hasServers : .able
         if rank != snapshot.own.metadata.scalerRank { gossip.update { $0.scalerRank = rank } }
     }
@@ -218,7 +200,7 @@ final class ScalerLoop {
         }
         for effect in effects { perform(effect) }
         if case .listed(let instances, _, _) = event { noteServers(instances) }
-        if case .tick = event { coordinate() }
+        if case .tick = event { announceRank() }
     }
 
     private func handleJump(_ jump: Duration, to now: Moment) {
@@ -265,8 +247,6 @@ final class ScalerLoop {
             Task { [check = options.ports.checkServer, post] in
                 post(.checked(server, failure: await check(server.name)))
             }
-        // `PolicyFollower` logs why the file is not in force.
-        case .log(.policyLoaded) where policies.sharing.foreign != nil: break
         case .log(let entry):
             if case .rollout(let status) = entry { recorder.record(status, at: .now) }
             ScalerLog(log: log, ports: options.ports).write(entry)
@@ -302,7 +282,7 @@ final class ScalerLoop {
         case .movePlayers(let count, let balancer, let delay):
             note("relieving balancer", [("balancer", balancer), ("players", "\(count)")])
             Task { [move = options.ports.movePlayers] in await move(count, balancer, delay) }
-        case .replaceProvisioner(let plan): provisioner = options.ports.provisioner(plan)
+        case .replaceProvisioner(let plan): provisioner.replace(by: options.ports.provisioner(plan))
         case .audit(let action): audit(action)
         case .save(let state): save(state)
         case .storeDecision(let decision): append("decision") { try $0.append(decision) }
@@ -332,12 +312,6 @@ final class ScalerLoop {
         node.sharedEvents = recorder.records.timeline.shared
         var status = node.status
         if status.report.isActing { status.metrics = recorder.records.summary(of: node.machine) }
-        status.policy.origin = policies.origin
-        status.edition = policies.sharing.edition?.stamp
-        status.file = policies.sharing.report
-        let ignored = policies.ignoredEdit.map { "\($0). \(policies.advice)" }
-        status.policy.refusal = status.policy.refusal ?? policies.refusal?.reason ?? ignored
-        status.policy.refusals += policies.ignoredCount
         publish(status)
     }
 
@@ -381,9 +355,10 @@ final class ScalerLoop {
     private func list(_ request: UInt64) {
         let acts = node.machine.isActing && node.machine.policy.mode == .act
         let lacksServers = node.machine.goal.lacksServers(in: node.machine.roster)
+        let known = node.machine.instances.map(\.id)
         Task { [provisioner, post] in
             do {
-                let instances = try await provisioner.list()
+                let instances = try await provisioner.list(expecting: known)
                 post(
                     .listed(instances, request: request, defaultVersion: provisioner.defaultVersion)
                 )

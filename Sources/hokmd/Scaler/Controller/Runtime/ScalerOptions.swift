@@ -1,16 +1,15 @@
 package import Keys
 package import Link
-package import Platform
 package import Policy
+package import Provisioners
 
 /// The settings and connections that a scaler is started with.
 package struct ScalerOptions: Sendable {
-    package var policy: ScalingPolicy
-    /// The policy's file, which is watched for changes; nil for the built-in policy.
-    package var policyFile: String?
-    /// The signature that the file had before it was read.
-    package var policySignature: FileStamp?
-    package var settings: ScalerSettings
+    package var configuration: ScalerConfiguration
+    /// The path of this machine's policy file, or the name of the built-in policy.
+    package var policySource: String
+    /// The provisioners of the cluster's earlier versions, the latest first. They may still have servers.
+    package var formerPlans: [ProvisionerPlan] = []
     /// The folder for the state that a restarted scaler continues from; nil for none.
     package var stateFolder: String?
     package var identity: LinkIdentity
@@ -26,18 +25,33 @@ package struct ScalerOptions: Sendable {
     package var hasKeyFile = false
 
     package init(
-        policy: ScalingPolicy, policyFile: String?, policySignature: FileStamp?,
-        settings: ScalerSettings, stateFolder: String?, identity: LinkIdentity, keyring: Keyring,
-        hasRooms: Bool, ports: ScalerPorts
+        configuration: ScalerConfiguration, policySource: String, stateFolder: String?,
+        identity: LinkIdentity, keyring: Keyring, hasRooms: Bool, ports: ScalerPorts
     ) {
-        self.policy = policy
-        self.policyFile = policyFile
-        self.policySignature = policySignature
-        self.settings = settings
+        self.configuration = configuration
+        self.policySource = policySource
         self.stateFolder = stateFolder
         self.identity = identity
         self.keyring = keyring
         self.hasRooms = hasRooms
         self.ports = ports
+    }
+}
+
+/// What a scaler follows of the cluster's configuration.
+package struct ScalerConfiguration: Equatable, Sendable {
+    package var policy: ScalingPolicy
+    /// Those for the policy's provisioner.
+    package var settings: ScalerSettings
+    /// The node on which the policy was changed last; nil if that is not known.
+    package var author: String?
+    /// Why the present content of this machine's policy file is not in force; nil if it is, or has no edit.
+    package var refusal: String?
+    /// Whether this scaler can't use the cluster's policy, so that `policy` is an earlier one.
+    package var isOutdated = false
+
+    package init(policy: ScalingPolicy, settings: ScalerSettings) {
+        self.policy = policy
+        self.settings = settings
     }
 }

@@ -1,8 +1,7 @@
-package import Policy
 package import Provisioners
 
-/// The functions through which the scaler uses the rest of the program: the audit log, the metrics,
-/// the provisioners and the policy file.
+/// The functions through which the scaler uses the rest of the program: the audit log, the metrics
+/// and the provisioners.
 package struct ScalerPorts: Sendable {
     package typealias Fields = [(key: String, value: String)]
 
@@ -15,10 +14,6 @@ package struct ScalerPorts: Sendable {
     package var count: @Sendable (ScalerAction, ScalerAction.Outcome) -> Void
     /// Creates the provisioner for checked settings.
     package var provisioner: @Sendable (ProvisionerPlan) -> any Provisioner
-    /// Reads and checks a policy file. May block.
-    package var read: @Sendable (String) -> PolicyChange
-    /// Checks the text of a policy, with the provisioner of the given one. May block.
-    package var parse: @Sendable ([UInt8], ScalingPolicy) -> PolicyChange
     /// Plays a synthetic match on the named server, within a time limit of its own. Returns why it
     /// failed, or nil.
     package var checkServer: @Sendable (String) async -> String?
@@ -30,8 +25,6 @@ package struct ScalerPorts: Sendable {
         auditEvent: @escaping @Sendable (String, Fields) -> Void,
         count: @escaping @Sendable (ScalerAction, ScalerAction.Outcome) -> Void,
         provisioner: @escaping @Sendable (ProvisionerPlan) -> any Provisioner,
-        read: @escaping @Sendable (String) -> PolicyChange,
-        parse: @escaping @Sendable ([UInt8], ScalingPolicy) -> PolicyChange,
         checkServer: @escaping @Sendable (String) async -> String?,
         movePlayers: @escaping @Sendable (Int, String, Duration) async -> Void
     ) {
@@ -40,8 +33,6 @@ package struct ScalerPorts: Sendable {
         self.auditEvent = auditEvent
         self.count = count
         self.provisioner = provisioner
-        self.read = read
-        self.parse = parse
         self.checkServer = checkServer
     }
 }

@@ -18,11 +18,8 @@ package final class ScalerService: Sendable {
 
     static let notRunning = AdminRefusal.unavailable("the scaler does not run")
 
-    /// The files in a state directory that have the scaler's state, and the cluster's policy.
+    /// The file in a state directory that has the scaler's state.
     package static let stateFile = "scaler.json"
-    package static let policyFile = "cluster-policy.json"
-    /// The last valid content of the scaler's own policy file, for a start at which that has a mistake.
-    package static let lastGoodPolicyFile = "last-good-policy.yaml"
 
     private final class StatusBox: Sendable {
         let status = Mutex<ScalerStatus?>(nil)
@@ -37,21 +34,21 @@ package final class ScalerService: Sendable {
         _ options: ScalerOptions, gossip: GossipService, reports: ReportStore, loop: SocketLoop,
         disk: NIOThreadPool, log: Logger
     ) async throws -> ScalerService {
-        let (store, start, machine, loaded) = try await disk.runIfActive {
+        let policy = options.configuration.policy
+        let (store, machine, loaded) = try await disk.runIfActive {
             let store = try options.stateFolder.map { path throws(SystemError) in
                 try ScalerStore(path)
             }
             if let file = try store?.putNewerStateAside() {
                 log.warning("state of a newer release put aside", metadata: ["file": "\(file)"])
             }
-            let start = PolicyFollower.Start(options, node: options.identity.name, store: store)
-            var machine = ScalerMachine(start.policy, settings: options.settings, at: .now)
+            var machine = ScalerMachine(policy, settings: options.configuration.settings, at: .now)
             let records = options.stateFolder.map(RecordStore.init)
-            let loaded = records?.load(policy: start.policy, at: .now) { day in
+            let loaded = records?.load(policy: policy, at: .now) { day in
                 machine.learn(day)
             }
             if let former = store?.state() { machine.restore(former) }
-            return (store, start, machine, loaded)
+            return (store, machine, loaded)
         }
         for fault in loaded?.faults ?? [] {
             log.warning("history damaged", metadata: ["reason": "\(fault)"])
@@ -64,10 +61,10 @@ package final class ScalerService: Sendable {
                     hasRooms: options.hasRooms, savesState: store != nil),
                 machine: machine,
                 policy: PolicyStatus(
-                    start.policy, source: options.policyFile ?? DefaultPolicy.name, loadedAt: .now
+                    policy, source: options.policySource, loadedAt: .now
                 ))
             let scaler = try ScalerLoop(
-                options, node: node, policy: start,
+                options, node: node,
                 records: loaded?.records ?? ClusterRecords(),
                 gossip: gossip, reports: reports, loop: loop,
                 disk: disk, store: store, log: log
@@ -122,11 +119,6 @@ package final class ScalerService: Sendable {
         try await onLoop { $0.snapshot?.machine.rolloutReport }
     }
 
-    /// The edition of the policy that this scaler offers to the others.
-    package func policyEdition() async throws -> CallReply {
-        CallReply(json: try await onLoop { $0.policies.sharing.edition?.json })
-    }
-
     /// - Parameter body: returns nil if the scaler has stopped.
     private func onLoop<Value: Sendable>(_ body: @escaping @Sendable (ScalerLoop) throws -> Value?)
         async throws(AdminRefusal) -> Value
@@ -148,11 +140,8 @@ package final class ScalerService: Sendable {
         loop.execute { self.state.value.recorder.record(events, at: .now) }
     }
 
-    /// Reads the policy file again, even if it did not change.
-    package func reload() { loop.execute { self.state.value.reload() } }
-
-    package func setDryRun(_ isDryRun: Bool) {
-        loop.execute { self.state.value.setDryRun(isDryRun) }
+    package func follow(_ configuration: ScalerConfiguration) {
+        loop.execute { self.state.value.follow(configuration) }
     }
 
     /// Stops the scaler. Must be called only once.

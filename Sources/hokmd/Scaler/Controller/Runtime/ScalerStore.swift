@@ -10,7 +10,6 @@ struct ScalerStore: Sendable {
 
     private static let decisionsFile = "decisions.jsonl"
 
-    var policyCopyPath: String { "\(folder)/cluster-policy.yaml" }
     var history: HistoryStore { HistoryStore(directory: "\(folder)/history") }
 
     /// Creates the folder if it does not exist.
@@ -41,25 +40,6 @@ struct ScalerStore: Sendable {
 
     func save(_ state: [UInt8]) throws(SystemError) {
         try replace(ScalerService.stateFile, with: state)
-    }
-
-    /// The last saved `PolicySharing.record`; nil if there is none or it can't be read.
-    func policyRecord() -> JSONValue? {
-        let path = "\(folder)/\(ScalerService.policyFile)"
-        return try? JSONValue.parse(File.read(path, bytesMax: ScalerLimits.stateBytesMax))
-    }
-
-    /// - Parameters:
-    ///   - own: the content of this scaler's policy file.
-    ///   - copy: the cluster's policy as a policy file; nil if this scaler's own file has it.
-    func save(policyRecord: JSONValue, own: String, copy: String?) throws(SystemError) {
-        try replace(ScalerService.lastGoodPolicyFile, with: Array(own.utf8))
-        try replace(ScalerService.policyFile, with: policyRecord.bytes)
-        if let copy {
-            try AtomicFile.write(Array(copy.utf8), to: policyCopyPath)
-        } else if unlink(policyCopyPath) != 0, errno != ENOENT {
-            throw .last
-        }
     }
 
     func replace(_ name: String, with bytes: [UInt8]) throws(SystemError) {

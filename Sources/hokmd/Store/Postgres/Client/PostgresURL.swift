@@ -1,4 +1,3 @@
-internal import Glibc
 internal import Platform
 package import StoreMessages
 
@@ -8,15 +7,17 @@ package import StoreMessages
 /// refuses each URL in which a typing error could have put a password into one of these, and names the
 /// fault in its own words.
 package struct PostgresURL: Sendable, CustomStringConvertible {
-    package let file: String
     let secret: String
     /// The hosts, their ports and the database.
     package let description: String
 
+    /// Returns the present content of the URL's file; nil if there is none.
+    package var source: @Sendable () -> [UInt8]? = { nil }
+
     private static let bytesMax = 8 << 10
 
-    /// It blocks, and loads libpq.
-    package init(file: String) throws(StoreFailure) {
+    /// Reads a file that only its owner may read, which blocks.
+    package static func read(_ file: String) throws(StoreFailure) -> [UInt8] {
         let bytes: [UInt8]?
         do { bytes = try PrivateFile.readText(file, bytesMax: Self.bytesMax) } catch {
             throw StoreFailure(error.description)
@@ -25,20 +26,24 @@ package struct PostgresURL: Sendable, CustomStringConvertible {
             throw StoreFailure(
                 "others may read it; restrict it with \(PrivateFile.remedy(for: file))")
         }
+        return bytes
+    }
+
+    /// It loads libpq, which blocks.
+    package init(_ bytes: [UInt8]) throws(StoreFailure) {
         let words = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)
             .filter { !$0.hasPrefix("#") }.flatMap { $0.split(whereSeparator: \.isWhitespace) }
-        self.file = file
         secret = words.joined(separator: " ")
         description = String(try Self.place(in: secret))
         let library = try LibPQ.shared.get()
         guard library.canParse(secret) else { throw Self.fault(of: secret, for: library) }
     }
 
-    /// The file's present URL, so that a new password needs no restart. A pipe can be read only once.
+    /// The present URL, so that a new password needs no restart.
     var renewed: PostgresURL {
-        var status = stat()
-        guard stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return self }
-        return (try? PostgresURL(file: file)) ?? self
+        guard var new = source().flatMap({ try? PostgresURL($0) }) else { return self }
+        new.source = source
+        return new
     }
 
     private static func place(in url: String) throws(StoreFailure) -> Substring {

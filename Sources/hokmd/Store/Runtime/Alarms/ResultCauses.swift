@@ -56,10 +56,6 @@ package struct ResultCauses {
                             ? nil : "It is no longer retried: run `hokmd webhooks resend`.",
                     age: .seconds(backlog.ageSeconds)))
         }
-        if let reason = store.secretProblem {
-            causes.append(
-                cause(.webhookSecretRefused, "The last valid secrets stay in use: \(reason)."))
-        }
         if let failure = store.failure {
             let remedy = failure.kind == .full ? "Free space on that disk" : "Remove the cause"
             causes.append(

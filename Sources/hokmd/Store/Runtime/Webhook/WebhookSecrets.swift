@@ -26,12 +26,12 @@ package final class WebhookSecrets: @unchecked Sendable {
 
     /// Reads a file with one secret in each line. Empty lines and comments with `#` are skipped.
     ///
-    /// - Parameter authorization: the path of a file with the value of that header.
-    package init(path: String, authorization: String? = nil) throws(FileError) {
+    /// - Parameters:
+    ///   - path: names the file in errors.
+    ///   - authorization: a result of `headerValue`.
+    package init(_ text: [UInt8], path: String, authorization: String? = nil) throws(FileError) {
         func fault(_ reason: String) -> FileError { FileError(description: "\(path): \(reason)") }
-        if let authorization { self.authorization = try Self.headerValue(in: authorization) }
-        var text = try Self.read(path)
-        defer { sodium_memzero(&text, text.count) }
+        self.authorization = authorization
         // Growing would leave copies of the keys behind.
         keys.reserveCapacity(Self.countMax)
         let lines = text.split(separator: 0x0a, omittingEmptySubsequences: false)
@@ -49,7 +49,8 @@ package final class WebhookSecrets: @unchecked Sendable {
         guard !keys.isEmpty else { throw fault("the file has no secret") }
     }
 
-    private static func read(_ path: String) throws(FileError) -> [UInt8] {
+    /// Reads a file that only its owner may read, which blocks.
+    package static func read(_ path: String) throws(FileError) -> [UInt8] {
         var bytes: [UInt8]?
         do { bytes = try PrivateFile.readText(path, bytesMax: fileBytesMax) } catch {
             throw FileError(description: "\(path): cannot read the file: \(error)")
@@ -63,8 +64,9 @@ package final class WebhookSecrets: @unchecked Sendable {
         return text
     }
 
-    private static func headerValue(in path: String) throws(FileError) -> String {
-        let words = try read(path).split { $0 <= 0x20 }
+    /// Reads a file with the value of the header `Authorization`.
+    package static func headerValue(_ text: [UInt8], path: String) throws(FileError) -> String {
+        let words = text.split { $0 <= 0x20 }
         // A line that was copied with the header's name means the same.
         let skipped = words.first?.last == UInt8(ascii: ":") ? 1 : 0
         let value = Array(words.dropFirst(skipped).joined(separator: [0x20]))

@@ -17,28 +17,21 @@ package final class WebhookSender: Sendable {
 
     private let client: HTTPClient
     private let target: String
-    private let secretFile: String
-    private let authorizationFile: String?
     private let timeMax: TimeAmount
     private let log: Logger
-    private let secrets: Mutex<(valid: WebhookSecrets, problem: String?)>
+    private let secrets: Mutex<WebhookSecrets>
 
-    /// Reads the secret file, which blocks.
-    ///
     /// - Parameters:
     ///   - timeMax: for a whole request. The specification recommends 15 to 30 s.
     ///   - loop: must run until the process ends.
     package init(
-        to address: WebhookAddress, secretFile: String, authorizationFile: String? = nil,
+        to address: WebhookAddress, secrets: WebhookSecrets,
         timeMax: Duration = .seconds(15),
         on loop: any EventLoop = NIOSingletons.posixEventLoopGroup.next(), log: Logger
-    ) throws(WebhookSecrets.FileError) {
-        secrets = Mutex(
-            (try WebhookSecrets(path: secretFile, authorization: authorizationFile), nil))
+    ) {
+        self.secrets = Mutex(secrets)
         client = HTTPClient(address.endpoint, keptConnectionsMax: Self.requestsMax, on: loop)
         target = address.target
-        self.secretFile = secretFile
-        self.authorizationFile = authorizationFile
         self.timeMax = TimeAmount(timeMax)
         self.log = log
     }
@@ -48,7 +41,7 @@ package final class WebhookSender: Sendable {
         id: String, body: [UInt8], completion: @escaping @Sendable (DeliveryOutcome) -> Void
     ) {
         let now = SystemClock.seconds
-        let valid = secrets.withLock { $0.valid }
+        let valid = secrets.withLock { $0 }
         let signatures = valid.signatures(id: id, timestamp: now, body: body)
         var headers = [
             ("webhook-id", id), ("webhook-timestamp", "\(now)"), ("webhook-signature", signatures),
@@ -78,24 +71,10 @@ package final class WebhookSender: Sendable {
         }
     }
 
-    /// What is wrong with the secret file, while the last valid secrets stay in use.
-    package var secretProblem: String? { secrets.withLock { $0.problem } }
-
-    /// Reads the secret file again, which blocks.
-    package func reloadSecrets() {
-        let before = secrets.withLock { $0 }
-        do {
-            let fresh = try WebhookSecrets(path: secretFile, authorization: authorizationFile)
-            secrets.withLock { $0 = (fresh, nil) }
-            guard before.problem != nil || !fresh.hasSameKeys(as: before.valid) else { return }
-            log.info("webhook secrets reloaded", metadata: ["file": "\(secretFile)"])
-        } catch {
-            secrets.withLock { $0.problem = error.description }
-            guard before.problem != error.description else { return }
-            log.error(
-                "webhook secrets refused; the last valid ones stay",
-                metadata: ["reason": "\(error)"])
-        }
+    /// Signs with these secrets from now on.
+    package func use(_ new: WebhookSecrets) {
+        let former = secrets.withLock { exchange(&$0, with: new) }
+        if !new.hasSameKeys(as: former) { log.info("webhook secrets reloaded") }
     }
 }
 

@@ -6,7 +6,8 @@ internal import Text
 /// reach another one.
 public struct BrandFiles: Equatable, Sendable {
     private let folder: String
-    private var contents: [String: [UInt8]] = [:]
+    /// The files that are used, by name.
+    public private(set) var contents: [String: [UInt8]] = [:]
     private var unused: [String] = []
     /// Why a file of a less usual name is not used.
     private var refusal: String?
@@ -35,6 +36,18 @@ public struct BrandFiles: Equatable, Sendable {
         let more = unused.count > shown.count ? " and \(unused.count - shown.count) more" : ""
         return "\(folder): ignored \(shown.joined(separator: ", "))\(more); only brand.json, one "
             + "logo and one card-back are used, as .\(Self.formats.joined(separator: ", ."))"
+    }
+
+    /// Whether a file of this name could be used.
+    public static func mayUse(_ name: String) -> Bool {
+        name.lowercased() == settingsName
+            || imageNames.contains { !files(of: $0, in: [name]).isEmpty }
+    }
+
+    /// Takes the files that another node has read.
+    public init(_ contents: [String: [UInt8]], folder: String) {
+        self.folder = folder
+        self.contents = contents.filter { Self.mayUse($0.key) }
     }
 
     /// Reads the folder, which blocks.
@@ -66,15 +79,6 @@ public struct BrandFiles: Equatable, Sendable {
         brand.logo = try image(Self.imageNames[0])
         brand.cardBack = try image(Self.imageNames[1])
         return brand
-    }
-
-    /// Makes another folder a copy of the files in use, which blocks.
-    public func write(to copy: String) throws {
-        try Folder.make(copy)
-        for name in try Folder.names(in: copy) where contents[name] == nil {
-            unlink("\(copy)/\(name)")
-        }
-        for (name, bytes) in contents { try AtomicFile.write(bytes, to: "\(copy)/\(name)") }
     }
 
     /// Such a file may be an original that lies beside the brand, so a fault in it costs only that file.

@@ -1,3 +1,4 @@
+import ClusterConfiguration
 import Gateway
 import Glibc
 import Gossip
@@ -42,14 +43,23 @@ struct HandoverAttempt: Sendable {
         var step = "start"
         do {
             let hello = try HandoverHello(await channel.receive(.hello, by: deadline))
-            try hello.requireFit(after: HandoverHello(parts.settings))
+            var own = parts.settings
+            // The gateway follows this option, so it may have the new process's value by now.
+            let state = parts.configuration.state
+            if state.running?.players == state.settings.players {
+                own.players = state.files.settings.players
+            }
+            try hello.requireFit(after: HandoverHello(own))
             version = hello.version
             step = "links to the servers"
             suspension = await parts.gossip.suspend()
             guard let suspension else { throw Failure(.failed, "this process is stopping") }
-            let node = NodeInheritance(
+            var node = NodeInheritance(
                 players: await players.inheritance(), gossip: suspension.inheritance
             )
+            if hello.formats.contains(HandoverHello.configurationFormat) {
+                node.configuration = parts.configuration.record?.bytes
+            }
             try await channel.send(node.message, by: deadline)
             try await channel.receive(.linked, by: deadline)
             step = "admin port"

@@ -5,9 +5,11 @@ internal import Core
 struct HandoverHello: Equatable {
     /// The format of the further messages. Its parts have tags and lengths, so a later release can add to them.
     static let format = 2
+    /// The same with the node's copy of the cluster's configuration.
+    static let configurationFormat = 3
 
     /// The formats that the new process reads.
-    var formats = Self.format...Self.format
+    var formats = Self.format...Self.configurationFormat
     var version = Hokmd.version
     /// The values of the options on which the inherited identity, files and sockets depend.
     var options: [String: String]

@@ -17,10 +17,14 @@ struct NodeInheritance: Equatable, Sendable {
 
     var players: Players
     var gossip: GossipInheritance
+    /// A `StoredConfiguration`. A node without a state directory may have the cluster's only copy.
+    var configuration: [UInt8]?
 
     var message: HandoverMessage {
         HandoverMessage(.node, descriptors: players.listeners + gossip.descriptors) { writer in
-            writer.count(HandoverHello.format)
+            writer.count(
+                configuration == nil ? HandoverHello.format : HandoverHello.configurationFormat)
+            if let configuration { writer.bytes(configuration) }
             writer.count(players.listeners.count)
             writer.varint(players.linkInstance)
             writer.byte(players.generation)
@@ -35,8 +39,12 @@ extension NodeInheritance {
     init(_ message: HandoverMessage) throws(Failure) {
         self = try message.decode { reader in
             let format = try reader.count(max: .max)
+            let hasConfiguration = format == HandoverHello.configurationFormat
+            let configuration = hasConfiguration ? try reader.bytes(max: reader.remaining) : nil
             let loops = try reader.count(max: message.descriptors.count)
-            guard format == HandoverHello.format, loops > 0 else { throw WireError.badValue }
+            guard format == HandoverHello.format || hasConfiguration, loops > 0 else {
+                throw WireError.badValue
+            }
             var players = Players(
                 listeners: Array(message.descriptors[..<loops]), linkInstance: try reader.varint(),
                 generation: try reader.byte(), servers: [])
@@ -45,7 +53,7 @@ extension NodeInheritance {
             }
             let gossip = try GossipInheritance(
                 from: &reader, descriptors: Array(message.descriptors[loops...]))
-            return NodeInheritance(players: players, gossip: gossip)
+            return NodeInheritance(players: players, gossip: gossip, configuration: configuration)
         }
     }
 }

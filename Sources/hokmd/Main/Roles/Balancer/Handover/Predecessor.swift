@@ -1,3 +1,4 @@
+internal import Core
 internal import Gateway
 internal import Glibc
 internal import Gossip
@@ -34,8 +35,14 @@ struct Predecessor: Sendable {
 
     /// Takes over the admin port and the player port. If it throws, this process is not the node.
     func takeOver(_ parts: BalancerParts, with inherited: NodeInheritance) async throws {
-        let servers = inherited.players.servers
-        let players = await parts.players()
+        try await parts.succession.exclusively {
+            try await takeOver(parts, players: parts.players(), servers: inherited.players.servers)
+        }
+    }
+
+    private func takeOver(_ parts: BalancerParts, players: PlayersRuntime, servers: Set<NodeID>)
+        async throws
+    {
         while true {
             let gone = parts.gossip.snapshot.members.filter { !$0.status.isPresent }.map(\.id)
             if await servers.subtracting(gone).isSubset(of: players.reachableServers()) { break }

@@ -28,7 +28,7 @@ actor Upgrader {
 
     /// Returns when another process has become the node.
     func run() async {
-        let players = await parts.players()
+        _ = await parts.players()
         while await !parts.admin.isServing { await HandoverThread.pause() }
         while true {
             let accepted = try? await HandoverThread.run { [listener] in accept(listener, nil, nil)
@@ -39,14 +39,27 @@ actor Upgrader {
             }
             let command = HandoverChannel(accepted, peer: "the command")
             guard let timeout = await request(of: command) else { continue }
-            do {
-                guard !isStopping else { throw Failure(.failed, "the balancer is stopping") }
-                let attempt = try HandoverAttempt(parts, players: players, timeout: timeout)
-                let task = Task { await carryOut(attempt, for: command) }
-                current = (attempt.channel, task)
-                defer { current = nil }
-                if await task.value != nil { return }
-            } catch { report(error, to: command) }
+            if await parts.succession.exclusively({ await handOver(within: timeout, for: command) })
+            {
+                return
+            }
+        }
+    }
+
+    /// - Returns: whether another process has become the node.
+    private func handOver(within timeout: Duration, for command: HandoverChannel) async -> Bool {
+        // A change of the configuration may have replaced the first gateway.
+        let players = await parts.players()
+        do {
+            guard !isStopping else { throw Failure(.failed, "the balancer is stopping") }
+            let attempt = try HandoverAttempt(parts, players: players, timeout: timeout)
+            let task = Task { await carryOut(attempt, for: command) }
+            current = (attempt.channel, task)
+            defer { current = nil }
+            return await task.value != nil
+        } catch {
+            report(error, to: command)
+            return false
         }
     }
 
@@ -120,6 +133,7 @@ actor Upgrader {
 struct BalancerParts: Sendable {
     let settings: Settings
     let game: RunningGame
+    let configuration: ConfigurationService
     let succession: Succession
     let gossip: GossipService
     let admin: AdminService

@@ -1,0 +1,64 @@
+package import ClusterModel
+internal import FoundationEssentials
+
+/// The file `configuration` of a state directory: a node's copy of the configuration, and its baseline.
+///
+/// Both are one file, so that a backup or a snapshot never has one without the other.
+package struct StoredConfiguration: Equatable, Codable, Sendable {
+    package static let fileName = "configuration"
+    /// A version with all its files has less than 8 MiB, and the file has a few versions.
+    package static let bytesMax = 256 << 20
+    private static let currentFormat = 1
+
+    private var format = currentFormat
+    /// The version in force.
+    var current: ConfigurationStamp?
+    /// The lineage of the view that has named `current`.
+    var lineage: UInt64 = 0
+    /// Later versions that this node has stored. A view may name one of them.
+    var drafts: [ConfigurationStamp] = []
+    var memory = NodeMemory()
+    /// The encoded versions, and the content of their files. In ascending order of their digests.
+    private var data: [Data] = []
+
+    package init() {}
+
+    /// Returns nil if the bytes are damaged, or have a later format.
+    package init?(bytes: [UInt8]) {
+        guard let read = try? JSONDecoder().decode(Self.self, from: Data(bytes)),
+            read.format == Self.currentFormat
+        else { return nil }
+        self = read
+    }
+
+    package var bytes: [UInt8] { encodedAsJSON(self) }
+
+    /// Whether a later release has written these bytes.
+    package static func isNewer(_ bytes: [UInt8]) -> Bool {
+        struct Head: Decodable { let format: Int }
+        return (try? JSONDecoder().decode(Head.self, from: Data(bytes)))?.format ?? 0
+            > currentFormat
+    }
+
+    /// A damaged content has another digest, so it counts as missing.
+    package var contents: [ContentDigest: [UInt8]] {
+        get { Dictionary(data.map { (ContentDigest(of: Array($0)), Array($0)) }) { $1 } }
+        set { data = newValue.sorted { $0.key < $1.key }.map { Data($0.value) } }
+    }
+}
+
+/// What a node remembers about its own files.
+struct NodeMemory: Equatable, Codable, Sendable {
+    /// An edit of this node that a view may name at any time, also after a restart.
+    struct Proposed: Equatable, Codable, Sendable {
+        /// See `ConfigurationVersion.Change.id`.
+        let id: UInt64
+        let keys: [SettingKey]
+        /// What the files had for these keys.
+        let values: ClusterValues
+    }
+
+    var baseline = Baseline()
+    var proposed: Proposed?
+    var legacy = LegacyValues()
+}

@@ -1,0 +1,72 @@
+package import AdminRoutes
+package import Calls
+
+extension NodeCalls {
+    static let configuration: [any NodeCall.Type] = [
+        GetConfiguration.self, PullConfiguration.self, PushConfiguration.self,
+        RevertConfiguration.self,
+    ]
+}
+
+/// The part of the program that follows the cluster's configuration.
+package protocol ConfigurationOffice: Sendable {
+    func report() async -> ConfigurationReport
+    /// Also ends the use of the values that the node has kept since its upgrade.
+    func export() throws(AdminRefusal) -> ConfigurationExport
+    func push(_ options: [String]) async throws(AdminRefusal) -> ActionReport
+    func revert(to version: Int?) async throws(AdminRefusal) -> ActionReport
+}
+
+package struct GetConfiguration: RoutedCall, NodeCall {
+    package static let route = AdminRoute.report("/v1/config")
+
+    package init() {}
+
+    func answer(on node: AdminNode) async -> ConfigurationReport {
+        await node.parts.configuration.report()
+    }
+}
+
+/// Returns what this machine's files need in order to agree with the cluster, with the node's secrets.
+package struct PullConfiguration: RoutedCall, NodeCall {
+    package static let route = AdminRoute.action("/v1/config/pull", "config pull")
+
+    package init() {}
+
+    func answer(on node: AdminNode) throws -> ConfigurationExport {
+        try node.parts.configuration.export()
+    }
+}
+
+/// Gives the cluster this machine's values.
+package struct PushConfiguration: RoutedCall, NodeCall {
+    package static let route = AdminRoute.action("/v1/config/push", "config push")
+    package static var fields: [CallField<Self>] { [.init("options", \.options).audited(.subject)] }
+
+    /// Names between commas; nil for the settings that an alarm of this node names.
+    package var options: String?
+
+    package init() {}
+
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        try await node.parts.configuration.push(NameList([options ?? ""]).names)
+    }
+}
+
+/// Returns to the values of an earlier version.
+package struct RevertConfiguration: RoutedCall, NodeCall {
+    package static let route = AdminRoute.action("/v1/config/revert", "config revert")
+    package static var fields: [CallField<Self>] {
+        let version = CallField<Self>("version", \.version, mustBe: "a number") { Int($0) != nil }
+        return [version.audited(.subject)]
+    }
+
+    /// Nil for the previous one.
+    package var version: String?
+
+    package init() {}
+
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        try await node.parts.configuration.revert(to: version.flatMap { Int($0) })
+    }
+}

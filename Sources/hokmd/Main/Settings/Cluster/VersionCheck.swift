@@ -1,0 +1,62 @@
+import ClusterConfiguration
+import Gossip
+import Platform
+import Sockets
+
+/// Checks a version of the cluster's configuration as a whole, by the rules that a single node's files must meet.
+struct VersionCheck: ConfigurationRules {
+    /// Stands for a secret that this node does not have. It is a valid URL, and no check reads it as a file.
+    private static let unknownSecret = Array("https://secret.invalid/".utf8)
+
+    func mistake(
+        in values: ClusterValues, changed: [SettingKey], contents: [ContentDigest: [UInt8]]
+    ) -> String? {
+        do {
+            let settings = try settings(of: values, contents: contents)
+            try settings.checkClusterOptions()
+            // A node that brings values has changed none.
+            for file in OptionFile.all {
+                guard let key = file.row.key, changed.isEmpty || changed.contains(key),
+                    let bytes = values[key]?.digest.flatMap({ contents[$0] })
+                else { continue }
+                _ = try file.check(bytes, Settings.clusterFile(file.row), Settings())
+                if file.row.sets(\.tlsCertificate), !changed.isEmpty { try requireUnexpired(bytes) }
+            }
+            if changed.isEmpty || changed.contains(where: { $0.part == .policy }) {
+                _ = try values.policy()
+            }
+            return nil
+        } catch { return Failure.reason(of: error) }
+    }
+
+    func renews(_ content: [UInt8], _ former: [UInt8]) -> Bool {
+        certificate(content).hasSameNames(as: certificate(former))
+    }
+
+    /// The settings of a member that uses all parts.
+    private func settings(of values: ClusterValues, contents: [ContentDigest: [UInt8]])
+        throws(Failure) -> Settings
+    {
+        var settings = Settings()
+        settings.stateDirectory = try? FolderPath(text: "state")
+        let unknown = values.digests.map { ($0, Self.unknownSecret) }
+        let contents = contents.merging(unknown) { known, _ in known }
+        for (row, key) in Settings.shared
+        where !settings.set(row, to: values[key], contents: contents) {
+            throw Failure(
+                .badConfiguration, "this release does not accept the value of \(row.name)")
+        }
+        return settings
+    }
+
+    private func requireUnexpired(_ content: [UInt8]) throws {
+        guard let until = try certificate(content).validity()?.until, until <= SystemClock.seconds
+        else { return }
+        throw Failure(.badConfiguration, "the certificate has expired")
+    }
+
+    private func certificate(_ content: [UInt8]) -> CertificateFiles {
+        let name = Settings.clusterFile(OptionFile.certificate.row)
+        return CertificateFiles(certificate: name, key: name, contents: PackedFiles(content).pair)
+    }
+}

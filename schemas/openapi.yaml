@@ -512,6 +512,16 @@ paths:
           description: The report.
           content: {application/json: {schema: {$ref: "#/components/schemas/Rollout"}}}
         default: {$ref: "#/components/responses/Refusal"}
+  /v1/config:
+    get:
+      operationId: getConfig
+      tags: [reports]
+      summary: The cluster's configuration, and where this machine's files differ. It has no secret.
+      responses:
+        "200":
+          description: The report.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Config"}}}
+        default: {$ref: "#/components/responses/Refusal"}
   /v1/log-level:
     get:
       operationId: getLogLevel
@@ -735,6 +745,56 @@ paths:
               properties:
                 policy: {type: [string, "null"], minLength: 1, description: Null returns to the policy that the file selects.}
                 until: {type: [string, "null"], format: date-time, minLength: 1}
+                by: {$ref: "#/components/schemas/By"}
+      responses:
+        "200": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Refusal"}
+  /v1/config/pull:
+    post:
+      operationId: pullConfig
+      tags: [actions]
+      summary: Returns the cluster's values in which this machine's files differ, with the secrets that the node has.
+      description: It writes no file. The node stops using the values that it has kept since an upgrade from 0.6.0.
+      requestBody: {$ref: "#/components/requestBodies/Action"}
+      responses:
+        "200":
+          description: The values.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ConfigExport"}}}
+        default: {$ref: "#/components/responses/Refusal"}
+  /v1/config/push:
+    post:
+      operationId: pushConfig
+      tags: [actions]
+      summary: Gives the cluster this machine's values.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                options:
+                  description: >-
+                    Options of the cluster, or `policy`, separated by commas. The default is the settings that an
+                    alarm of this node names.
+                  type: [string, "null"]
+                  minLength: 1
+                  example: auth,policy
+                by: {$ref: "#/components/schemas/By"}
+      responses:
+        "200": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Refusal"}
+  /v1/config/revert:
+    post:
+      operationId: revertConfig
+      tags: [actions]
+      summary: Makes a new version with the values of an earlier one. No file changes.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                version: {type: [integer, "null"], description: One of the last ten versions. The default is the previous one.}
                 by: {$ref: "#/components/schemas/By"}
       responses:
         "200": {$ref: "#/components/responses/Done"}
@@ -1327,10 +1387,6 @@ components:
             instances: {type: integer}
             last_decision: {$ref: "#/components/schemas/Decision"}
             last_action: {$ref: "#/components/schemas/Decision"}
-            other_files:
-              description: The scalers whose own policy file is not in force.
-              type: [array, "null"]
-              items: {type: string}
         balancers:
           description: How many balancers carry the present players at 75 % of their connections and CPU.
           type: [object, "null"]
@@ -1618,6 +1674,58 @@ components:
         more: {type: [boolean, "null"], description: "While it is true, pass the last `at` as `before`."}
         answered_by: {$ref: "#/components/schemas/AnsweredBy"}
 
+    Config:
+      type: object
+      required: [node, changes, settings, awaiting_restart, problems]
+      properties:
+        node: {type: string, description: The node that answers.}
+        version: {type: [integer, "null"], description: The version in force on this node. It is null until the node has one.}
+        changes:
+          description: The latest is first.
+          type: array
+          items:
+            type: object
+            required: [version, node, at, settings]
+            properties:
+              version: {type: integer}
+              node: {type: string}
+              at: {type: string, format: date-time}
+              settings: {type: array, items: {type: string}}
+        settings:
+          description: The options that the cluster or this machine sets, and the values of the policy in which they differ.
+          type: array
+          items:
+            type: object
+            required: [name, state]
+            properties:
+              name: {type: string}
+              cluster: {type: [string, "null"], description: It is null if the cluster has the default.}
+              files: {type: [string, "null"], description: It is null if this machine's files lack the setting.}
+              state: {enum: [same, follows, outdated, own, not in force]}
+        awaiting_restart:
+          description: The options whose new values this node uses only after a restart.
+          type: array
+          items: {type: string}
+        problems: {type: array, items: {type: string}, description: Why a value is not in force.}
+
+    ConfigExport:
+      type: object
+      required: [version, options, flags, unavailable]
+      properties:
+        version: {type: integer}
+        options:
+          type: array
+          items:
+            type: object
+            required: [name]
+            properties:
+              name: {type: string}
+              value: {type: [string, "null"], description: "It is null for the default, and for an option that names a file."}
+              content: {type: [string, "null"], description: "The content of that file, in URL-safe base64."}
+        policy: {type: [string, "null"], description: "The policy file. It is null if the machine has none, or the same."}
+        flags: {type: array, items: {type: string}, description: "The flags and variables that differ, which no file can change."}
+        unavailable: {type: array, items: {type: string}, description: "The options that differ, and whose secrets this node does not get."}
+
     PolicyInForce:
       type: [object, "null"]
       properties:
@@ -1625,7 +1733,7 @@ components:
         file: {type: string}
         loaded_at: {type: string, format: date-time}
         refusal: {type: [string, "null"], description: Why the latest edit of the file was refused.}
-        node: {type: [string, "null"], description: The scaler whose file decides.}
+        node: {type: [string, "null"], description: The node on which the policy was last changed.}
 
     Decision:
       type: [object, "null"]

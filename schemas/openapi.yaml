@@ -794,7 +794,10 @@ paths:
             schema:
               type: object
               properties:
-                version: {type: [integer, "null"], description: One of the last ten versions. The default is the previous one.}
+                version:
+                  description: The number of one of the last ten versions. The default is the previous one.
+                  type: [string, "null"]
+                  pattern: "^[0-9]{1,18}$"
                 by: {$ref: "#/components/schemas/By"}
       responses:
         "200": {$ref: "#/components/responses/Done"}

@@ -21,6 +21,7 @@ from site_node import WEBHOOKS_NOT_SENT, SiteNode, site_node
 
 from support.paths import FIXTURES, ROOT
 from support.player import Player
+from support.tokens import Signer, write_keys
 
 # The module of each operation in the generated package.
 MODULES = {each["operationId"]: each["tags"][0] + "." + re.sub("(?=[A-Z])", "_", each["operationId"]).lower()
@@ -148,6 +149,22 @@ def takes_each_action(site: Site, models: ModuleType) -> None:
     act("drain", 404, node="unknown")
 
 
+def reverts_pulls_and_pushes(site: Site, models: ModuleType, node: SiteNode) -> None:
+    assert node.process
+    first, former_keys = site.call("getConfig").version, node.keys_file.read_bytes()
+    write_keys(node.keys_file, [*node.signers.values(), Signer("EdDSA", "next")])
+    node.process.wait_until("the edit is in force", lambda: site.call("getConfig").version == first + 1)
+
+    site.call("revertConfig", status=404, body=models.RevertConfigBody(version=str(first + 2)))
+    site.call("revertConfig", body=models.RevertConfigBody(version=str(first)))
+    [option] = site.call("pullConfig").options
+    assert (option.name, base64.urlsafe_b64decode(option.content + "==")) == ("auth-keys-file", former_keys)
+    site.call("pushConfig", body=models.PushConfigBody(options="auth-keys-file"))
+    report = site.call("getConfig")
+    assert (report.version, report.changes[0].settings) == (first + 3, ["auth-keys-file"]), report
+    assert site.call("pullConfig").options == []
+
+
 def reads_webhooks(models: ModuleType, node: SiteNode) -> None:
     def bodies() -> list[Any]:
         return [json.loads(body) for _, body in list(node.endpoint.received)]
@@ -172,6 +189,7 @@ def main() -> None:
             asyncio.run(reads_a_played_match(site, models, node))
             asyncio.run(has_a_player_reported(node))
             takes_each_action(site, models)
+            reverts_pulls_and_pushes(site, models, node)
             reads_each_report(site, models)
             reads_webhooks(models, node)
     assert site.called == MODULES.keys(), f"call these too: {MODULES.keys() - site.called}"

@@ -23,6 +23,7 @@ RULES = re.compile("|".join([
     r"^since is only for ended matches",
     # Values that depend on the time or on the cluster.
     r"is in the past",
+    r"is neither policy nor an option of the cluster",
     r"cursor must come from an earlier answer",
     # The range of a time with its unit, of a year, and of an offset from UTC.
     r"must be a time .*, not '((?!19|2)\d{4}-.*|.*[+-](1[4-9]|2\d):\d\d)'",

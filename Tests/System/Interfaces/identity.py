@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import re
 import subprocess
 import time
 
@@ -75,6 +76,7 @@ async def a_refused_file_leaves_the_last_keys_and_a_valid_one_replaces_them(node
     write_keys(node.keys_file, [new])
     node.keys_file.chmod(0o644)
     node.process.wait_until("the alarm ends", lambda: not alarm())
+    node.process.wait_until("it has the new key", lambda: re.search(r'keys="?EdDSA"?\s', node.text()))
     assert await enter(node, old) == "auth_unknown_key"
     assert await enter(node, new.token("u", name="New", **CLAIMS)) == "New"
 

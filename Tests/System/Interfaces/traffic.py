@@ -54,6 +54,9 @@ def released_reports_fit() -> None:
     """They come from clusters, with a rollout and with figures that a new single node lacks."""
     for file in (FIXTURES / "AdminReports").iterdir():
         for name, report in json.loads(file.read_text()).items():
+            if name == "status" and report["scaler"]:
+                # The changelog of 0.7.0 has the upgrade step for this field.
+                report["scaler"].pop("other_files", None)
             if name not in ("action", "error"):
                 require(answer_schema("GET", f"/v1/{name}", 200), report)
 
@@ -123,6 +126,8 @@ def reports_fit(node: SiteNode) -> None:
     expect(node, 200, "POST", "/v1/webhooks/test")
     expect(node, 200, "POST", "/v1/webhooks/resend", {"id": "played"})
     expect(node, 200, "POST", "/v1/webhooks/give-up", {"before": "2020-01-01T00:00:00Z"})
+    expect(node, 200, "POST", "/v1/config/pull")
+    expect(node, 200, "POST", "/v1/config/push", {"options": "auth"})
     plain = [path for path, item in API["paths"].items() if "{" not in path and "get" in item
              and "application/json" in item["get"]["responses"]["200"]["content"]]
     plain[plain.index("/v1/interruptions")] += "?at=2020-01-01T00:00:00Z"

@@ -114,6 +114,8 @@ class Growth:
         for machine in self.fixed:
             machine.add_secret("/etc/hokmd/cloud.env", f"HCLOUD_TOKEN={TOKEN}\nHCLOUD_ENDPOINT={self.cloud.mock.url}\n")
             machine.add_secret("/etc/hokmd/nsupdate.key", self.datacentre.key)
+        # The first edit applies to all scalers, so each needs its secrets before that.
+        for machine in self.fixed:
             machine.write("/etc/hokmd/policy.yaml", policy())
             follow(machine, "scaling.md", "machines")
 

@@ -46,9 +46,12 @@ def check_without_sudo(host: Host) -> None:
 
 def reload_too_much(host: Host) -> None:
     host.machine.configure(auth="required")
+    host.run("systemctl", "reload", "hokmd")
+    assert re.search(r"(?m)^auth +required +required +same", text := host.run("hokmd", "config")), text
+    host.machine.configure(auth="optional", bot_think="5ms..30ms")
     assert "failed" in host.run("systemctl", "reload", "hokmd", fails=True)
-    assert "The change of auth takes effect only after a restart" in host.run("hokmd", "status")
-    host.machine.configure(auth="optional")
+    assert "The change of bot-think takes effect only after a restart" in host.run("hokmd", "status")
+    host.machine.configure(bot_think="5ms..20ms")
     host.run("systemctl", "reload", "hokmd")
 
 

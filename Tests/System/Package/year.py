@@ -70,9 +70,15 @@ class Year:
                                bot_think="5ms..20ms", webhook_url=f"http://{BRIDGE}:{self.site.server_port}/")
         host.run("systemctl", "restart", "hokmd")
 
-    def join(self, host: Host, *flags: str) -> str:
+    def copy_admin_token(self, host: Host) -> None:
+        """The cluster gives a new machine all other options of the site."""
+        host.add_secret("/etc/hokmd/admin-token-file", TOKEN)
+        host.machine.configure(admin_token_file="/etc/hokmd/admin-token-file")
+        host.run("systemctl", "restart", "hokmd")
+
+    def join(self, host: Host, *flags: str, fails: bool = False) -> str:
         line = self.hosts[0].follow("clusters.md", "invite").splitlines()[-1]
-        return str(host.run("sh", "-c", " ".join([line, "--mode all", *flags])))
+        return str(host.run("sh", "-c", " ".join([line, "--mode all", *flags]), fails=fails))
 
     def expect_all_well(self) -> None:
         def is_well(host: Host) -> bool:
@@ -125,7 +131,9 @@ class Year:
             if earlier:
                 self.connect_to_site(host)
             text = self.join(host)
-            assert "copy these" not in text or earlier, text
+            if not earlier:
+                assert "admin-token-file" in text.partition("copy these")[2], text
+                self.copy_admin_token(host)
             self.hosts.append(host)
         assert earlier or image_key not in first.run("cat", "/var/lib/hokmd/cluster.key"), "a clone has the key"
 
@@ -137,14 +145,14 @@ class Year:
 
     def edit_policy(self, host: Host, servers: int) -> None:
         """An edit must not undo that of another machine, so it begins with the cluster's policy."""
-        if (host.root / "var/lib/hokmd/cluster-policy.yaml").exists():
-            host.follow("scaling.md", "copy")
+        host.follow("scaling.md", "copy")
         # A machine gets several servers only if each has a part of its seats.
         host.run("sed", "-i", "-E", "-e", f"s/\\b(min|max): [0-9]+/\\1: {servers}/g",
                  "-e", "s/playersPerInstance: auto/playersPerInstance: 1000/", "/etc/hokmd/policy.yaml")
         for each in self.hosts:
-            until(f"the file of {host.name} decides", each.machine, lambda each=each: (
-                f"policy   /etc/hokmd/policy.yaml of {host.name} decides" in each.run("hokmd", "status", "--verbose")))
+            until(f"the edit on {host.name} is in force", each.machine, lambda each=each: (
+                each.get("/v1/config")["changes"][0]["node"] == host.name
+                and each.get("/v1/status")["servers"]["min"] == servers))
         self.expect_servers(servers)
 
     def expect_servers(self, count: int) -> None:
@@ -245,12 +253,13 @@ class Year:
         if earlier:
             with self.step("a machine renamed", seat_at=self.hosts[0]):
                 self.remove(host := self.hosts[1])
-                self.join(host, "--name", "renamed")
+                # To the cluster this is a new node with another policy, so it does not serve.
+                text = self.join(host, "--name", "renamed", fails=True)
+                assert "is not ready" in text and "hokmd config pull" in text, text
                 host.name = "renamed"
                 self.hosts.append(host)
-                # To the cluster this is a new node, whose policy file has an edit that it does not follow.
                 until("the node reports its policy file", host.machine,
-                      lambda: "differs from the cluster's policy" in host.run("hokmd", "status"))
+                      lambda: "has joined with other values" in host.run("hokmd", "status"))
                 host.follow("scaling.md", "copy")
         with self.step("a machine removed", seat_at=self.hosts[0]):
             self.remove(self.hosts[-1])

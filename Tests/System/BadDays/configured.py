@@ -1,5 +1,7 @@
 """Nodes that have all their options in a file, as those of the package do."""
 
+import contextlib
+import http.client
 import shutil
 import subprocess
 
@@ -8,8 +10,20 @@ from rooms import ask
 from support.keys import write_secret
 from support.nodes import agree
 from support.paths import BINARY
-from support.waiting import wait
+from support.waiting import PATIENCE, wait
 from world import SiteNode
+
+
+def replace(path, text):
+    """Writes a private file in one step, so that a running node never reads a part of it."""
+    draft = path.with_name(f".{path.name}.new")
+    write_secret(draft, text)
+    draft.replace(path)
+
+
+def edit(path, old, new):
+    assert old in path.read_text()
+    replace(path, path.read_text().replace(old, new))
 
 
 class ConfiguredNode(SiteNode):
@@ -36,10 +50,10 @@ class ConfiguredNode(SiteNode):
     def configure(self, options):
         lines = [line for line in self.configuration.read_text().splitlines() if line.split(":")[0] not in options]
         lines += [f"{name}: {value}" for name, value in options.items() if value is not None]
-        self.configuration.write_text("\n".join([*lines, ""]))
+        replace(self.configuration, "\n".join([*lines, ""]))
 
     def add_secret(self, option, text):
-        write_secret(self.home / option, text)
+        replace(self.home / option, text)
         self.configure({option: f"{self.name}/{option}"})
 
     def options(self):
@@ -50,6 +64,17 @@ class ConfiguredNode(SiteNode):
                               capture_output=True, text=True, timeout=self.patience, check=False)
         assert (done.returncode != 0) == fails, (words, done.returncode, done.stdout, done.stderr)
         return done.stdout + done.stderr
+
+    def version(self):
+        """The number of the configuration in force on this node."""
+        return self.get("/v1/config").get("version")
+
+    def pull(self):
+        return self.command("config", "pull", "--config", f"{self.name}/hokmd.yaml")
+
+    def alarm(self, name):
+        """The texts of the cluster's alarms of this name."""
+        return " ".join(each["text"] for each in self.get("/v1/status")["alarms"] if each["name"] == name)
 
     def replicas(self):
         """The list is empty until the store has answered the node."""
@@ -62,17 +87,37 @@ class ConfiguredNode(SiteNode):
         self.kill()
         shutil.rmtree(self.home)
 
+    def page(self, path="/"):
+        """The status and the text from the player port."""
+        with contextlib.closing(http.client.HTTPConnection(self.address("players"), timeout=PATIENCE)) as connection:
+            connection.request("GET", path)
+            answer = connection.getresponse()
+            return answer.status, answer.read().decode()
+
     def admission(self, token=None):
         """`joined`, or the error for a player who opens a room."""
         reply = ask(self, "create", name="Mina", **({"auth": token} if token else {}))
         return reply.get("code", reply["type"])
 
 
-def join(world, inviter, mode="all", **options):
-    node = ConfiguredNode(world, **options)
+def enrol(node, inviter, mode="all"):
+    """Runs `hokmd join` on the node's machine, and does not start the node."""
     _, _, _, address, secret, *_ = inviter.command("invite").split()
     node.joining = node.command("join", address, secret, "--mode", mode, "--config", f"{node.name}/hokmd.yaml")
-    return node.run()
+    return node
+
+
+def join(world, inviter, mode="all", **options):
+    return enrol(ConfiguredNode(world, **options), inviter, mode).run()
+
+
+def common_version(nodes, after=0):
+    """Waits until all nodes have one version, whose number is above `after`. Returns the number."""
+    def agreed():
+        first, *others = {node.version() or 0 for node in nodes}
+        return not others and first > after and first
+    return wait(f"all nodes have one version after {after}", agreed,
+                details=lambda: [node.get("/v1/config") for node in nodes])
 
 
 def start_cluster(world, count):

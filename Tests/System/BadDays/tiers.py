@@ -11,8 +11,8 @@ import ssl
 from pathlib import Path
 
 import yaml
-from configured import ConfiguredNode, join
-from joins import acting, edit
+from configured import ConfiguredNode, edit, join
+from joins import acting
 from support.keys import certify, write_secret
 from support.player import Player
 from support.waiting import wait

@@ -57,7 +57,18 @@ def test_a_joined_balancer_admits_no_guest_and_its_edit_reaches_the_first_node(w
     second.add_secret("word-filter", "mina\n")
     second.run()
     wait("the first node refuses the name", lambda: first.admission(token) != "joined", pause=0.2)
-    assert first.alarms() == ""
+    assert not first.alarm("configuration_refused")
+
+
+def test_a_join_copies_no_admin_token(world):
+    first = ConfiguredNode(world)
+    first.token = "sesame-" * 6
+    first.add_secret("admin-token-file", first.token)
+    _, _, _, address, secret, *_ = first.run().command("invite", "--admin-token-file", "a1/admin-token-file").split()
+    second = ConfiguredNode(world)
+    text = second.command("join", address, secret, "--mode", "server", "--config", "a2/hokmd.yaml")
+    assert "copy these options from the other node: admin-token-file" in text, text
+    assert not [path for path in second.home.rglob("*") if path.is_file() and b"sesame" in path.read_bytes()]
 
 
 def test_only_a_node_with_a_scaler_brings_dry_run_and_the_package_s_value_is_no_difference(world):

@@ -38,7 +38,7 @@ def test_a_node_restarts_with_its_last_good_policy(world: World) -> None:
     rooms = open_rooms(node.run(), 2)
     file.write_text(POLICY.replace("policy: predictive", "policy: buffer"))
     wait("the edit is in force", lambda: policy_in_force(node) == "buffer")
-    for text, reason in (POLICY.replace("policy: predictive", "policy: bufer"), "bufer"), (None, "deleted"):
+    for text, reason in (POLICY.replace("policy: predictive", "policy: bufer"), "bufer"), (None, "no such file"):
         file.write_text(text) if text else file.unlink()
         node.stop()
         expect_exact(node.run(), rooms)
@@ -53,7 +53,7 @@ def test_a_node_without_a_good_policy_plays_without_scaling(world: World) -> Non
     node, file = with_policy(world, ZONED)
     assert "tzdata-legacy" in node.refusal({"mode": "scaler"})
     rooms = open_rooms(node.run(), 1)
-    node.wait_for_alarm("runs without scaling")
+    node.wait_for_alarm("No scaler acts")
     assert "no time zone 'Nowhere'" in node.alarms(), node.alarms()
     node.stop()
     expect_exact(node.run(), rooms)

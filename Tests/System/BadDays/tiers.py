@@ -124,7 +124,8 @@ def test_a_balancer_that_cannot_open_the_ports_of_its_cluster_keeps_its_own(worl
     _, _, _, address, secret, *_ = first.command("invite").split()
     second.command("join", address, secret, "--mode", "all", "--config", "a2/hokmd.yaml")
     second.run()
-    first.wait_for_alarm("a2: It can't use the cluster's options: cannot listen on ")
+    first.wait_for_alarm("can't use the cluster's options: cannot listen on ")
+    assert first.alarm("configuration_refused").startswith("a2: ")
     second.ports["players"] = int(second.get("/v1/status")["addresses"]["players"].rpartition(":")[2])
     assert second.admission() == "auth_required"
 

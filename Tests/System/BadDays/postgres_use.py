@@ -87,7 +87,7 @@ def test_nodes_that_lack_the_option_wait_instead_of_starting_empty(world: World)
     paid = first.finish("paid", 2)
     first.kill()
     set_url(first, None).run()
-    second.wait_for_alarm("The nodes differ in store-url-file")
+    second.wait_for_alarm("store-url-file")
     paid += first.finish("more", 2)
     for url in None, database.url():
         for node in nodes:

@@ -128,20 +128,17 @@
 # --audit-files N, HOKMD_AUDIT_FILES
 # audit-files: 64
 
-# The scaling policy in the modes `scaler` and `all`: a file like `config/policy.yaml`. A valid edit
-# takes effect within a second. An invalid one changes nothing and is logged with its line and
-# column. Default: the built-in policy, with all examples.
+# This machine's file for the cluster's scaling policy, like `config/policy.yaml`. Default: the
+# built-in policy, with all examples.
 # --policy FILE, HOKMD_POLICY
 # policy: FILE
 
 # Makes the scaler record its decisions without carrying them out, whatever the policy's mode.
-# SIGHUP reloads it.
 # --dry-run true|false, HOKMD_DRY_RUN
 # dry-run: false
 
 # The player port's certificate with its chain, as PEM. The port then accepts only HTTPS and wss.
-# Changed files are reloaded within seconds. If they are invalid, the previous certificate stays in
-# use. Default: no TLS.
+# Default: no TLS.
 # --tls-cert FILE, HOKMD_TLS_CERT
 # tls-cert: FILE
 
@@ -183,7 +180,7 @@
 
 # How many servers hold each room, including its owner. With 3, acknowledged moves survive the
 # failure of two servers at once, and each move waits for both copies. Only a cluster of five or
-# more nodes is sure to continue after such a failure. Must be the same on all servers. From 2 to 3.
+# more nodes is sure to continue after such a failure. From 2 to 3.
 # --replicas N, HOKMD_REPLICAS
 # replicas: 2
 
@@ -218,8 +215,8 @@
 # --wrong-codes-per-address-max N|auto|off, HOKMD_WRONG_CODES_PER_ADDRESS_MAX
 # wrong-codes-per-address-max: auto
 
-# A file with the words that are refused in names and chat, one per line. An edit takes effect
-# within seconds; an empty file switches the filter off. Default: no filter.
+# A file with the words that are refused in names and chat, one per line. An empty file switches the
+# filter off. Default: no filter.
 # --word-filter FILE, HOKMD_WORD_FILTER
 # word-filter: FILE
 
@@ -280,8 +277,7 @@
 # --auth off|optional|required, HOKMD_AUTH
 # auth: off
 
-# The JWKS or PEM file with the keys that verify players' tokens. A valid edit takes effect within
-# seconds.
+# The JWKS or PEM file with the keys that verify players' tokens.
 # --auth-keys-file FILE, HOKMD_AUTH_KEYS_FILE
 # auth-keys-file: FILE
 
@@ -341,7 +337,7 @@
 # results-size: 1GiB
 
 # The file with the libpq URL of a PostgreSQL database that stores the rooms, orders and results.
-# The file needs the same permissions as `key-file`. Set the option on every node with a
-# `state-dir`. `hokmd store import` moves existing data. Default: the built-in store.
+# The file needs the same permissions as `key-file`. `hokmd store import` moves existing data.
+# Default: the built-in store.
 # --store-url-file FILE, HOKMD_STORE_URL_FILE
 # store-url-file: FILE

@@ -63,10 +63,6 @@ Status:
         instances: {type: integer}
         last_decision: {$ref: "#/Decision"}
         last_action: {$ref: "#/Decision"}
-        other_files:
-          description: The scalers whose own policy file is not in force.
-          type: [array, "null"]
-          items: {type: string}
     balancers:
       description: How many balancers carry the present players at 75 % of their connections and CPU.
       type: [object, "null"]
@@ -354,6 +350,58 @@ Scaling:
     more: {type: [boolean, "null"], description: "While it is true, pass the last `at` as `before`."}
     answered_by: {$ref: "#/AnsweredBy"}
 
+Config:
+  type: object
+  required: [node, changes, settings, awaiting_restart, problems]
+  properties:
+    node: {type: string, description: The node that answers.}
+    version: {type: [integer, "null"], description: The version in force on this node. It is null until the node has one.}
+    changes:
+      description: The latest is first.
+      type: array
+      items:
+        type: object
+        required: [version, node, at, settings]
+        properties:
+          version: {type: integer}
+          node: {type: string}
+          at: {type: string, format: date-time}
+          settings: {type: array, items: {type: string}}
+    settings:
+      description: The options that the cluster or this machine sets, and the values of the policy in which they differ.
+      type: array
+      items:
+        type: object
+        required: [name, state]
+        properties:
+          name: {type: string}
+          cluster: {type: [string, "null"], description: It is null if the cluster has the default.}
+          files: {type: [string, "null"], description: It is null if this machine's files lack the setting.}
+          state: {enum: [same, follows, outdated, own, not in force]}
+    awaiting_restart:
+      description: The options whose new values this node uses only after a restart.
+      type: array
+      items: {type: string}
+    problems: {type: array, items: {type: string}, description: Why a value is not in force.}
+
+ConfigExport:
+  type: object
+  required: [version, options, flags, unavailable]
+  properties:
+    version: {type: integer}
+    options:
+      type: array
+      items:
+        type: object
+        required: [name]
+        properties:
+          name: {type: string}
+          value: {type: [string, "null"], description: "It is null for the default, and for an option that names a file."}
+          content: {type: [string, "null"], description: "The content of that file, in URL-safe base64."}
+    policy: {type: [string, "null"], description: "The policy file. It is null if the machine has none, or the same."}
+    flags: {type: array, items: {type: string}, description: "The flags and variables that differ, which no file can change."}
+    unavailable: {type: array, items: {type: string}, description: "The options that differ, and whose secrets this node does not get."}
+
 PolicyInForce:
   type: [object, "null"]
   properties:
@@ -361,7 +409,7 @@ PolicyInForce:
     file: {type: string}
     loaded_at: {type: string, format: date-time}
     refusal: {type: [string, "null"], description: Why the latest edit of the file was refused.}
-    node: {type: [string, "null"], description: The scaler whose file decides.}
+    node: {type: [string, "null"], description: The node on which the policy was last changed.}
 
 Decision:
   type: [object, "null"]

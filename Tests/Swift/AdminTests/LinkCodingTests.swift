@@ -54,7 +54,6 @@ import Testing
         (20, revocation, ListRevocations.self),
         (21, revocation, AnnounceRevocation.self),
         (22, ["user": "u", "time": "5", "key": "k"], EraseEvents.self),
-        (23, [:], GetPolicyEdition.self),
         (24, ["cursor": "AA"], GetBackupPage.self),
         (25, [:], RecoverDatabase.self),
         (26, ["offset": "12"], GetFormerRooms.self),

@@ -22,7 +22,9 @@ import Testing
     }
 
     @Test func `each property of the settings has a row`() {
-        let derived: Set = ["unusedVariables", "isAdminLocked", "auditsAtScaler"]
+        let derived: Set = [
+            "unusedVariables", "isAdminLocked", "auditsAtScaler", "contents", "places",
+        ]
         let properties = Set(Mirror(reflecting: Settings()).children.compactMap(\.label))
         #expect(properties.subtracting(paths.map { String($0[0]) }) == derived)
     }
@@ -45,8 +47,11 @@ import Testing
     /// The search is by name, so it misses an unread option that is named like something else.
     private static func isRead(_ property: String, in files: [SourceFile]) -> Bool {
         files.lazy.filter { $0.holds(property) }.flatMap(\.code).contains { line in
-            Tidy.contains(line, word: property)
-                && Tidy.contains(line.replacing(/\\\.[\w.]+|var \w+/, with: ""), word: property)
+            guard Tidy.contains(line, word: property) else { return false }
+            // The content of a file is read by the key path of its option.
+            let rest = line.replacing("content(of: \\.", with: "")
+                .replacing(/\\\.[\w.]+|var \w+/, with: "")
+            return Tidy.contains(rest, word: property)
         }
     }
 }

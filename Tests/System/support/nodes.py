@@ -13,6 +13,26 @@ from support.processes import Process
 from support.waiting import PATIENCE
 
 
+def listening_ports(process: Process) -> dict[str, int]:
+    lines = "".join(re.findall(r" listening .*\n", process.text()))
+    return {port: int(number) for port, number in re.findall(r" (\w+)=127\.0\.0\.1:(\d+)", lines)}
+
+
+class Ports(dict[str, int]):
+    """A new node opens its player port only when it has the cluster's configuration, so reading that port waits."""
+
+    def __init__(self, numbers: dict[str, int], process: Process) -> None:
+        super().__init__(numbers)
+        self.process = process
+
+    def __getitem__(self, port: str) -> int:
+        if port == "players" and self.get(port) == 0:
+            if self.process.poll() is None:
+                self.process.wait_until("it listens for players", lambda: port in listening_ports(self.process))
+            self[port] = listening_ports(self.process).get(port, 0)
+        return super().__getitem__(port)
+
+
 class BareNode(Admin):
     """A node with a name, free ports and `flags`. It keeps its ports and its log over a restart."""
 
@@ -48,16 +68,15 @@ class BareNode(Admin):
         process = self.spawn(binary)
 
         def listens() -> dict[str, int] | None:
-            lines = "".join(re.findall(r" listening .*\n", process.text()))
-            found = {port: int(number) for port, number in re.findall(r" (\w+)=127\.0\.0\.1:(\d+)", lines)}
+            found = listening_ports(process)
             # Not every mode opens the link port.
-            return found if self.ports.keys() - {"link"} <= found.keys() else None
+            return found if self.ports.keys() - {"link", "players"} <= found.keys() else None
         try:
             found = process.wait_until("it listens", listens)
         except BaseException:
             process.end()
             raise
-        self.ports = {port: found.get(port, number) for port, number in self.ports.items()}
+        self.ports = Ports({port: found.get(port, number) for port, number in self.ports.items()}, process)
         self.admin_address = self.address("admin")
         return process
 

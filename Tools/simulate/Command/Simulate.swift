@@ -124,20 +124,25 @@ struct Simulate: ParsableCommand {
         }
     }
 
+    /// Runs one of the modes that need only a range of seeds.
+    private func runSpecialMode() throws {
+        let first = seed ?? UInt64.random(in: 1...(1 << 40))
+        let range = first..<first + (seeds ?? (trace ? 1 : 100))
+        if restarts { return try RestartCommand(seeds: range, isTraced: trace).run() }
+        if edits {
+            let bug = try chosenBug(or: InjectedConfigurationBug.none)
+            return try EditsCommand(seeds: range, bug: bug, isTraced: trace).run()
+        }
+        if fleet { return try FleetCommand(seeds: range, isTraced: trace).run() }
+        let command = LastingCommand(seeds: range, isTraced: trace)
+        if viewChurn { return try command.runViewChurn() }
+        return try brokenPaths ? command.runBrokenPaths() : command.runLastingFaults()
+    }
+
     mutating func run() throws {
         setenv(Invariants.variable, "1", 1)
         if brokenPaths || viewChurn || lastingFaults || restarts || fleet || edits {
-            let first = seed ?? UInt64.random(in: 1...(1 << 40))
-            let range = first..<first + (seeds ?? (trace ? 1 : 100))
-            if restarts { return try RestartCommand(seeds: range, isTraced: trace).run() }
-            if edits {
-                let bug = try chosenBug(or: InjectedConfigurationBug.none)
-                return try EditsCommand(seeds: range, bug: bug, isTraced: trace).run()
-            }
-            if fleet { return try FleetCommand(seeds: range, isTraced: trace).run() }
-            let command = LastingCommand(seeds: range, isTraced: trace)
-            if viewChurn { return try command.runViewChurn() }
-            return try brokenPaths ? command.runBrokenPaths() : command.runLastingFaults()
+            return try runSpecialMode()
         }
         if findBugs, bug == "list" {
             return print(

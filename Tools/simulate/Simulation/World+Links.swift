@@ -10,6 +10,13 @@ extension World {
         for actor in nodes[index].actors.indices { sendToActor(index, actor, input) }
     }
 
+    private mutating func announce(at index: Int, _ change: (inout Metadata) -> Void) {
+        hasActorChanges = true
+        var metadata = nodes[index].swim.own.metadata
+        change(&metadata)
+        nodes[index].swim.update(metadata, now: local(index))
+    }
+
     mutating func sendToActor(_ index: Int, _ actor: Int, _ input: ActorInput) {
         // The actors of a node end before its gossip.
         guard actor < nodes[index].actors.count else { return }
@@ -30,16 +37,10 @@ extension World {
                 metadata.capacity = capacity
                 nodes[index].swim.update(metadata, now: local(index))
             case .rampSteps(let steps):
-                hasActorChanges = true
-                var metadata = nodes[index].swim.own.metadata
-                metadata.rampSteps = steps
-                nodes[index].swim.update(metadata, now: local(index))
+                announce(at: index) { $0.rampSteps = steps }
             case .report(let links):
                 guard announcesBrokenLinks else { break }
-                hasActorChanges = true
-                var metadata = nodes[index].swim.own.metadata
-                metadata.brokenLinks = links
-                nodes[index].swim.update(metadata, now: local(index))
+                announce(at: index) { $0.brokenLinks = links }
             case .confirmAlive(let id):
                 hasActorChanges = true
                 sendToViews(index, .confirmAlive(id))
@@ -70,10 +71,7 @@ extension World {
                 hasActorChanges = true
                 sendToViews(index, .configure(request))
             case .configurationRevision(let revision):
-                hasActorChanges = true
-                var metadata = nodes[index].swim.own.metadata
-                metadata.configurationRevision = revision
-                nodes[index].swim.update(metadata, now: local(index))
+                announce(at: index) { $0.configurationRevision = revision }
             case .direct(let bytes, let target):
                 hasActorChanges = true
                 nodes[index].send(Self.actorEnvelope + bytes, to: target, now: local(index))

@@ -19,7 +19,7 @@ package struct ConfigurationMachine: Sendable {
     private var editor: Editor
     private var cluster = Surroundings()
     private var start: StartGate
-    private var proposal: Proposal?
+    private var proposal: DraftProposal?
     /// The newest version that a member has, for a view that names none.
     private var newest: (stamp: ConfigurationStamp?, askAt: Instant) = (nil, .origin)
     private var editingSince: Instant?
@@ -89,7 +89,10 @@ package struct ConfigurationMachine: Sendable {
     private mutating func apply(_ event: ConfigurationEvent, now: Instant) {
         switch event {
         case .tick: break
-        case .cluster(let new): cluster = new
+        case .cluster(let new):
+            // An edit that could not be tried so far gets its usual time.
+            if cluster.obstacle != nil, new.obstacle == nil { editingSince = nil }
+            cluster = new
         case .files(let files):
             copy.store.add(files.contents)
             editor.read(files)
@@ -240,14 +243,14 @@ package struct ConfigurationMachine: Sendable {
         let bytes = draft.bytes
         let stamp = ConfigurationStamp(revision: draft.revision, digest: ContentDigest(of: bytes))
         copy.store.add([stamp.digest: bytes])
-        proposal = Proposal(stamp, intent: intent, base: named, former: base.values, now: now)
+        proposal = DraftProposal(stamp, intent: intent, base: named, former: base.values, now: now)
         advanceProposal(now: now)
     }
 
     private var isRequesting: Bool { proposal?.isRequested == true }
 
     private var obstacle: ConfigurationProblem.Obstacle {
-        cluster.obstacle ?? (proposal == nil ? .missing : .notStored)
+        cluster.obstacle ?? (proposal == nil ? .missing : isRequesting ? .notAgreed : .notStored)
     }
 
     private mutating func advanceProposal(now: Instant) {
@@ -279,7 +282,8 @@ package struct ConfigurationMachine: Sendable {
         }
         let isCurrent = copy.current?.stamp == target && !isBehindMembers
         status.version = version
-        let inForce = ValuesInForce(with: version, files: editor.files, memory: editor.memory)
+        let inForce = ValuesInForce(
+            with: version, files: editor.files, memory: editor.memory, refused: editor.refused)
         status.values = inForce.values
         status.ownParts = inForce.ownParts
         status.isEditing = editor.isEditing

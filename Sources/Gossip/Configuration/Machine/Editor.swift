@@ -51,6 +51,10 @@ struct Editor: Sendable {
         return role.isFurther || compared
     }
 
+    var refused: [SettingKey] {
+        problems.filter { if case .refused = $0 { true } else { false } }.flatMap(\.keys)
+    }
+
     var isEditing: Bool { !pending.isEmpty }
     var isWaiting: Bool { command != nil || turns.isWaiting }
     var isPushing: Bool { if case .push = command?.command { true } else { false } }
@@ -76,6 +80,8 @@ struct Editor: Sendable {
 
     mutating func addLegacy(_ followed: ClusterValues, beside version: ConfigurationVersion?) {
         for part in Part.all where version?.parts.contains(part) != true {
+            // The older members tell only some parts, and never the policy.
+            if memory.legacy.parts.contains(part), followed[part].isEmpty { continue }
             memory.baseline.admit(part, with: files)
             let own = role.uses(part) ? memory.baseline.values[part] : ClusterValues()
             guard role.uses(part) && files.states(part) || !followed[part].isEmpty else { continue }
@@ -111,7 +117,7 @@ struct Editor: Sendable {
         after version: ConfigurationVersion, isNamed: Bool, in cluster: Surroundings,
         contents: [ContentDigest: [UInt8]], now: Instant
     ) -> Plan {
-        let judge = Judge(rules: rules, contents: contents)
+        let judge = VersionJudge(rules: rules, contents: contents)
         memory.legacy.update(for: version, role: role)
         turns.update(in: cluster, now: now)
         problems = []
@@ -139,35 +145,36 @@ struct Editor: Sendable {
             memory.baseline = recorded
             memory.baseline.notice(files)
         }
-        if let proposed = memory.proposed,
-            let change = version.changes.first(where: { $0.id == proposed.id })
-        {
+        for proposed in memory.proposed where proposed.revision <= version.revision {
+            guard let number = proposed.number(in: version) else { continue }
             // The files may have changed again, or changed back. That edit follows this node's own.
             memory.baseline.settle(proposed.keys, with: proposed.values)
-            memory.baseline.number = change.number
+            memory.baseline.number = number
             memory.baseline.notice(files)
-            memory.proposed = nil
         }
+        memory.proposed.removeAll { $0.revision <= version.revision }
         memory.baseline.number = version.number
     }
 
     private mutating func compareFiles(
-        with version: ConfigurationVersion, in cluster: Surroundings, judge: Judge, now: Instant
+        with version: ConfigurationVersion, in cluster: Surroundings, judge: VersionJudge,
+        now: Instant
     ) -> Intent? {
         var turns = turns
         defer { self.turns = turns }
-        let admission = Admission(version, files: files, memory: memory, role: role) {
+        let introduction = Introduction(version, files: files, memory: memory, role: role) {
             turns.mayClaim($0, hasOwnValues: $1, in: cluster, now: now)
         }
-        let brought = admission.values.keys(differingFrom: version.values)
-        if !admission.disputed.isEmpty { problems.append(.disputed(admission.disputed)) }
+        let brought = introduction.values.keys(differingFrom: version.values)
+        if !introduction.disputed.isEmpty { problems.append(.disputed(introduction.disputed)) }
         if !memory.legacy.kept.isEmpty { problems.append(.kept(memory.legacy.kept.keys)) }
         var bringing: Intent?
-        if !brought.isEmpty, let mistake = judge.mistake(in: admission.values, changed: []) {
+        if !brought.isEmpty, let mistake = judge.mistake(in: introduction.values, changed: []) {
             problems.append(.refused(brought, reason: mistake))
-        } else if !brought.isEmpty || !admission.claims.isEmpty {
-            bringing = Intent(cause: .bringing(claims: admission.claims), values: admission.values)
-        } else if admission.disputed.isEmpty, !turns.isPostponing {
+        } else if !brought.isEmpty || !introduction.claims.isEmpty {
+            bringing = Intent(
+                cause: .bringing(claims: introduction.claims), values: introduction.values)
+        } else if introduction.disputed.isEmpty, !turns.isPostponing {
             for part in Part.all { memory.baseline.admit(part, with: files) }
         }
         // An edit is a change of the cluster's values, so it waits until the cluster has its part.
@@ -184,7 +191,7 @@ struct Editor: Sendable {
     }
 
     private mutating func planCommand(
-        after version: ConfigurationVersion, isNamed: Bool, judge: Judge, in plan: inout Plan
+        after version: ConfigurationVersion, isNamed: Bool, judge: VersionJudge, in plan: inout Plan
     ) {
         guard let running = command else { return }
         var outcome = version.changes.first { running.drafts.contains($0.id) }
@@ -238,7 +245,8 @@ struct Editor: Sendable {
             isEdit = false
         case .editing(let keys):
             let values = files.values.filter { keys.contains($0.key) }
-            memory.proposed = .init(id: id, keys: keys, values: values)
+            memory.proposed.append(
+                .init(id: id, revision: draft.revision, keys: keys, values: values))
         case .command: command?.drafts.append(id)
         case .recording: break
         }

@@ -26,7 +26,7 @@ package enum ConfigurationCommand: Equatable, Sendable {
     /// The values that the command asks for.
     func values(
         after version: ConfigurationVersion, files: LocalFiles, undecided: [SettingKey],
-        judge: Judge
+        judge: VersionJudge
     ) throws(Refusal) -> ClusterValues {
         var values = version.values
         switch self {

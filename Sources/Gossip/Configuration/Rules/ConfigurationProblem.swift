@@ -7,6 +7,8 @@ package enum ConfigurationProblem: Equatable, Sendable {
         case olderNodes([String])
         /// Too few nodes have stored the change.
         case notStored
+        /// The voters have the request, and have not chosen a view for it.
+        case notAgreed
         /// No member has sent this node the version that the view names, or one of its files.
         case missing
     }

@@ -16,12 +16,12 @@ struct Edits {
     private let version: ConfigurationVersion
     private let files: LocalFiles
     private let baseline: Baseline
-    private let judge: Judge
+    private let judge: VersionJudge
 
     /// - Parameter baseline: must have noticed `files`.
     init(
         _ version: ConfigurationVersion, files: LocalFiles, baseline: Baseline, role: NodeRole,
-        judge: Judge
+        judge: VersionJudge
     ) {
         self.version = version
         self.files = files
@@ -107,7 +107,7 @@ struct Edits {
 }
 
 /// The rules together with the contents that a node has.
-struct Judge {
+struct VersionJudge {
     let rules: any ConfigurationRules
     let contents: [ContentDigest: [UInt8]]
 

@@ -4,14 +4,20 @@ struct ValuesInForce {
     /// The offered parts for which the node's own files count.
     private(set) var ownParts: [Part] = []
 
-    init(with version: ConfigurationVersion?, files: LocalFiles, memory: NodeMemory) {
+    /// - Parameter refused: the edits that the cluster has refused. The node does not use them either.
+    init(
+        with version: ConfigurationVersion?, files: LocalFiles, memory: NodeMemory,
+        refused: [SettingKey]
+    ) {
         let version = version ?? ConfigurationVersion()
         let baseline = memory.baseline
         values = version.values
         for part in memory.legacy.parts { values[part] = memory.legacy.values[part] }
         values.take(memory.legacy.kept.keys, from: memory.legacy.kept)
         for part in Part.all where part.isOffered && files.states(part) {
-            let own = files.hasMistake(in: part) ? baseline.values[part] : files.values[part]
+            let isRefused = refused.contains { $0.part == part }
+            let own =
+                files.hasMistake(in: part) || isRefused ? baseline.values[part] : files.values[part]
             // The removal of the last value is an edit like any other, which the node itself need not await.
             let isRemoved =
                 baseline.edits.keys.contains { $0.part == part }
@@ -19,7 +25,9 @@ struct ValuesInForce {
             guard !own.isEmpty || isRemoved else { continue }
             ownParts.append(part)
             values[part] = own
-            let outdated = own.filter { version.hasHad($0) && baseline.edits[$0.key] == nil }
+            let outdated = own.filter {
+                version.hasHad($0) && (isRefused || baseline.edits[$0.key] == nil)
+            }
             values.take(outdated.keys, from: version.values)
         }
         values = values.filter { $0.value != .standard }

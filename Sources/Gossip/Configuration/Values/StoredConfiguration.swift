@@ -53,12 +53,22 @@ struct NodeMemory: Equatable, Codable, Sendable {
     struct Proposed: Equatable, Codable, Sendable {
         /// See `ConfigurationVersion.Change.id`.
         let id: UInt64
+        let revision: UInt64
         let keys: [SettingKey]
         /// What the files had for these keys.
         let values: ClusterValues
+
+        /// The number of the version in which the edit has come into force; nil if it has not.
+        func number(in version: ConfigurationVersion) -> Int? {
+            if let change = version.changes.first(where: { $0.id == id }) { return change.number }
+            // The list may not reach back so far, or another machine has had the same edit.
+            let isInForce = keys.allSatisfy { version.values[$0] == values[$0]?.inVersion }
+            return isInForce ? keys.compactMap { version.editedIn[$0] }.max() : nil
+        }
     }
 
     var baseline = Baseline()
-    var proposed: Proposed?
+    /// After a restart the node does not know which of them the voters have.
+    var proposed: [Proposed] = []
     var legacy = LegacyValues()
 }

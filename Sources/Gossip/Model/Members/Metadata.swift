@@ -66,6 +66,8 @@ public struct Metadata: Equatable, Sendable {
     public var machineSeats: UInt32 = 0
     /// The revision of the latest version of the configuration that the node has in force and has stored.
     public var configurationRevision: UInt64 = 0
+    /// Whether a problem with the configuration keeps the node from serving. It has no links to report that.
+    public var isHeldBack = false
     /// The fields that a newer release has appended. This node forwards them with the record.
     private var unknownFields: [UInt8] = []
 
@@ -152,6 +154,7 @@ public struct Metadata: Equatable, Sendable {
             lastBytes += (0..<8).map {
                 UInt8(truncatingIfNeeded: configurationRevision >> (8 * $0))
             }
+            lastBytes.append(isHeldBack ? 1 : 0)
             // A reader takes 0 for each of these that is missing.
             while unknownFields.isEmpty, lastBytes.last == 0 { lastBytes.removeLast() }
             body.raw(lastBytes + unknownFields)
@@ -197,6 +200,7 @@ public struct Metadata: Equatable, Sendable {
         }
         let revision = try body.take(min(body.remaining, 8))
         configurationRevision = revision.reversed().reduce(0) { $0 << 8 | UInt64($1) }
+        isHeldBack = try body.take(min(body.remaining, 1)) == [1]
         unknownFields = try body.take(body.remaining)
     }
 }

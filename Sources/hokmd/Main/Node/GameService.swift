@@ -100,6 +100,8 @@ struct GameService: Service {
                         webhook?.sender.use(secrets)
                     }
                     await gateways.follow(state.settings)
+                    guard state.followed != state.status.values else { continue }
+                    configuration.note { $0.followed = state.status.values }
                 }
             }
             parts = game.parts ?? parts

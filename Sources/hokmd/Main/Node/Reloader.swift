@@ -41,7 +41,7 @@ struct Reloader: Sendable {
     }
 
     private func reportOutcome() async {
-        let waiting = Task { await configuration.state { !$0.status.isEditing } }
+        let waiting = Task { await configuration.state(where: \.isSettled) }
         let limit = gossip.eventLoop.scheduleTask(in: Self.editTimeMax) { waiting.cancel() }
         let state = await waiting.value
         limit.cancel()

@@ -1,3 +1,4 @@
+import Core
 import URLs
 import YAML
 
@@ -48,6 +49,8 @@ struct HostPort: SettingValue, Equatable {
 
     /// Whether the host stands for all addresses of this machine.
     var isWildcard: Bool { host == "0.0.0.0" || host == "::" }
+
+    var isLoopback: Bool { host == "localhost" || Address(host: host, port: 0)?.isLoopback == true }
 
     /// How a process on this machine reaches a listener on this address. One on `::` also accepts IPv4.
     var local: HostPort { isWildcard ? HostPort(host: "127.0.0.1", port: port) : self }

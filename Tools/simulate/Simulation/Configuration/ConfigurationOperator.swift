@@ -60,7 +60,9 @@ struct ConfigurationOperator {
             guard latest > 1 else { return }
             return command(.revert(max(1, latest - random.pick(1...3))), at: index, in: &world)
         case .testBalancer, .launch: return join(isLaunched: action == .launch, in: &world)
-        case .backup: return host.backup = (host.files, host.stored)
+        case .backup:
+            host.backup = (host.files, host.stored)
+            return
         case .restore: return restore(index, in: &world)
         case .fullDisk: return host.isDiskFull.toggle()
         }

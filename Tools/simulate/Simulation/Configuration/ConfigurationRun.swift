@@ -78,7 +78,10 @@ package struct ConfigurationRun: FaultRun {
             let seen = viewsSeen
             _ = world.run(until: end) { $0.installations.count > seen }
             for installation in world.installations[seen...] {
+                let former = site.oracle.latest
                 site.oracle.recordView(installation.view)
+                guard site.oracle.latest.revision != former.revision else { continue }
+                world.trace.log(world.now, site.oracle.latest.summary(after: former))
             }
             viewsSeen = world.installations.count
             world.fail(site.oracle.violation)
@@ -157,5 +160,16 @@ package struct ConfigurationRun: FaultRun {
         advance(until: world.now + .seconds(5))
         guard host.actor?.isServing != true else { return }
         world.fail((.servesConfigured, "\(host.name) does not start from its stored copy"))
+    }
+}
+
+extension ConfigurationVersion {
+    fileprivate func summary(after former: Self) -> String {
+        let changed = values.keys(differingFrom: former.values).map { key in
+            let text = values[key].map { if case .text(let text) = $0 { text } else { "(file)" } }
+            return "\(key.name)=\(text ?? "-")"
+        }
+        let author = changed.isEmpty ? "" : " by \(changes.last?.node ?? "")"
+        return "version \(number) revision \(revision)\(author): \(changed)"
     }
 }

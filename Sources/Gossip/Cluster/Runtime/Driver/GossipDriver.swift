@@ -223,6 +223,7 @@ final class GossipDriver {
             nextAddressCheck = now.advanced(by: Self.addressCheckInterval)
             discovery.updateOwnAddress(now, driver: self)
             discovery.warnOfLoopback(now, driver: self)
+            versions.recordOlderMembers(driver: self)
             versions.expire(now: now, driver: self)
             inquiry.inquire(now: now, driver: self)
             watchDisk()

@@ -7,7 +7,8 @@ public struct VersionConflict: Equatable, Sendable, CustomStringConvertible {
     /// One node's release, and the versions of the protocol that it supports.
     struct Side: Equatable, Sendable {
         let release: String
-        let versions: ClosedRange<UInt16>
+        /// Nil if only the node's record has shown that it is too old.
+        let versions: ClosedRange<UInt16>?
     }
 
     public let node: String
@@ -20,8 +21,9 @@ public struct VersionConflict: Equatable, Sendable, CustomStringConvertible {
     }
 
     private func text(of side: Side) -> String {
-        let oldest = side.versions.lowerBound
-        let newest = side.versions.upperBound
+        guard let oldest = side.versions?.lowerBound, let newest = side.versions?.upperBound else {
+            return "hokmd \(side.release) with \(layer.rawValue) protocols of its own"
+        }
         let versions = oldest == newest ? "\(oldest)" : "\(oldest)-\(newest)"
         return "hokmd \(side.release) with \(layer.rawValue) protocol \(versions)"
     }

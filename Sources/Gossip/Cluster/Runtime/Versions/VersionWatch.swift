@@ -55,6 +55,21 @@ final class VersionWatch {
         if holdsUp(NodeID(name: node), driver: driver) { driver.fail(.incompatible(conflict)) }
     }
 
+    /// A node dials no link before it has its cluster's configuration, which an incompatible cluster never sends.
+    func recordOlderMembers(driver: GossipDriver) {
+        guard driver.swim.own.metadata.configurationRevision == 0 else { return }
+        for member in driver.swim.table.entries.map(\.member)
+        where member.status.isPresent && !member.metadata.canLink && !member.metadata.isTruncated
+            && entries[member.name]?.conflict.theirs.versions == nil
+        {
+            let conflict = VersionConflict(
+                node: member.name, layer: .link,
+                theirs: .init(release: member.metadata.version, versions: nil),
+                ours: .init(release: driver.options.metadata.version, versions: nil))
+            record(conflict, driver: driver)
+        }
+    }
+
     /// Whether the view lists this new server beside a peer that has rooms. The peer opens no room
     /// without a link to each listed server, and voters remove a server only when it has ended.
     private func holdsUp(_ peer: NodeID, driver: GossipDriver) -> Bool {

@@ -175,7 +175,7 @@ package struct AlarmDefinition: Sendable {
         // A restart causes it for a few seconds.
         .init(
             .webhookWithoutSender, .critical, after: .seconds(10),
-            todo: "Set webhook-url on every node that has a state-dir."),
+            todo: "Restart the nodes that have a state-dir, so that they use webhook-url."),
         // A restart causes it for a few seconds.
         .init(
             .resultsWaiting, .critical, after: .seconds(10),

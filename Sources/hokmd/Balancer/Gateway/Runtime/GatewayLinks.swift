@@ -80,8 +80,9 @@ public final class GatewayLinks: ServerPort {
 
     /// Closes all links in an orderly way.
     public func stop() -> EventLoopFuture<Void> {
-        subscription?.cancel()
-        reporting?.cancel()
+        // Both hold this object, and with it the event loop.
+        subscription.take()?.cancel()
+        reporting.take()?.cancel()
         defer { sessions = nil }
         return hub.stop()
     }

@@ -33,7 +33,20 @@ struct StoreMoveCommand: ParsableCommand {
 
         @OptionGroup var arguments: SettingsArguments
 
-        func run() throws { print(try StoreMove(settings(arguments)).toFile()) }
+        func run() throws {
+            var arguments = arguments
+            try arguments.assumeService()
+            let settings = try arguments.settingsInForce()
+            // The node would start on PostgreSQL again, and put the exported file aside.
+            if settings.site.storeURLFile != nil, try arguments.settings().site.storeURLFile == nil
+            {
+                throw Failure(
+                    .badUsage,
+                    "the cluster still has store-url-file; remove it while the nodes run, stop them, "
+                        + "and run this with --store-url-file")
+            }
+            print(try StoreMove(settings).toFile())
+        }
     }
 
     private static func settings(_ arguments: SettingsArguments) throws -> Settings {

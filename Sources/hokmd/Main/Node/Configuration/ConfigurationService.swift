@@ -155,6 +155,10 @@ final class ConfigurationService: Service {
             return (former, state)
         }
         log.write(from: former, to: new)
+        // Each listener's last state is the latest, also if several threads get here at once.
+        listeners.withLock { listeners in
+            for listener in listeners.values { listener.yield(state) }
+        }
     }
 
     /// What a new process needs to continue with this node's copy.
@@ -191,13 +195,17 @@ final class ConfigurationService: Service {
         }
         // Parsing a policy takes too long for the lock.
         var new = state
+        let wasHeldBack = new.isHeldBack
         guard new.update(machine, files: files) else { return }
+        if new.isHeldBack != wasHeldBack {
+            gossip.update { [new] in $0.isHeldBack = new.isHeldBack }
+        }
         note { state in
             new.running = state.running
+            new.followed = state.followed
             new.gatewayFailure = state.gatewayFailure
             state = new
         }
-        listeners.withLock { $0.values.map(\.self) }.forEach { $0.yield(new) }
         importIfNeeded()
     }
 
@@ -237,7 +245,9 @@ final class ConfigurationService: Service {
             gossip.send(configuration: message.encode(), to: target)
         case .request(let request): gossip.request(request)
         case .announce(let revision): gossip.update { $0.configurationRevision = revision }
-        case .answer(let result): shell.answer.take()?.resume(returning: result)
+        case .answer(let result):
+            // The caller may read the state at once, so the answer follows its update.
+            queue.async { [answer = shell.answer.take()] in answer?.resume(returning: result) }
         case .store(let record):
             shell.record = record
             writing.async { self.write(record) }

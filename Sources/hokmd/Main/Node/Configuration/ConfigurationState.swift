@@ -14,6 +14,8 @@ struct ConfigurationState: Sendable {
     private(set) var policy: Result<ScalingPolicy, Failure>?
     /// The settings with which the rooms and the store have started; nil before that.
     var running: Settings?
+    /// The values that the running services have last been given; nil before their start.
+    var followed: ClusterValues?
     /// Why the gateway could not start with the values in force.
     var gatewayFailure: String?
     /// The settings of the process, of which those about the machine stay in force until it ends.
@@ -80,6 +82,11 @@ struct ConfigurationState: Sendable {
         }
         return findings
     }
+
+    /// Whether no edit is on its way to the quorum or to this node's services.
+    var isSettled: Bool { !status.isEditing && followed ?? status.values == status.values }
+
+    var isHeldBack: Bool { !status.mayServe && !status.problems.isEmpty }
 
     /// Why a node that has not begun to serve is waiting.
     var waitingReason: String? {
@@ -151,6 +158,7 @@ extension ConfigurationProblem.Obstacle {
             "these nodes have an earlier release: \(names.prefix(5).joined(separator: ", "))"
                 + (names.count > 5 ? " and more" : "")
         case .notStored: "too few nodes have stored it; check their disks"
+        case .notAgreed: "the voters have not agreed on it yet"
         case .missing: "this node does not have the cluster's configuration"
         }
     }

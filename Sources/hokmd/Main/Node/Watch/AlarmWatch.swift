@@ -198,7 +198,12 @@ final class AlarmWatch: Sendable {
 
     private func causesElsewhere(_ snapshot: ClusterSnapshot) -> [AlarmCause] {
         snapshot.present.filter { $0.id != snapshot.own.id }.flatMap { member in
-            (reports.status(of: member.id)?.alarms ?? []).map { alarm in
+            guard !member.metadata.isHeldBack else {
+                let text =
+                    "\(member.name) does not serve. `hokmd config` on that machine shows why."
+                return [AlarmCause(AlarmCause(.configurationRefused, text).alarm, on: member.name)]
+            }
+            return (reports.status(of: member.id)?.alarms ?? []).map { alarm in
                 AlarmCause(
                     Alarm(
                         alarm.name, alarm.isCritical ? .critical : .warning, alarm.text,

@@ -75,6 +75,7 @@ struct GatewayFollower: Sendable {
             parts.players = try await PlayersRuntime.start(next)
             game.phase = .running(parts)
             configuration.note { $0.running?.players = new.players }
+            await players.retire()
             Task { await players.giveWay() }
         }
         needs = next

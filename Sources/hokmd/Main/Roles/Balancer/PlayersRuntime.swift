@@ -208,9 +208,8 @@ struct PlayersRuntime {
         _ = await links.map { $0.stopReporting() }
     }
 
-    /// Moves all players to the gateway that replaces this one in the same process, and stops.
+    /// Moves all players to the gateway that replaces this one in the same process, and stops. Call `retire` first.
     func giveWay() async {
-        await retire()
         moves.begin()
         await moves.finish()
         await stop(spread: .zero)
@@ -232,8 +231,8 @@ struct PlayersRuntime {
         await links.stop()
         await rooms?.unregister(numbers.all)
         live.remove(group)
-        try? await group.shutdownGracefully()
         stopRefreshing?()
+        try? await group.shutdownGracefully()
     }
 }
 

@@ -58,7 +58,7 @@ extension Settings {
         for address in [\Settings.players, \.redirect]
         where !MainNode.isBeside && !status.ownParts.contains(.listener) {
             settings[keyPath: address] = settings[keyPath: address].map {
-                $0.isWildcard ? $0 : HostPort(host: "::", port: $0.port)
+                $0.isWildcard || $0.isLoopback ? $0 : HostPort(host: "::", port: $0.port)
             }
         }
         return settings

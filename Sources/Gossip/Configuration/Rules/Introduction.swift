@@ -2,7 +2,7 @@
 ///
 /// A node brings only what the cluster does not have yet. If a new node has other values of its own, it changes
 /// nothing and waits.
-struct Admission {
+struct Introduction {
     /// The cluster's values with those that the node brings.
     private(set) var values: ClusterValues
     /// The parts for which the node is the first of their kind.

@@ -2,7 +2,7 @@ internal import ClusterModel
 internal import Core
 
 /// A node's attempt to put a draft in force. It first has the draft stored, and then asks the voters for a view.
-struct Proposal: Sendable {
+struct DraftProposal: Sendable {
     let stamp: ConfigurationStamp
     /// The change that the draft makes.
     let intent: Intent

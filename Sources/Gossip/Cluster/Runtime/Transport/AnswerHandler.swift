@@ -37,10 +37,11 @@ final class AnswerHandler: ChannelInboundHandler {
                 return Self.finish(context.channel, with: driver.answer(frame.bytes, from: source))
             }
             let channel = context.channel
-            Task { @Sendable in
-                let reply = await task.value
-                AnswerHandler.finish(channel, with: reply)
-            }
+            // The packet may turn out to be a member's after all.
+            context.eventLoop.makeFutureWithTask { await task.value }.assumeIsolated()
+                .whenSuccess { [self] reply in
+                    Self.finish(channel, with: reply ?? driver.answer(frame.bytes, from: source))
+                }
         case .malformed:
             isDone = true
             driver.transport.countRefusedStream()

@@ -80,10 +80,12 @@ struct Editor: Sendable {
 
     mutating func addLegacy(_ followed: ClusterValues, beside version: ConfigurationVersion?) {
         for part in Part.all where version?.parts.contains(part) != true {
-            // The older members tell only some parts, and never the policy.
-            if memory.legacy.parts.contains(part), followed[part].isEmpty { continue }
             memory.baseline.admit(part, with: files)
-            let own = role.uses(part) ? memory.baseline.values[part] : ClusterValues()
+            // A later report of the older members tells only some values, so it removes none.
+            let own =
+                memory.legacy.parts.contains(part)
+                ? memory.legacy.values[part]
+                : role.uses(part) ? memory.baseline.values[part] : ClusterValues()
             guard role.uses(part) && files.states(part) || !followed[part].isEmpty else { continue }
             memory.legacy.add(part, own: own, followed: followed[part])
         }

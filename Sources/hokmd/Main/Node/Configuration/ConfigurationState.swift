@@ -75,6 +75,17 @@ struct ConfigurationState: Sendable {
             let reason = "this scaler can't use it: \(failure.reason)"
             findings.append(.init(subject: "policy", alarm: .policyRefused, reason: reason))
         }
+        // A machine may have its own way to the database, but all must use the same engine.
+        let ofDatabase = status.values[.database].keys
+        if let version = status.version, version.parts.contains(.database), !status.isEditing,
+            version.values[.database].isEmpty, !ofDatabase.isEmpty
+        {
+            let reason =
+                "\(files.place(of: ofDatabase)): the cluster no longer has \(ofDatabase.labels). Remove it "
+                + "here too, or give it back with `hokmd config push \(ofDatabase[0].name)`"
+            findings.append(
+                .init(subject: "configuration", alarm: .configurationRefused, reason: reason))
+        }
         if let gatewayFailure {
             let reason = "this node can't use the cluster's options: \(gatewayFailure)"
             findings.append(

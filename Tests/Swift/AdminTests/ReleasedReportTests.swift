@@ -43,7 +43,9 @@ import Testing
             var released = answer.value
             let today = try JSONValue.parse(try type.init(json: released.bytes).encodedJSON)
             for name in Self.added { released[name] = JSONValue?.none }
-            #expect(losses(released, today, at: answer.key) == [])
+            // The changelog names this field.
+            let removed = answer.key == "status" ? ["status.scaler.other_files"] : []
+            #expect(losses(released, today, at: answer.key) == removed)
         }
     }
 

@@ -94,7 +94,8 @@ extension Settings {
         which sets the default on all nodes. A changed flag or variable counts at the node's next start.
 
         Only what you have changed counts. So the files on the other machines become outdated and do no harm, also
-        after a restore, and you can deploy one file to all machines in any order.
+        after a machine is restored with its `state-dir`, and you can deploy one file to all machines in any order.
+        But a list, or a file that an option names, is one value: pull before you edit an outdated one.
 
         | command | effect |
         |---|---|
@@ -124,7 +125,7 @@ extension Settings {
         `proxy-protocol…` options, as one group. The same holds for `store-url-file`, `connections-max` and
         `drain-spread`. The first machine that sets one of them gives it to the cluster, and its later edits go there too.
         Another machine that sets other values keeps them for itself, unless you push them. A new certificate for the
-        same host names replaces the cluster's.
+        same host names replaces the cluster's. A machine that has a `store-url-file` always uses its own.
 
         A balancer without a listener takes the cluster's if that has `tls-cert` or `redirect`. Launched balancers take
         it in any case, and only they take `connections-max` and `drain-spread`.

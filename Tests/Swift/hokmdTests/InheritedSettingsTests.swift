@@ -51,6 +51,8 @@ import Testing
         let text = "future=1,bots=perfect,mode=all,=,loops,capacity=%37%"
         var expected = Settings()
         expected.config = try FilePath(text: "f")
-        #expect(try server(of: [], variables: [Settings.inheritedVariable: text]) == expected)
+        var read = try server(of: [], variables: [Settings.inheritedVariable: text])
+        read.places = [:]
+        #expect(read == expected)
     }
 }

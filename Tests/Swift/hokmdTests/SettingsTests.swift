@@ -231,7 +231,9 @@ import YAML
         #expect(Settings.table.count { $0.name == name || $0.variable == setting.variable } == 1)
         #expect((setting.defaultText == nil) != (setting.absent == nil))
         guard let text = setting.defaultText else { return }
-        #expect(try settings([setting.flag + "=" + text]) == Settings())
+        var expected = Settings()
+        expected.places = [name: .argument(setting.flag)]
+        #expect(try settings([setting.flag + "=" + text]) == expected)
     }
 
     @Test func `each option of earlier releases still exists`() {

@@ -192,7 +192,8 @@ def test_a_provisioner_that_is_edited_beside_the_acting_scaler_applies_and_no_ma
     wait("the new provisioner rents a machine", new_machines, details=nodes[0].alarms)
     assert old_machines() == rented and len(new_machines()) == 1 and new_machines() != rented
     assert not nodes[0].alarm("restart_needed") and not nodes[0].alarm("policy_refused")
-    edit(file, "min: 4, max: 9", "min: 2, max: 2")
+    # These machines never boot, so the scaler ends them when their time is over.
+    edit(file, "min: 4, max: 9}", "min: 2, max: 2}\nguards: {failedAction: {readyWithin: 5s}}")
     wait("both provisioners end their machines", lambda: not old_machines() + new_machines(),
          details=lambda: (old_machines(), new_machines(), nodes[0].command("status")))
 
@@ -228,3 +229,18 @@ def test_a_balancer_that_has_followed_an_option_reloads_hands_over_and_stops(wor
         wait_for_admission([second], "joined")
         os.kill(successor, signal.SIGTERM)
         assert exit_code(successor) == 0
+
+
+def test_an_edit_of_an_outdated_file_of_keys_does_not_bring_a_replaced_key_back(world):
+    first = Member(world, auth="required").run()
+    second = Member(world, auth="required")
+    second.add_secret("auth-keys-file", (first.home / "auth-keys-file").read_text())
+    enrol(second, first, "all").run()
+    nodes, fresh = [first, second], Signer("HS256", "fresh")
+    write_keys(first.home / "auth-keys-file", [fresh])
+    wait_for_admission(nodes, "joined", fresh.token("u1"))
+    version = common_version(nodes)
+    write_keys(second.home / "auth-keys-file", [world.signer, Signer("HS256", "further")])
+    wait("an alarm", lambda: "would undo" in second.alarm("configuration_refused"), details=second.alarms)
+    assert common_version(nodes) == version
+    expect_tokens(nodes, fresh, refused=world.signer)

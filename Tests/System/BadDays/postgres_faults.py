@@ -226,7 +226,9 @@ def test_a_primary_with_a_wrong_url_passes_its_role_on(world: World) -> None:
     database.sql("CREATE DATABASE other OWNER games")
     primary, second, _ = nodes = run_three(world, database.url())
     paid = primary.finish("paid", 1)
+    version = primary.get("/v1/config")["version"]
     set_url(primary, database.url(database="other"))
+    wait("the node has read the URL", lambda: primary.get("/v1/config")["version"] > version)
     disconnect(database)
     expect_results(world, database, paid + second.finish("more", 2))
     assert wait_for_replicas(nodes)[0] is not primary

@@ -199,7 +199,16 @@ def test_the_start_the_check_and_the_move_name_the_fault_of_a_url(world: World) 
         f"{database.url()}?sslmode=no-verify": "invalid sslmode value", f"jdbc:{database.url()}": "without jdbc:"}
     for url, fault in faults.items():
         set_url(node, url)
-        for report in node.refusal(), command(node, "check", fails=True), command(node, "store", "import", fails=True):
+        if "no-verify" in url:
+            # Only the attempt to connect finds this one.
+            starts = [node.refusal()]
+        else:
+            # A member starts from its stored configuration, and a node that has none does not start.
+            node.run().wait_for_alarm(fault)
+            starts = [node.alarms()]
+            node.stop()
+            starts.append(node.refusal({"state-dir": str(world.folder / "empty")}))
+        for report in *starts, command(node, "check", fails=True), command(node, "store", "import", fails=True):
             assert fault in report and database.password not in report, report
 
 

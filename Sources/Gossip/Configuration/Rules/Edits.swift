@@ -84,6 +84,20 @@ struct Edits {
         }
     }
 
+    /// Whether an edit would undo a change that its author has not seen.
+    ///
+    /// A file or a list is one value. So an edit of an outdated one would also bring back its other items, such as a
+    /// revoked key.
+    private func isOvertaken(_ key: SettingKey) -> Bool {
+        if let old = baseline.values[key], let new = files.values[key],
+            let present = version.values[key],
+            old.hasItems || new.hasItems && present.hasItems, old != present, !key.part.isOffered
+        {
+            return true
+        }
+        return version.editedIn[key] ?? 0 > baseline.edits[key]?.seenAt ?? baseline.number
+    }
+
     private mutating func apply(_ keys: [SettingKey]) {
         let invalid = keys.filter(files.invalid.contains)
         let changed = keys.filter {
@@ -92,9 +106,7 @@ struct Edits {
         settled += keys.filter { !invalid.contains($0) && !changed.contains($0) }
         guard !changed.isEmpty else { return }
         guard invalid.isEmpty else { return problems.append(.heldBack(changed, by: invalid)) }
-        let overtaken = changed.filter { key in
-            version.editedIn[key] ?? 0 > baseline.edits[key]?.seenAt ?? baseline.number
-        }
+        let overtaken = changed.filter(isOvertaken)
         guard overtaken.isEmpty else { return problems.append(.overtaken(changed, in: overtaken)) }
         var new = values
         new.take(changed, from: files.values)

@@ -25,6 +25,8 @@ struct ValuesInForce {
             guard !own.isEmpty || isRemoved else { continue }
             ownParts.append(part)
             values[part] = own
+            // No check can prove a URL, so a wrong one on another machine must not cut this one off.
+            guard part != .database else { continue }
             let outdated = own.filter {
                 version.hasHad($0) && (isRefused || baseline.edits[$0.key] == nil)
             }

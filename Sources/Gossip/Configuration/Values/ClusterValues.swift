@@ -19,6 +19,12 @@ package enum ClusterValue: Hashable, Codable, Sendable {
 
     /// The value as a version has it.
     package var inVersion: ClusterValue? { self == .standard ? nil : self }
+
+    /// Whether it is the content of a file, or a list.
+    var hasItems: Bool {
+        guard case .text(let text) = self else { return digest != nil }
+        return text.contains { $0 == "," || $0 == "\n" }
+    }
 }
 
 /// Settings with their values, in the order in which they were added. The order of a policy's entries matters.

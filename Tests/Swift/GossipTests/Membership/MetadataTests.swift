@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test func `fields that a newer node adds are forwarded with its record`() throws {
-        let known: [UInt8] = [0, 0, 0xF0, 1] + Array(repeating: 0, count: 14)
+        let known: [UInt8] = [0, 0, 0xF0, 1] + Array(repeating: 0, count: 23)
         let bytes = encoded(metadata, endingWith: known + [2, 3, 0])
         var network = Network(seed: 1)
         for index in 0..<2 { network.start(index) }

@@ -115,9 +115,10 @@ import Testing
     }
 
     @Test func `a webhook's secret with a mistake is not offered to the cluster`() throws {
-        try write(String(repeating: "ab", count: 32) + "\n", to: "secret")
+        try write("whsec_" + String(repeating: "ab", count: 24) + "\n", to: "secret")
         var files = try start(
-            "webhook-url: https://example.com/hook\nwebhook-secret-file: \(folder)/secret\n")
+            "state-dir: \(folder)\nwebhook-url: https://example.com/hook\nwebhook-secret-file: \(folder)/secret\n"
+        )
         let key = SettingKey(.results, "webhook-secret-file")
         #expect(files.local.values[key] != nil && files.mistakes.isEmpty)
         try write("", to: "secret")

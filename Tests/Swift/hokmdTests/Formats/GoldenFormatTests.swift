@@ -78,16 +78,19 @@ import Testing
         #expect(guests.contains("Bo"))
     }
 
-    @Test func `reports grow only at their ends`() throws {
+    /// A node's report no longer has the edition of the policy and the digests of options, so it is shorter.
+    @Test func `reports keep their values, and the scaler's grow only at their ends`() throws {
         for (_, bytes) in try files.payloads(.load) {
             let load = try NodeReport.Load(decoding: bytes.span.bytes)
             // The capacity follows from the resources of the recording machine.
             #expect(load.capacity == 100_000)
-            #expect(load.encode().starts(with: bytes))
+            let again = load.encode()
+            #expect(try NodeReport.Load(decoding: again.span.bytes) == load)
         }
         for (_, bytes) in try files.payloads(.nodeReport) {
-            let again = try NodeReport(decoding: bytes.span.bytes).encode()
-            #expect(again.starts(with: bytes))
+            let report = try NodeReport(decoding: bytes.span.bytes)
+            let again = report.encode()
+            #expect(try NodeReport(decoding: again.span.bytes) == report)
         }
         for (_, bytes) in try files.payloads(.scaler) {
             let again = try ScalerMessage(decoding: bytes.span.bytes).encode()

@@ -2,9 +2,10 @@
 //
 // While the file HUNG_FILE exists, no sync returns. While FULL_FILE exists, writes to the store's files
 // fail with ENOSPC, and while NO_DRAFT_FILE exists, those of a refill do.
-// All sockets get the mark SOCKET_MARK, by which a packet filter finds them.
+// All sockets get the mark SOCKET_MARK, by which a packet filter finds them. The port REFUSED_PORT refuses.
 #define _GNU_SOURCE
 #include <errno.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -45,4 +46,14 @@ int socket(int domain, int type, int protocol) {
     const int mark = atoi(getenv("SOCKET_MARK")), descriptor = syscall(SYS_socket, domain, type, protocol);
     if (descriptor >= 0) setsockopt(descriptor, SOL_SOCKET, SO_MARK, &mark, sizeof mark);
     return descriptor;
+}
+
+int connect(int descriptor, __CONST_SOCKADDR_ARG target, socklen_t size) {
+    const struct sockaddr_in *address = *(const struct sockaddr_in **)&target;
+    const char *port = getenv("REFUSED_PORT");
+    if (!port || address->sin_family != AF_INET || ntohs(address->sin_port) != atoi(port)) {
+        return syscall(SYS_connect, descriptor, address, size);
+    }
+    errno = ECONNREFUSED;
+    return -1;
 }

@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import socket
 
 from replicas import add_node, broken_disk, wait_for_replicas, wait_for_three_voters
 from store import run_three
@@ -45,9 +44,9 @@ def test_healthy_nodes_restart_while_the_disk_of_the_third_hangs(world: World) -
 
 
 def test_results_arrive_although_the_primary_cannot_reach_the_site(world: World) -> None:
-    closed = world.cleanup.enter_context(socket.socket())
-    closed.bind(("127.0.0.1", 0))
-    first = add_node(world, {"webhook-url": f"http://127.0.0.1:{closed.getsockname()[1]}/"}).run()
+    first = add_node(world)
+    first.environment["REFUSED_PORT"] = str(world.site.server_port)
+    first.run()
     for _ in range(2):
         add_node(world, {"join": first.address("gossip")}).run()
     assert wait_for_replicas(world.nodes)[0] is first

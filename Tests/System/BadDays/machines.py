@@ -27,7 +27,7 @@ def wait_for_survival(node, text):
 
 
 def join(world, seed, machine):
-    return world.node({"machine": machine, "join": seed.address("gossip")}).run()
+    return world.node({"machine": machine, "dry-run": "false", "join": seed.address("gossip")}).run()
 
 
 def test_two_machines_continue_without_a_third_and_its_launched_servers(world):

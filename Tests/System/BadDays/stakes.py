@@ -122,10 +122,9 @@ def test_a_frozen_balancer_takes_no_time_from_its_users(world: World) -> None:
 
 
 def test_a_full_address_lets_only_signed_users_return(world: World) -> None:
-    server = add_node(world).run()
+    server = add_node(world, {"connections-per-address-max": 2}).run()
     node = add_node(world, {"mode": "balancer", "state-dir": None, "join": server.address("gossip"),
-                            "connections-per-address-max": 2, "proxy-protocol-from": "127.0.0.1",
-                            "proxy-protocol": "optional"}).run()
+                            "proxy-protocol-from": "127.0.0.1", "proxy-protocol": "optional"}).run()
     carrier = {"extra_headers": {"X-Forwarded-For": CARRIER}}
     match = Match(world, node, ["ann", "bob", None, None], reserve=60)
 

@@ -23,6 +23,8 @@ package struct ConfigurationMachine: Sendable {
     /// The newest version that a member has, for a view that names none.
     private var newest: (stamp: ConfigurationStamp?, askAt: Instant) = (nil, .origin)
     private var editingSince: Instant?
+    /// Since when a change could come into force.
+    private var unhinderedSince = Instant.never
     private var announced: UInt64 = 0
     private var effects: [ConfigurationEffect] = []
 
@@ -92,6 +94,7 @@ package struct ConfigurationMachine: Sendable {
         case .cluster(let new):
             // An edit that could not be tried so far gets its usual time.
             if cluster.obstacle != nil, new.obstacle == nil { editingSince = nil }
+            unhinderedSince = new.obstacle == nil ? min(unhinderedSince, now) : .never
             cluster = new
         case .files(let files):
             copy.store.add(files.contents)
@@ -206,11 +209,14 @@ package struct ConfigurationMachine: Sendable {
         guard let target else { return ConfigurationVersion() }
         if let held = copy.held(target) { return held.version }
         // The version is lost. The node's own copy replaces it if no other node could have it, or on a command.
+        // A quorum has stored it, so only the time with a quorum counts.
+        let hasSearched = unhinderedSince <= now && unhinderedSince + Self.missingMax <= now
         let isLost =
-            cluster.isAlone && cluster.peers.isEmpty || isMissing([target.digest], now: now)
+            cluster.isAlone && cluster.peers.isEmpty
+            || hasSearched && isMissing([target.digest], now: now)
         guard isLost, cluster.isAlone || editor.isPushing else { return nil }
         var version = copy.current?.version ?? ConfigurationVersion()
-        version.revision = target.revision
+        version.replace(lost: target)
         return version
     }
 

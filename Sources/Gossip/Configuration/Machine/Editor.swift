@@ -149,6 +149,9 @@ struct Editor: Sendable {
         }
         for proposed in memory.proposed where proposed.revision <= version.revision {
             guard let number = proposed.number(in: version) else { continue }
+            var former = LocalFiles()
+            former.values = proposed.values
+            for key in proposed.keys { memory.baseline.admit(key.part, with: former) }
             // The files may have changed again, or changed back. That edit follows this node's own.
             memory.baseline.settle(proposed.keys, with: proposed.values)
             memory.baseline.number = number
@@ -245,6 +248,13 @@ struct Editor: Sendable {
         case .bringing(let claims):
             draft.parts += claims
             isEdit = false
+            let keys = intent.values.keys(differingFrom: version.values)
+                .filter { !memory.baseline.parts.contains($0.part) && files.states($0.part) }
+            let values = files.values.filter { entry in keys.contains { $0.part == entry.key.part }
+            }
+            guard !keys.isEmpty else { break }
+            memory.proposed.append(
+                .init(id: id, revision: draft.revision, keys: keys, values: values))
         case .editing(let keys):
             let values = files.values.filter { keys.contains($0.key) }
             memory.proposed.append(

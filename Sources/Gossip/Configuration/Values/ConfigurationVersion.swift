@@ -60,6 +60,12 @@ package struct ConfigurationVersion: Equatable, Codable, Sendable {
         values = new
     }
 
+    /// Takes the place of a later version. No number is above its revision, so none is used twice.
+    mutating func replace(lost: ConfigurationStamp) {
+        revision = lost.revision
+        number = Int(clamping: lost.revision)
+    }
+
     /// The values of an earlier version; nil if `changes` does not reach back to it.
     package func values(of earlier: Int) -> ClusterValues? {
         let later = changes.filter { $0.number > earlier }

@@ -55,15 +55,15 @@ struct NodeMemory: Equatable, Codable, Sendable {
         let id: UInt64
         let revision: UInt64
         let keys: [SettingKey]
-        /// What the files had for these keys.
+        /// What the files had for these keys, or for their whole parts if the node has brought them.
         let values: ClusterValues
 
-        /// The number of the version in which the edit has come into force; nil if it has not.
+        /// The version that the node's later edits of these keys follow; nil if this one is not in force.
         func number(in version: ConfigurationVersion) -> Int? {
             if let change = version.changes.first(where: { $0.id == id }) { return change.number }
-            // The list may not reach back so far, or another machine has had the same edit.
-            let isInForce = keys.allSatisfy { version.values[$0] == values[$0]?.inVersion }
-            return isInForce ? keys.compactMap { version.editedIn[$0] }.max() : nil
+            // The list may not reach back so far, or another machine has had the same edit. An operator must
+            // then confirm an undo.
+            return keys.allSatisfy { version.values[$0] == values[$0]?.inVersion } ? 0 : nil
         }
     }
 

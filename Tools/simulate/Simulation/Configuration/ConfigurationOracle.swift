@@ -215,7 +215,9 @@ final class ConfigurationOracle {
                 )
             } else if let new, !everInForce.contains(new) {
                 fail(.inForceOrAlarm, "the edit of \(key.name) on \(host.name) was ignored")
-            } else if old != nil, old == latest.values[key], authors[key] == host.name {
+            } else if old != nil, old == latest.values[key], authors[key] == host.name,
+                machine.files.states(key.part)
+            {
                 fail(
                     .inForceOrAlarm,
                     "\(host.name) has taken its \(key.name) back, which is still in force")

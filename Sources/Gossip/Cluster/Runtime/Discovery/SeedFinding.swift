@@ -85,8 +85,12 @@ extension ClusterSnapshot {
                 + "if this node is a copy of it, stop one of the two; otherwise rename this node"
         }
         if isUnreached {
+            // The node may have reached its seed at another address than the seed announces.
+            let other = present.first { $0.id != own.id }.map {
+                "; if this node can't reach \($0.name) at \($0.address.host), set advertise there"
+            }
             return "this node reaches other nodes, but they can't reach it at \(own.address): "
-                + "open that port for UDP, or set advertise to an address of this node"
+                + "open that port for UDP, or set advertise to an address of this node\(other ?? "")"
         }
         if let blockingConflict { return "incompatible versions: \(blockingConflict)" }
         return loneReason == nil ? seedFindings.first(where: \.isRefusal)?.description : nil

@@ -129,6 +129,7 @@ def test_a_stop_of_all_machines_is_exact_if_the_last_one_never_returns(world: Wo
     first.start(BINARY)
     second.start(BINARY)
     first.follow_advice("node_failed", f"forget {third.name}")
+    wait("the first node is ready", first.is_ready)
     expect_exact(first, rooms)
 
 

@@ -305,7 +305,8 @@ package struct ConfigurationMachine: Sendable {
         let isWhole = lacking.isEmpty && editor.isAdmitted && copy.current?.stamp == target
         start.update(
             isWhole: isWhole, isCurrent: isCurrent && cluster.view != nil,
-            isEditing: editor.isEditing,
+            // The node uses its own values of an offered part in any case.
+            isEditing: editor.pending.contains { !$0.part.isOffered },
             obstacle: cluster.obstacle, now: now)
         status.mayServe = start.isOpen
         let isWaiting = !start.isOpen || !isCurrent || editor.isWaiting

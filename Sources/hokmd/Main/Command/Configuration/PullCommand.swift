@@ -90,6 +90,7 @@ private struct PulledFiles {
                 "the options \(names) differ: name the node's file with --config")
         }
         var options: [String: String] = [:]
+        var hasSecret = false
         for option in export.options {
             guard let row = Settings.shared.first(where: { $0.row.name == option.name })?.row else {
                 continue
@@ -98,11 +99,13 @@ private struct PulledFiles {
                 options[row.name] = try write(bytes, of: kind, beside: file)
             } else if !row.isPath || option.value == nil {
                 options[row.name] = option.value ?? row.defaultText ?? ""
+                // A URL may contain a password.
+                hasSecret = hasSecret || row.isURL && option.value != nil
             }
         }
         let new = try file.setting(options)
         if new.text != file.text {
-            try replace(file.path, by: Array(new.text.utf8), isSecret: false)
+            try replace(file.path, by: Array(new.text.utf8), isSecret: hasSecret)
         }
     }
 

@@ -160,7 +160,12 @@ extension EndToEnd {
         @Test func `a webhook-url that no replica has raises an alarm`() async throws {
             try await withFleet { fleet in
                 let replica = try await fleet.start(.all)
-                try await fleet.start(.balancer, hasDisk: false, flags: office.flags)
+                let balancer = try await fleet.start(.balancer, hasDisk: false)
+                try await fleet.waitForStableView()
+                try await fleet.stop([balancer])
+                // This is an edit, which the replica uses only after a restart.
+                try await fleet.start(
+                    .balancer, name: balancer.name, hasDisk: false, flags: office.flags)
                 try await poll(until: "the alarm") {
                     try await replica.alarms.contains { $0.hasPrefix("b1: A webhook-url is set") }
                 }

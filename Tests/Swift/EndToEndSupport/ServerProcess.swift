@@ -83,9 +83,14 @@ final class ServerProcess: Sendable {
         let anyPort = ["HOKMD_GOSSIP", "HOKMD_LINK", "HOKMD_ADMIN"]
             .filter { name in !environment.contains { $0.hasPrefix("\(name)=") } }
             .map { "\($0)=127.0.0.1:0" }
-        // The scaler of a single node launches no servers, unless a test is about scaling.
+        // The scaler of a single node launches no servers, unless a test is about scaling. A server or a
+        // balancer that joins follows its cluster in that.
+        let follows =
+            arguments.contains("--join")
+            && arguments.contains { ["server", "balancer"].contains($0) }
         let noScaling =
-            environment.contains { $0.hasPrefix("HOKMD_DRY_RUN=") } ? [] : ["HOKMD_DRY_RUN=true"]
+            follows || environment.contains { $0.hasPrefix("HOKMD_DRY_RUN=") }
+            ? [] : ["HOKMD_DRY_RUN=true"]
         let variables =
             (["PATH=/usr/bin:/bin", "SWIFT_BACKTRACE=enable=no"] + anyPort + noScaling
             + environment)

@@ -125,7 +125,7 @@ extension EndToEnd {
                 #expect(Instances.of(scope: scope).count == 1)
 
                 #expect(try policy("{min: many}") == file)
-                #expect(unlink("\(state)/last-good-policy.yaml") == 0)
+                #expect(unlink("\(state)/configuration") == 0)
                 let again = try await ClusterNode.startScaling(flags)
                 add(again)
                 try await again.wait("policy refused")

@@ -39,7 +39,7 @@ extension EndToEnd {
                 #expect(lines(of: "\(path)/third/cluster.key").isEmpty)
 
                 let config = "\(path)/second/hokmd.yaml"
-                #expect(lines(of: config).contains("replicas: 3"))
+                #expect(!lines(of: config).contains("replicas: 3"), "servers follow it")
                 #expect(!lines(of: config).contains("base-path: /hokm"), "balancers follow it")
                 add(try await ClusterNode.start("second", ["--config", config]))
                 try await first.wait("member", "node=second", "status=alive")

@@ -31,7 +31,9 @@ extension EndToEnd {
                 try await office.use(fleet.balancers)
                 let tables = try await play(at: office, on: fleet, under: injectFaults)
                 try await expectResults(of: tables, at: office, on: fleet)
-                #expect(fleet.loggedErrors.filter { !$0.contains("alarm") } == [])
+                // A restart names the port that was chosen at first. That is an edit, which needs the quorum.
+                let expected = ["alarm", "the edit of players waits"]
+                #expect(fleet.loggedErrors.filter { !expected.contains(where: $0.contains) } == [])
             }
         }
 

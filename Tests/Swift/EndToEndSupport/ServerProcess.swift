@@ -84,10 +84,8 @@ final class ServerProcess: Sendable {
             .filter { name in !environment.contains { $0.hasPrefix("\(name)=") } }
             .map { "\($0)=127.0.0.1:0" }
         // The scaler of a single node launches no servers, unless a test is about scaling. A server or a
-        // balancer that joins follows its cluster in that.
-        let follows =
-            arguments.contains("--join")
-            && arguments.contains { ["server", "balancer"].contains($0) }
+        // balancer follows its cluster in that.
+        let follows = arguments.contains { ["server", "balancer"].contains($0) }
         let noScaling =
             follows || environment.contains { $0.hasPrefix("HOKMD_DRY_RUN=") }
             ? [] : ["HOKMD_DRY_RUN=true"]

@@ -1716,6 +1716,7 @@ components:
       required: [version, options, flags, unavailable]
       properties:
         version: {type: integer}
+        file: {type: [string, "null"], description: "The absolute path of the node's configuration file."}
         options:
           type: array
           items:

@@ -100,7 +100,7 @@ extension Settings {
         | command | effect |
         |---|---|
         | `hokmd config` | Shows the version in force, the latest changes, and where this machine's files differ. It prints no secret. |
-        | `sudo hokmd config pull` | Brings this machine's files up to date. Without the package, add `--config` or `--policy`. |
+        | `sudo hokmd config pull` | Brings this machine's files up to date. Without the package, add `--config` or `--policy`. A replaced policy has no comments, and the former file stays as `.old`. |
         | `sudo hokmd config revert [VERSION]` | Goes back to one of the last ten versions. The result is a new version, and all files stay as they are. |
         | `sudo hokmd config push [OPTION…]` | Gives the cluster this machine's values of the settings that an alarm names, or of these options, or its `policy`. |
 
@@ -115,7 +115,7 @@ extension Settings {
           server, balancer, scaler or node with a `state-dir` brings the options of its kind. Launched servers ignore
           their own values.
         - **A node without a `state-dir`** is known by its name. Under another name it joins anew. The cluster
-          remembers 32 such nodes.
+          remembers 32 such nodes. If all nodes of a cluster without disks stop, the first one to start brings its files.
         - **A secret goes only to the nodes that use it.** Scalers also keep the balancers' secrets, for the balancers
           that they launch.
 

@@ -1,6 +1,7 @@
 """The usual ways to change a cluster's configuration: Ansible, Helm, certbot and `hokmd config`."""
 
 import json
+import shutil
 from pathlib import Path
 
 from configured import common_version, edit, enrol, replace
@@ -301,3 +302,49 @@ def test_a_node_stops_without_an_error_of_its_event_loops(world):
     for node in grow(world, Member(world)):
         node.stop()
         assert "ERROR" not in node.text(), node.name
+
+
+def test_a_pull_refuses_the_file_of_another_node(world):
+    first = Member(world).run()
+    second = add(world, first)
+    refusal = first.command("config", "pull", "--config", "a2/hokmd.yaml", "--admin", first.admin_address, fails=True)
+    assert "a1/hokmd.yaml" in refusal and "agree" in second.pull()
+
+
+def test_an_edit_does_not_take_the_port_of_another_node(world):
+    first = Member(world).run()
+    second = add(world, first)
+    own = second.address("players")
+    second.configure({"players": first.address("players")})
+    wait("an alarm", lambda: "in use" in second.alarm("configuration_refused"), details=second.alarms)
+    assert second.address("players") == own
+
+
+def test_an_edit_that_a_restored_quorum_has_made_is_not_lost_silently(world):
+    first, *others = nodes = grow(world, Member(world))
+    for node in nodes:
+        node.kill()
+    for node in others:
+        shutil.copytree(node.home, f"{node.home}.copy")
+    for node in nodes:
+        node.start(node.program)
+    version = common_version(nodes)
+    first.configure({"hold": "77s"})
+    common_version(nodes, after=version)
+    for node in nodes:
+        node.kill()
+    for node in others:
+        shutil.rmtree(node.home)
+        shutil.move(f"{node.home}.copy", node.home)
+        node.start(node.program)
+    wait("the restored nodes serve", lambda: all(node.is_ready() for node in others))
+    others[0].configure({"base-path": "/z"})
+    common_version(others, after=version)
+    first.start(first.program)
+
+    def is_named(node, option):
+        return states(node).get(option) == "same" or option in node.alarm("configuration_refused")
+    wait("one history is in force, and an alarm names the edit of the other",
+         lambda: len({str(node.get("/v1/config")["changes"]) for node in nodes}) == 1
+         and is_named(first, "hold") and is_named(others[0], "base-path"),
+         details=lambda: [node.command("config") for node in nodes])

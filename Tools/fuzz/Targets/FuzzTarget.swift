@@ -5,6 +5,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case packet
     /// Views, the messages about them, and the promises on disk.
     case view
+    /// The messages about the cluster's configuration, its versions, and a node's stored copy.
+    case configuration
     /// The frames of a WebSocket client.
     case websocket
     /// The header `Origin` of a browser, and the entries of the option `allow-origin`.
@@ -37,6 +39,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
             PacketFuzz.decode(bytes)
             PacketFuzz.deliver(bytes)
         case .view: ViewFuzz.decode(bytes)
+        case .configuration: ConfigurationFuzz.decode(bytes)
         case .websocket: WebSocketFuzz.parse(bytes)
         case .origin: OriginFuzz.parse(bytes)
         case .words: WordFilterFuzz.filter(bytes)

@@ -174,7 +174,7 @@ package struct ConfigurationMachine: Sendable {
     private mutating func follow() {
         guard let view = cluster.view, let target else { return }
         if let new = copy.held(target)?.version, let old = copy.current?.version,
-            new.origin != old.origin || new.revision < old.revision
+            !new.mayFollow(old)
         {
             editor.forgetFormerCluster(before: target)
         }

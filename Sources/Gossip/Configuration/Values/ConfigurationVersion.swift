@@ -60,6 +60,16 @@ package struct ConfigurationVersion: Equatable, Codable, Sendable {
         values = new
     }
 
+    /// False if this version has another history, as after the restore of a quorum.
+    func mayFollow(_ former: ConfigurationVersion) -> Bool {
+        guard origin == former.origin, revision >= former.revision, number >= former.number else {
+            return false
+        }
+        return changes.allSatisfy { own in
+            former.changes.allSatisfy { $0.number != own.number || $0.id == own.id }
+        }
+    }
+
     /// Takes the place of a later version. No number is above its revision, so none is used twice.
     mutating func replace(lost: ConfigurationStamp) {
         revision = lost.revision

@@ -62,6 +62,19 @@ import Testing
         #expect(words(of: files) == "two and more\n")
     }
 
+    @Test func `a file is not read while its writer has it open, and an alarm names it`() throws {
+        var files = try startWithWords()
+        let descriptor = open("\(folder)/words", O_WRONLY | O_TRUNC | O_CLOEXEC)
+        #expect(Glibc.write(descriptor, "half", 4) == 4)
+        for _ in 0..<20 { look(at: &files) }
+        #expect(words(of: files) == "one\n")
+        #expect(files.mistakes.map { $0.reason.contains("still writes") } == [true])
+        #expect(Glibc.write(descriptor, " and rest\n", 10) == 10)
+        close(descriptor)
+        look(at: &files)
+        #expect(words(of: files) == "half and rest\n" && files.mistakes.isEmpty)
+    }
+
     @Test func `a file that another one replaces by its name is read`() throws {
         var files = try startWithWords()
         try write("two\n", to: "new")

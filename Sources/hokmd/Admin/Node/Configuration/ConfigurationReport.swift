@@ -64,6 +64,8 @@ package struct ConfigurationExport: CallAnswer, Codable, Equatable {
     }
 
     package var version: Int
+    /// The absolute path of the node's configuration file, with which the values were compared.
+    package var file: String?
     package var options: [Option] = []
     /// The policy file; nil if the machine has none, or the same.
     package var policy: String?

@@ -43,6 +43,11 @@ struct PullCommand: ParsableCommand {
         let export: ConfigurationExport = try client.send(
             PullConfiguration(), by: options.operatorName
         ).decoded()
+        if let file, export.file != OwnedFile.absolute(file.path) {
+            let used = TerminalStyle.clean(export.file ?? "no file")
+            throw Failure(
+                .badUsage, "the node that has answered uses \(used), and not \(file.path)")
+        }
         var writer = PulledFiles(file, policy: policy)
         try writer.write(export)
         for path in writer.written { print("wrote \(path)") }

@@ -82,6 +82,7 @@ struct ConfigurationDesk: ConfigurationOffice {
         }
         service.follow()
         var export = ConfigurationExport(version: version.number)
+        export.file = state.files.settings.config.map { OwnedFile.absolute($0.text) }
         let local = state.files.local
         for (row, key) in Settings.shared where !key.part.isOffered && local.states(key.part) {
             let value = version.values[key]

@@ -111,10 +111,11 @@ struct ConfigurationState: Sendable {
         var causes = AlarmKind.allCases.compactMap { kind -> AlarmCause? in
             let reasons = findings.filter { $0.alarm == kind }.map(\.reason)
             guard !reasons.isEmpty else { return nil }
-            let text = "Not in force: \(reasons.joined(separator: "; "))."
-            // These reasons end with their own advice.
-            let isChoice = reasons.contains { $0.hasSuffix(Self.choice) }
-            return isChoice ? .init(kind, text) : .advising(kind, text)
+            let joined = reasons.joined(separator: "; ")
+            let text = "Not in force: \(joined)\(joined.hasSuffix("?") ? "" : ".")"
+            // These reasons end with their own advice, or the edit has no mistake.
+            let isValid = reasons.contains { $0.hasSuffix(Self.choice) || $0.contains(Self.waits) }
+            return isValid ? .init(kind, text) : .advising(kind, text)
         }
         let waiting = awaitingRestart
         if !waiting.isEmpty {
@@ -127,6 +128,7 @@ struct ConfigurationState: Sendable {
         "The change of \(options.joined(separator: ", ")) takes effect only after a restart"
     }
 
+    private static let waits = "waits, because"
     private static let choice =
         "Take the cluster's values with `hokmd config pull`, or give it these with `hokmd config push`"
 
@@ -146,7 +148,7 @@ struct ConfigurationState: Sendable {
             case .heldBack(_, let invalid): "\(edit) waits until \(invalid.labels) is corrected"
             case .overtaken(_, let keys):
                 "\(edit) would undo a later change of \(keys.labels). \(Self.choice)"
-            case .waiting(_, let obstacle): "\(edit) waits, because \(obstacle.text)"
+            case .waiting(_, let obstacle): "\(edit) \(Self.waits) \(obstacle.text)"
             case .missing([]):
                 "no member has sent this node the cluster's configuration. If all copies are lost, "
                     + "run `hokmd config push`"

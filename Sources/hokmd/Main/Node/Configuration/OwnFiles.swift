@@ -44,10 +44,16 @@ struct OwnFiles: Sendable {
     /// For each option, the stamps that its files had when they were read, and at the latest look.
     private var stamps: [String: (read: Stamps, seen: Stamps)] = [:]
 
+    private let writers = OpenWriters()
+    /// For each changed file that is still open for writing, the number of looks that have found it so.
+    private var unclosed: [String: Int] = [:]
+
     private typealias Stamps = [String: FileStamp?]
 
-    /// A file is read when two looks in a row agree, because it may still be being written.
+    /// A file is read when its writer has closed it and two looks in a row agree. Half of a file would be an edit.
     static let interval = Duration.milliseconds(200)
+    /// After so many looks, an alarm names a file that is still open.
+    private static let unclosedLooksMax = 25
 
     init(_ settings: Settings, reread: @escaping @Sendable () throws(SettingsError) -> Settings) {
         self.settings = settings
@@ -65,6 +71,7 @@ struct OwnFiles: Sendable {
     mutating func update(isForced: Bool) -> Bool { update(isForced: isForced, isFirst: false) }
 
     private mutating func update(isForced: Bool, isFirst: Bool) -> Bool {
+        let stalled = stalledFiles
         var isRead = isFirst
         if let path = started.config?.text, hasChanged("config", [path], isForced: isForced) {
             if !isFirst { readSettings(from: path) }
@@ -91,18 +98,29 @@ struct OwnFiles: Sendable {
             readTokens(from: path)
             isRead = true
         }
+        isRead = isRead || stalledFiles != stalled
         if isRead { collect() }
         return isRead
+    }
+
+    private var stalledFiles: [String] {
+        unclosed.filter { $0.value >= Self.unclosedLooksMax }.keys.sorted()
     }
 
     /// A pipe can be read only once.
     private mutating func hasChanged(_ name: String, _ paths: [String], isForced: Bool) -> Bool {
         let present = Stamps(paths.map { ($0, FileStamp($0)) }) { $1 }
+        let open = paths.filter(writers.isWriting)
         guard let known = stamps[name], Set(known.read.keys).contains(paths[0]) else {
             stamps[name] = (present, present)
             return true
         }
         stamps[name]?.seen = present
+        let isWaiting = !isForced && !open.isEmpty && present != known.read
+        for path in Set(paths).union(known.seen.keys) {
+            unclosed[path] = isWaiting && open.contains(path) ? unclosed[path, default: 0] + 1 : nil
+        }
+        guard !isWaiting else { return false }
         guard !present.values.contains(where: { $0?.isPipe == true }),
             isForced || present != known.read && present == known.seen
         else { return false }
@@ -167,6 +185,11 @@ struct OwnFiles: Sendable {
         mistakes = []
         if let settingsMistake, !role.isFurther {
             note("configuration", .configurationRefused, settingsMistake)
+        }
+        for path in stalledFiles {
+            let reason =
+                "\(path): a program still writes this file; if it is whole, reload the node"
+            note("configuration", .configurationRefused, reason)
         }
         if let tokensMistake { note("admin tokens", .configurationRefused, tokensMistake) }
         // On a machine that does not use them, the offered options have other purposes, such as the admin port.

@@ -66,7 +66,7 @@ struct GatewayFollower: Sendable {
         }
         var next = needs
         next.settings = new
-        next.replaces = (players.generation, players.address)
+        next.replaces = (players.generation, players.address, needs.settings.redirectAddress)
         try await succession.exclusively {
             guard var parts = game.parts, next.gossip.snapshot.own.state != .draining,
                 !succession.isReplaced

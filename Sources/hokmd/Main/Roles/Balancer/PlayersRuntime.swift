@@ -60,7 +60,7 @@ struct PlayersRuntime {
         let inheritance: NodeInheritance.Players?
         let log: Logger
         /// The gateway of this process that the new one replaces; nil for its first one.
-        var replaces: (generation: UInt8, address: HostPort)?
+        var replaces: (generation: UInt8, address: HostPort, redirect: HostPort?)?
 
         /// Only the first gateway of a process gets the sockets of a handover.
         var listeners: [CInt]? { replaces == nil ? inheritance?.listeners : nil }
@@ -69,7 +69,10 @@ struct PlayersRuntime {
         /// ports of their machine, and keep them through a restart of its main node.
         func shares(_ address: HostPort) -> Bool {
             guard address.port != 0 else { return false }
-            return replaces != nil || inheritance != nil || MainNode.isBeside
+            let isOwn = replaces.map {
+                [$0.address.port, $0.redirect?.port].contains(address.port)
+            }
+            return isOwn ?? (inheritance != nil) || MainNode.isBeside
                 || PortOwner(of: address)?.isLaunchedBalancer == true
         }
     }

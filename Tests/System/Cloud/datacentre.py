@@ -117,7 +117,8 @@ class Datacentre(contextlib.ExitStack):
                        dnssec-validation no; listen-on {{ {BRIDGE}; }}; listen-on-v6 {{ none; }}; }};
             controls {{ }};
             zone "example.org" {{ type primary; file "zone";
-                                  update-policy {{ grant hokmd name {DOMAIN} A AAAA; }}; }};""")
+                                  update-policy {{ grant hokmd name {DOMAIN} A AAAA;
+                                                   grant hokmd name _hokmd.{DOMAIN} TXT; }}; }};""")
         words = ["named", "-g", "-c", self.folder / "named.conf"]
         named = self.enter_context(Process(self.folder / "named.log", words))
         named.wait_until("it runs", lambda: " running\n" in named.text())

@@ -138,9 +138,11 @@ def openstack(datacentre, machine):
 
 
 def nsupdate(datacentre, machine):
-    words = ["env", "HOKMD_TTL=30", f"{SCRIPTS}/nsupdate", "ns1.example.org"]
+    """Checks the installed script. names.py checks its rules."""
+    words = ["env", "HOKMD_TTL=30", "HOKMD_CLUSTER_ID=0123456789abcdef", f"{SCRIPTS}/nsupdate", "ns1.example.org"]
     assert "can't read /etc/hokmd/nsupdate.key" in machine.run(*words, DOMAIN, "203.0.113.7", fails=True)
     machine.add_secret("/etc/hokmd/nsupdate.key", datacentre.key)
+    machine.run(*words, DOMAIN, "203.0.113.1")
     machine.run(*words, DOMAIN, "203.0.113.7", "203.0.113.8", "2001:db8::1")
     assert entry() == {"203.0.113.7", "203.0.113.8"}
     assert "REFUSED" in machine.run(*words, "files.example.org", "203.0.113.7", fails=True)

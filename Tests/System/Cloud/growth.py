@@ -137,9 +137,10 @@ class Growth:
         program, url = f"{self.first.root}/usr/bin/hokmd", f"wss://{DOMAIN}"
         flags = ["--think", "1s..2s", "--plateau", "30m", "--max-closed", "100000"]
         with Players(program, url, RAMP, [*flags, "--duration", "90s"]) as ramp:
-            until("a launched server has rooms", self.first, lambda: any(
-                each["node"] == "auto-1" and each["rooms"] for each in status(self.first)["nodes"]), 180)
-            self.cloud.cut_power("auto-1")
+            servers = until("a launched server has rooms", self.first, lambda: [
+                each["node"] for each in status(self.first)["nodes"]
+                if re.fullmatch(r"auto-\d+", each["node"]) and each["rooms"]], 180)
+            self.cloud.cut_power(min(servers))
             self.expect(4, 3)
             with Players(program, url, BURST, flags) as burst:
                 self.expect(6, 4)
@@ -148,9 +149,10 @@ class Growth:
                       lambda: max(browsers.open.values()) <= CONNECTIONS * 0.75, 180)
                 say(f"connections: {dict(browsers.open)}")
                 self.report_start_times()
-                until("a launched balancer has players", self.first, lambda: browsers.open[self.address("auto-b1")])
-                cut = browsers.open[self.address("auto-b1")]
-                address = self.cloud.cut_power("auto-b1").address
+                balancer = min(self.ready("balancer") & self.cloud.machines.keys())
+                until("a launched balancer has players", self.first, lambda: browsers.open[self.address(balancer)])
+                cut = browsers.open[self.address(balancer)]
+                address = self.cloud.cut_power(balancer).address
                 until("it leaves the DNS", self.first, lambda: address not in entry())
                 say("it has left the DNS")
                 self.expect(6, 4)

@@ -123,8 +123,9 @@ class Lifecycle:
         with self.players():
             self.orchestrator.deploy(servers=3)
             self.settle("a rolling deployment that adds a server", servers=3, gone=self.voters())
-            self.orchestrator.stop_server("auto-1")
-            self.settle("the reclaim of a server", servers=3, gone=[self.nodes["auto-1"]])
+            reclaimed = min(name for name in self.nodes if name.startswith("auto-"))
+            self.orchestrator.stop_server(reclaimed)
+            self.settle("the reclaim of a server", servers=3, gone=[self.nodes[reclaimed]])
             self.orchestrator.deploy(servers=2)
             self.settle("a rolling deployment that removes a server", servers=2, gone=self.voters())
             self.roll_out()

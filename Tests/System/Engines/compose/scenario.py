@@ -1,6 +1,7 @@
 """What an operator does with packaging/compose, while players play. Tests/System/Engines/compose/run starts it."""
 
 import json
+import re
 import sys
 import tempfile
 from collections.abc import Iterator
@@ -144,13 +145,15 @@ def restart_and_restore(image: str) -> None:
     key = shell(key_file)
     down_and_up(image, is_brief=False)
     assert shell(key_file) == key, "the key did not survive down and up"
+    audit_log = "docker compose exec -T --user hokmd scaler cat /var/lib/hokmd/audit.log"
+    launches = set(re.findall(r"launch:auto-\d+", shell(audit_log)))
+    assert len(launches) >= 5, launches
     documented("compose-backup")
     shell("docker compose down --remove-orphans --volumes")
     documented("compose-restore")
     start()
     assert shell(key_file) == key, "the key was not restored"
-    audit = shell("docker compose exec -T --user hokmd scaler cat /var/lib/hokmd/audit.log")
-    assert "launch:auto-5" in audit, "the audit log was not restored"
+    assert launches <= set(re.findall(r"launch:auto-\d+", shell(audit_log))), "the audit log was not restored"
 
 
 def main(work: Path, archive: str, tools: str, *flags: str) -> None:

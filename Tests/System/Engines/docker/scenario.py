@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import signal
 import socket
 import subprocess
 import sys
@@ -69,29 +70,43 @@ def check_container(name: str) -> None:
         line for line in metrics if "_limit_" in line]
 
 
+def occupy_next_name(server: str, image: str) -> str:
+    """Gives the name of the next server to a failed container, such as one that is kept for its log."""
+    instance = f"auto-{int(server.removeprefix('hokm-auto-')) + 1}"
+    labels = json.loads(engine(f"inspect {server}"))[0]["Config"]["Labels"] | {"hokmd.instance": instance}
+    flags = " ".join(f"--label {key}={value}" for key, value in labels.items() if key.startswith("hokmd."))
+    # The scaler would skip the name if it listed the container while that runs.
+    init = json.loads(engine("inspect node"))[0]["State"]["Pid"]
+    scaler = int(Path(f"/proc/{init}/task/{init}/children").read_text().split()[0])
+    os.kill(scaler, signal.SIGSTOP)
+    engine(f"run --detach --name hokm-{instance} {flags} --network none --entrypoint false {image}")
+    engine(f"wait hokm-{instance}")
+    os.kill(scaler, signal.SIGCONT)
+    return f"hokm-{instance}"
+
+
 def check(folder: Path, api: Path) -> None:
     image = engine(f"load --quiet --input {ARCHIVE}").split()[-1]
     engine("network create hokm")
     write_secret(folder / "cluster.key", engine(f"run --rm --network none {image} keygen"))
     for path in (folder, folder / "cluster.key", api):
         os.chown(path, USER, USER)
-    write_policy(folder, image, servers=2)
-    # A failed container, which is kept for its log, has the name of the first server.
-    engine("run --detach --name hokm-auto-1 --label hokmd.scope=hokm --label hokmd.instance=auto-1 --network none "
-           f"--entrypoint false {image}")
-    engine("wait hokm-auto-1")
+    write_policy(folder, image, servers=1)
     engine(f"run --detach --name node --network hokm --volume {folder}:/config:ro --volume {api}:/engine.sock {image} "
            "--name node --key-file /config/cluster.key --policy /config/policy.yaml")
-    assert wait_for_servers(2) == ["hokm-auto-1", "hokm-auto-2"], "a name in use made a launch fail"
-    check_container("hokm-auto-1")
+    (first,) = wait_for_servers(1)
+    second = occupy_next_name(first, image)
+    write_policy(folder, image, servers=2)
+    assert wait_for_servers(2) == [first, second], "a name in use made a launch fail"
+    check_container(second)
 
     engine(f"run --detach --name load --network container:node --no-healthcheck {image} "
            "load burst --size 16 --duration 1h")
     wait("the players are seated", lambda: status()["players"] == 16, pause=1)
-    engine("kill hokm-auto-1")
-    wait_for_servers(2, without="hokm-auto-1")
+    engine(f"kill {first}")
+    wait_for_servers(2, without=first)
     write_policy(folder, image, servers=1)
-    kept = {"hokm-auto-1", *wait_for_servers(1)}
+    kept = {first, *wait_for_servers(1)}
     wait("the ended container is removed, and the failed one stays",
          lambda: set(engine("ps --all --filter label=hokmd.instance --format {{.Names}}").split()) == kept, pause=1)
     engine("kill --signal INT load")

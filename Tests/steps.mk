@@ -106,7 +106,7 @@ browser/basics: FORCE
 
 BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines store returns lasting advice users \
 	backups backup_files joins figures pools stakes erasing addresses names proxies access money copies mistakes limits \
-	cuts quorum founders tiers rotation configuration deployments)
+	cuts quorum founders tiers rotation configuration deployments originals)
 bad-days/%: FORCE
 	$(STEP) --own-network Tests/System/BadDays/run $*
 

@@ -802,6 +802,15 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Refusal"}
+  /v1/restore/original-is-gone:
+    post:
+      operationId: confirmOriginal
+      tags: [actions]
+      summary: Lets a cluster that was founded from a backup send webhooks, change the DNS, and start and end machines.
+      requestBody: {$ref: "#/components/requestBodies/Action"}
+      responses:
+        "200": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Refusal"}
   /v1/rollout/start:
     post:
       operationId: startRollout

@@ -100,8 +100,14 @@ import Testing
         #expect(fixture.takeActions() == ["drain:auto-b1", "terminate:auto-b1"])
     }
 
-    @Test func `a dead balancer leaves the DNS in a dry run too, but the last one stays`() throws {
-        var fixture = try settled(Self.dns, mode: "dry-run")
+    @Test func `a dry run publishes nothing`() throws {
+        #expect(try settled(Self.dns, mode: "dry-run").published == [])
+    }
+
+    @Test func `a dead balancer leaves the DNS with the mode off too, but the last one stays`()
+        throws
+    {
+        var fixture = try settled(Self.dns, mode: "off")
         fixture.kill("m1")
         fixture.run(2)
         fixture.kill("m2")

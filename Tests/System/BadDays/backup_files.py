@@ -78,7 +78,7 @@ def test_the_files_behind_symbolic_links_are_saved(world: World) -> None:
     matches = node.run().finish("match", 1)
     node.backup()
     node.lose()
-    node.command("restore", node.backup_file)
+    node.command("restore", "--original-is-gone", node.backup_file)
     assert node.run().results() == set(matches)
     assert (history / "notes").is_symlink() and (history / "notes").read_text() == "kept"
 
@@ -90,5 +90,5 @@ def test_a_file_that_needs_the_nodes_variables_is_restored(world: World) -> None
     subprocess.run([BINARY, "backup", node.backup_file, "--config", "a1/hokmd.yaml"], cwd=node.folder, check=True,
                    env={"HOKMD_ADMIN": node.admin_address, "HOKMD_STATE_DIR": "a1/state"})
     node.lose()
-    node.command("restore", node.backup_file)
+    node.command("restore", "--original-is-gone", node.backup_file)
     assert node.run().results() == set(matches)

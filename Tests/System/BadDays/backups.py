@@ -23,7 +23,7 @@ def test_a_single_node_returns_with_its_results_and_reports_no_open_match(world)
     node.lose()
 
     world.site.answer_all(200)
-    text = node.command("restore", node.backup_file)
+    text = node.command("restore", "--original-is-gone", node.backup_file)
     assert "\nended-later\t" in text and "\nstill-open\t" in text, text
     assert (node.state / "open-matches.tsv").read_text().count("\n") == 2
     node.run()
@@ -70,7 +70,7 @@ def test_a_lost_cluster_is_founded_only_on_request_and_takes_results_from_each_b
     second.command("restore", second.backup_file)
     second.start(second.program)
     second.wait_for_alarm("There is no cluster yet")
-    assert "\nbetween\t" in first.command("restore", "--found", first.backup_file)
+    assert "\nbetween\t" in first.command("restore", "--found", "--original-is-gone", first.backup_file)
     first.run()
     wait("the nodes meet", lambda: agree(nodes))
     wait("the newer backup adds its result", lambda: first.results() == {"between"})
@@ -120,7 +120,7 @@ def test_only_an_operator_reads_the_pages(world):
 def test_a_backup_of_format_1_opens(world):
     node = ConfiguredNode(world)
     shutil.rmtree(node.home)
-    assert "\nopen\t" in node.command("restore", ROOT / "Tests/Fixtures/Formats/backup-1")
+    assert "\nopen\t" in node.command("restore", "--original-is-gone", ROOT / "Tests/Fixtures/Formats/backup-1")
     assert node.run().results() == {"golden-000", "golden-001"}
 
 

@@ -138,7 +138,7 @@ def test_a_user_is_erased_without_a_webhook(world: World) -> None:
 
 def test_a_user_is_erased_from_more_results_than_one_search_returns(world: World) -> None:
     node = lost_node(world, 1_250)
-    node.command("restore", node.backup_file)
+    node.command("restore", "--original-is-gone", node.backup_file)
     node.start(node.program)
     node.wait_for_log("results imported")
     wait("the erasure", lambda: node.request("/v1/users/erase", {"user": "u2"})[0] == 200)
@@ -220,6 +220,6 @@ def test_the_list_of_open_matches_stays_text_in_a_spreadsheet(world: World) -> N
         wait("the order", lambda match=match: node.order(match)[0] in (200, 201))
     node.backup()
     node.lose()
-    assert "\n-A1\t" in node.command("restore", node.backup_file)
+    assert "\n-A1\t" in node.command("restore", "--original-is-gone", node.backup_file)
     lines = (node.state / "open-matches.tsv").read_text().splitlines()
     assert sorted(line.split("\t")[0] for line in lines) == ["'-A1", "'007", "plain"]

@@ -68,7 +68,7 @@ def test_an_order_that_is_repeated_after_a_restore_keeps_its_webhook_id(world: W
     node.backup()
     world.site.wait_for(node.finish("paid", 2))
     node.lose()
-    node.command("restore", node.backup_file)
+    node.command("restore", "--original-is-gone", node.backup_file)
     world.site.accepted.clear()
     world.site.wait_for(node.run().finish("paid", 2))
     first, second = (world.site.events[match] for match in ("paid-000", "paid-001"))

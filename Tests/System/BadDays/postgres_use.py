@@ -273,7 +273,7 @@ def test_a_lost_machine_returns_from_its_backup_with_the_newer_results_of_the_da
     node.backup()
     paid += node.finish("after", 2)
     node.lose()
-    node.command("restore", node.backup_file)
+    node.command("restore", "--original-is-gone", node.backup_file)
     node.run().wait_for_alarm("hokmd recover --database")
     node.command("recover", "--database")
     assert node.results() == set(paid)

@@ -159,6 +159,7 @@ def reverts_pulls_and_pushes(site: Site, models: ModuleType, node: SiteNode) -> 
     site.call("revertConfig", body=models.RevertConfigBody(version=str(first)))
     [option] = site.call("pullConfig").options
     assert (option.name, base64.urlsafe_b64decode(option.content + "==")) == ("auth-keys-file", former_keys)
+    assert "no copy" in site.call("confirmOriginal").done
     site.call("pushConfig", body=models.PushConfigBody(options="auth-keys-file"))
     report = site.call("getConfig")
     assert (report.version, report.changes[0].settings) == (first + 3, ["auth-keys-file"]), report

@@ -16,6 +16,8 @@ package enum ConfigurationEvent: Sendable {
     case command(ConfigurationCommand)
     /// An operator has chosen the cluster's values instead of those from before the upgrade.
     case follow
+    /// An operator has said that this cluster replaces the one of its backup.
+    case confirmOriginal
 }
 
 /// An action that `ConfigurationMachine` requests from its shell.
@@ -46,6 +48,7 @@ package struct ConfigurationStatus: Equatable, Sendable {
     package internal(set) var hasPolicy = false
     /// Whether the node needs the event `legacy`, because older members keep it from bringing its parts.
     package internal(set) var needsLegacy = false
+    package internal(set) var standing = Standing.unknown
     package internal(set) var problems: [ConfigurationProblem] = []
 
     package init() {}

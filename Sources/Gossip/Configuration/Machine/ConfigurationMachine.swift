@@ -107,6 +107,7 @@ package struct ConfigurationMachine: Sendable {
         case .command(let command):
             if !editor.begin(command, now: now) { effects.append(.answer(.failure(.busy))) }
         case .follow: editor.dropKeptValues()
+        case .confirmOriginal: editor.confirmOriginal()
         }
     }
 
@@ -288,6 +289,7 @@ package struct ConfigurationMachine: Sendable {
         }
         let isCurrent = copy.current?.stamp == target && !isBehindMembers
         status.version = version
+        status.standing = standing
         let inForce = ValuesInForce(
             with: version, files: editor.files, memory: editor.memory, refused: editor.refused)
         status.values = inForce.values
@@ -313,6 +315,16 @@ package struct ConfigurationMachine: Sendable {
         nextDeadline = min(
             copy.nextDeadline, proposal?.due ?? .never, lateAt > now ? lateAt : .never,
             isWaiting ? now + Self.pollInterval : .never)
+    }
+
+    private var standing: Standing {
+        guard let view = cluster.view else { return .unknown }
+        let restoration = editor.memory.restoration
+        guard let current = copy.current else {
+            return restoration == .unconfirmed ? .copy : .original
+        }
+        if current.version.belongs(to: view) { return .original }
+        return current.stamp == target && restoration != .confirmed ? .copy : .unknown
     }
 
     private mutating func missingProblem(now: Instant) -> [ConfigurationProblem] {

@@ -87,4 +87,6 @@ struct Intent: Equatable, Sendable {
     let values: ClusterValues
     /// The baseline that the cluster must keep for this node; nil if the node has a disk for it.
     var baseline: Baseline?
+    /// See `ConfigurationVersion.lineage`.
+    var lineage: UInt64 = 0
 }

@@ -91,6 +91,8 @@ struct Editor: Sendable {
         }
     }
 
+    mutating func confirmOriginal() { memory.restoration = .confirmed }
+
     mutating func dropKeptValues() { memory.legacy.dropKept() }
 
     /// Returns false if another command is under way.
@@ -133,11 +135,16 @@ struct Editor: Sendable {
         let baseline = baselineToRecord(after: plan.intent, in: version, cluster: cluster)
         let isRecorded =
             baseline.map { version.baselines[name]?.hasSameFiles(as: $0) == true } ?? true
-        let mustName = !isNamed && version.revision > 0 && !role.isFurther
+        let lineage = cluster.view.map { version.nextLineage(in: $0, after: memory.restoration) }
+        let isConfirming =
+            memory.restoration == .confirmed && cluster.view.map(version.belongs) == false
+        if isNamed && !isConfirming || !cluster.olderNodes.isEmpty { memory.restoration = nil }
+        let mustName = (!isNamed || isConfirming) && version.revision > 0 && !role.isFurther
         if plan.intent == nil, mustName || !isRecorded && turns.mayRecord(now: now) {
             plan.intent = Intent(cause: .recording, values: version.values)
         }
         plan.intent?.baseline = baseline
+        plan.intent?.lineage = lineage ?? version.lineage
         return plan
     }
 
@@ -243,6 +250,7 @@ struct Editor: Sendable {
         var draft = version
         if draft.origin == 0 { draft.origin = id | 1 }
         draft.revision += 1
+        draft.lineage = intent.lineage
         var isEdit = true
         switch intent.cause {
         case .bringing(let claims):

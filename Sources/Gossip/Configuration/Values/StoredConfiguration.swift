@@ -33,6 +33,13 @@ package struct StoredConfiguration: Equatable, Codable, Sendable {
 
     package var bytes: [UInt8] { encodedAsJSON(self) }
 
+    /// Whether only `hokmd restore` has written it, for a backup of a release without a configuration.
+    package var isBlank: Bool {
+        current == nil && memory.baseline.parts.isEmpty && memory.legacy.parts.isEmpty
+    }
+
+    package mutating func note(_ restoration: Restoration) { memory.restoration = restoration }
+
     /// Whether a later release has written these bytes.
     package static func isNewer(_ bytes: [UInt8]) -> Bool {
         struct Head: Decodable { let format: Int }
@@ -71,4 +78,6 @@ struct NodeMemory: Equatable, Codable, Sendable {
     /// After a restart the node does not know which of them the voters have.
     var proposed: [Proposed] = []
     var legacy = LegacyValues()
+    /// It stays until a view names a version that shows it.
+    var restoration: Restoration?
 }

@@ -58,6 +58,13 @@ struct GameService: Service {
         configuration.note { $0.running = settings }
         gossip.update { $0.deliversResults = settings.deliversResults }
         let webhook = try settings.stateDirectory == nil ? nil : settings.makeWebhook(log: log)
+        webhook?.sender.setHeld(true)
+        let holding = Task {
+            for await state in configuration.states() {
+                webhook?.sender.setHeld(state.status.standing != .original)
+            }
+        }
+        defer { holding.cancel() }
         // The loop is not shut down, because the admin port may still ask it for its totals.
         let loop = SocketLoop()
         instruments.loops.add(loop)

@@ -41,10 +41,7 @@ struct Reloader: Sendable {
     }
 
     private func reportOutcome() async {
-        let waiting = Task { await configuration.state(where: \.isSettled) }
-        let limit = gossip.eventLoop.scheduleTask(in: Self.editTimeMax) { waiting.cancel() }
-        let state = await waiting.value
-        limit.cancel()
+        let state = await configuration.state(within: Self.editTimeMax, where: \.isSettled)
         guard let state, state.findings.isEmpty else {
             return ReloadOutcome.report("An edit is not in force; hokmd config names the reason")
         }

@@ -15,6 +15,10 @@ package struct ScalerSettings: Equatable, Sendable {
 
     /// The name of an instance is this prefix and a number.
     package var namePrefix = LaunchedNode.serverPrefix
+    /// Nil while the cluster has members of release 0.6.0.
+    package var clusterID: UInt64?
+    /// See `Provisioner.hasPrivateList`.
+    package var hasPrivateList = true
     /// Whether the scaler only records its decisions and changes nothing, whatever the policy's
     /// mode is.
     package var isDryRun = false
@@ -63,6 +67,22 @@ package struct ScalerSettings: Equatable, Sendable {
     package var recordEvery = Duration.seconds(60)
 
     package init() {}
+
+    /// The start of the names that show this cluster's ID; nil if it has none.
+    ///
+    /// A name is all that an operator's script must keep. Six digits leave it a name that release 0.6.0 accepts.
+    var ownPrefix: String? { clusterID.map { "\(namePrefix)\(100_000 + $0 % 900_000)" } }
+
+    /// The start of the next name.
+    var launchPrefix: String { hasPrivateList ? namePrefix : ownPrefix ?? namePrefix }
+
+    /// The number in a name of the kind that the next launch gets.
+    func serial(of id: InstanceID) -> UInt64? {
+        // A longer number begins with the ID of a cluster.
+        id.serial(prefix: launchPrefix).flatMap {
+            launchPrefix != namePrefix || $0 < 1_000_000 ? $0 : nil
+        }
+    }
 }
 
 extension ProvisionerPlan {
@@ -70,6 +90,10 @@ extension ProvisionerPlan {
     package var scalerSettings: ScalerSettings {
         var settings = ScalerSettings()
         settings.outcomeWithin = max(settings.outcomeWithin, answersWithin)
+        switch self {
+        case .process, .systemd: break
+        case .command, .docker, .kubernetes, .ecs, .nomad: settings.hasPrivateList = false
+        }
         switch self {
         // Listing the processes of this machine costs very little.
         case .process: settings.listEvery = .seconds(1)

@@ -29,9 +29,13 @@ package struct DNSPlan: Equatable, Sendable {
     /// The program that the scaler calls.
     package var program: String { words[0] }
 
-    package func publish(_ hosts: [String]) async throws(ProvisionerError) {
-        let seconds = timeToLive.components.seconds
-        _ = try await Command.script(words, ["HOKMD_TTL=\(seconds)"], timeMax: Self.timeMax)
+    package func publish(_ hosts: [String], owner: UInt64?) async throws(ProvisionerError) {
+        var variables = ["HOKMD_TTL=\(timeToLive.components.seconds)"]
+        if let digits = owner.map({ String($0, radix: 16) }) {
+            variables.append(
+                "HOKMD_CLUSTER_ID=\(String(repeating: "0", count: 16 - digits.count))\(digits)")
+        }
+        _ = try await Command.script(words, variables, timeMax: Self.timeMax)
             .output(of: hosts, named: program)
     }
 }

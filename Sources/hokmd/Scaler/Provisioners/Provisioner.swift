@@ -35,6 +35,9 @@ package protocol Provisioner: Sendable {
     /// Whether the servers run on the scaler's machine, and so inherit its name.
     var launchesOnThisMachine: Bool { get }
 
+    /// Whether no other cluster can have instances in its list.
+    var hasPrivateList: Bool { get }
+
     /// Returns the subset of `servers` that `list` would contain if they were running. May block.
     func responsible(for servers: Set<NodeID>) -> Set<NodeID>
 }
@@ -43,6 +46,7 @@ extension Provisioner {
     package var defaultVersion: String? { nil }
 
     package var launchesOnThisMachine: Bool { false }
+    package var hasPrivateList: Bool { launchesOnThisMachine }
 
     package func removeSpares(lacksServers: Bool) async {}
 
@@ -102,6 +106,8 @@ package struct ListedInstance: Equatable, Sendable {
     package var mustLeave = false
     /// The addresses at which players reach it, if the provisioner knows them.
     package var addresses: [Address] = []
+    /// Whether it comes from a list in which other clusters may have instances too.
+    package var mayBeForeign = false
 
     package init(id: InstanceID, launchedAt: Moment? = nil, version: String? = nil) {
         self.id = id

@@ -10,6 +10,14 @@ package final class ProvisionerSuccession: Provisioner {
         /// The servers of its latest list. Those of a former provisioner lack the current one's.
         var listed: Set<InstanceID> = []
         var failures = 0
+
+        func list() async throws(ProvisionerError) -> [ListedInstance] {
+            try await provisioner.list().map { listed in
+                var instance = listed
+                instance.mayBeForeign = !provisioner.hasPrivateList
+                return instance
+            }
+        }
     }
 
     private struct State {
@@ -58,7 +66,7 @@ package final class ProvisionerSuccession: Provisioner {
         -> [ListedInstance]
     {
         let (asked, former) = state.withLock { ($0.current, $0.former) }
-        var instances = try await asked.provisioner.list()
+        var instances = try await asked.list()
         var found = Set(instances.map(\.id))
         update(asked.number) { $0.listed = found }
         for source in former {
@@ -67,7 +75,7 @@ package final class ProvisionerSuccession: Provisioner {
             let mayHaveMore = source.failures < Self.failuresMax && !found.isSuperset(of: known)
             guard !had.isEmpty || mayHaveMore else { continue }
             do {
-                let own = try await source.provisioner.list().filter { !found.contains($0.id) }
+                let own = try await source.list().filter { !found.contains($0.id) }
                 update(source.number) { $0.listed = Set(own.map(\.id)) }
                 instances += own
                 found.formUnion(own.map(\.id))

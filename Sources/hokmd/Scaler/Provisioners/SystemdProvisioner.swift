@@ -29,6 +29,8 @@ package struct SystemdProvisioner: Provisioner {
         return unit
     }
 
+    package var hasPrivateList: Bool { true }
+
     package func list() async throws(ProvisionerError) -> [ListedInstance] {
         let output = try await systemctl([
             "list-units", "\(units.template)*\(Self.suffix)", "--all", "--output=json",

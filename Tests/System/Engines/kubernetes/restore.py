@@ -14,7 +14,8 @@ from installation import Installation
 
 def restore_into(folder: Path, backup: Path, image: str) -> None:
     """This machine has containerd and no Docker, so a pod stands in for `docker run`."""
-    container = {"name": "restore", "image": image, "args": ["restore", "--found", "-"], "stdin": True,
+    container = {"name": "restore", "image": image, "args": ["restore", "--found", "--original-is-gone", "-"],
+                 "stdin": True,
                  "stdinOnce": True, "securityContext": {"runAsUser": 0},
                  "volumeMounts": [{"name": "state", "mountPath": "/var/lib/hokmd"}]}
     pod = {"spec": {"containers": [container], "volumes": [{"name": "state", "hostPath": {"path": str(folder)}}]}}

@@ -119,7 +119,12 @@ struct FaultyCloud {
 
     func list(at now: Moment) -> [ListedInstance] {
         launched.filter { $0.listedFrom ?? now <= now }
-            .map { ListedInstance(id: InstanceID($0.name), launchedAt: $0.launchedAt) }
+            .map { machine in
+                var listed = ListedInstance(
+                    id: InstanceID(machine.name), launchedAt: machine.launchedAt)
+                listed.mayBeForeign = true
+                return listed
+            }
     }
 
     func members(at now: Moment) -> [ClusterState.Server] {

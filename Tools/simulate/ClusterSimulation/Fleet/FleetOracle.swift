@@ -81,7 +81,9 @@ final class FleetOracle {
     /// - Parameter report: that of the scaler which acts, or is about to.
     func check(_ report: ScalerReport) {
         seconds[seconds.count - 1].wanted = report.target
-        if !report.raisedAlarms.isEmpty { lastAlarm = seconds.count }
+        if report.raisedAlarms.contains(where: { $0.alarm != .scalerForeignInstances }) {
+            lastAlarm = seconds.count
+        }
         guard let wanted = report.target, let truth = seconds.last else {
             return expect(isWithin(40, lastAlarm), "nothing is decided, and no alarm stands")
         }

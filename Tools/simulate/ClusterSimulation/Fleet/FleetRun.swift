@@ -8,6 +8,9 @@ internal import Simulation
 
 /// Runs one or two scalers with the settings of the `command` provisioner against a `FaultyCloud`, second by second.
 /// It has no network and no rooms, so that a seed takes a fraction of a second.
+///
+/// In every third seed, a second cluster of the same name has machines in the same list, and its scalers' states
+/// reach those of the first.
 package struct FleetRun {
     private struct Node {
         let own: ClusterState.Scaler
@@ -25,18 +28,31 @@ package struct FleetRun {
     private var random: Randomness
     private var now = Moment(seconds: 1_800_000_000)
     private let reader: ((String) -> Void)?
+    private var kinds: [FaultyCloud.Fault] = []
+    /// The second cluster, if any. It is an array because a struct can't contain itself.
+    private var neighbours: [FleetRun] = []
+    /// The machines of the other cluster.
+    private var foreign: [ListedInstance] = []
 
     private static let faultSeconds = 1_200
     /// Longer than a lost server is kept and the longest back-off, one after the other.
     private static let calmSeconds = 1_500
 
     package init(seed: UInt64, reader: ((String) -> Void)?) throws {
+        try self.init(seed: seed, clusterID: 1, reader: reader)
+        if seed.isMultiple(of: 3) {
+            neighbours = [try FleetRun(seed: ~seed, clusterID: 2, reader: nil)]
+        }
+    }
+
+    private init(seed: UInt64, clusterID: UInt64, reader: ((String) -> Void)?) throws {
         self.reader = reader
         random = Randomness(seed: seed)
         cloud = FaultyCloud(random: Randomness(seed: ~seed))
         terms = try FleetTerms(&random)
         var settings = try ProvisionerPlan(terms.policy.provisioner).scalerSettings
         settings.launchedShare = Double(FaultyCloud.capacity) * Double(NodeReport.Load.usualWeight)
+        settings.clusterID = clusterID
         self.settings = settings
         oracle = FleetOracle(terms)
         nodes = (1...(random.chance(0.4) ? 2 : 1)).map {
@@ -44,32 +60,49 @@ package struct FleetRun {
         }
         if terms.external > 0 { cloud.addExternalServer(at: now) }
         for index in nodes.indices { start(index) }
+        kinds = FaultyCloud.Fault.allCases.filter { _ in random.chance(0.4) }
     }
 
     /// - Returns: the first broken promise.
     package mutating func simulate() -> String? {
         reader?("\(terms)")
-        let kinds = FaultyCloud.Fault.allCases.filter { _ in random.chance(0.4) }
         for second in 0..<Self.faultSeconds + Self.calmSeconds where oracle.fault == nil {
             if second > Self.faultSeconds + FleetTerms.hold * 2, oracle.isSettled(cloud) { break }
-            now = now + .seconds(1)
-            if second < Self.faultSeconds {
-                injectFaults(kinds)
-            } else if second == Self.faultSeconds {
-                cloud.faults = []
-                for index in cloud.machines.indices { cloud.machines[index].hasLeak = false }
-                for index in nodes.indices where nodes[index].machine == nil { start(index) }
-            }
-            cloud.advance(to: now)
-            oracle.begin(cloud, at: now)
-            for index in nodes.indices { turn(of: index) }
-            if let first = nodes.compactMap(\.machine).first { oracle.check(first.report) }
+            advance(to: second)
+            guard var neighbour = neighbours.popLast() else { continue }
+            neighbour.meet(self)
+            neighbour.advance(to: second)
+            meet(neighbour)
+            neighbours = [neighbour]
         }
         oracle.conclude(cloud)
-        return oracle.fault
+        return oracle.fault ?? neighbours.first?.oracle.fault.map { "in the second cluster: \($0)" }
     }
 
-    private mutating func injectFaults(_ kinds: [FaultyCloud.Fault]) {
+    private mutating func meet(_ other: FleetRun) {
+        foreign = other.cloud.list(at: other.now)
+        guard let state = other.nodes[0].disk else { return }
+        for index in nodes.indices {
+            nodes[index].machine?.handleSharedState(state, from: NodeID(rawValue: 0))
+        }
+    }
+
+    private mutating func advance(to second: Int) {
+        now = now + .seconds(1)
+        if second < Self.faultSeconds {
+            injectFaults()
+        } else if second == Self.faultSeconds {
+            cloud.faults = []
+            for index in cloud.machines.indices { cloud.machines[index].hasLeak = false }
+            for index in nodes.indices where nodes[index].machine == nil { start(index) }
+        }
+        cloud.advance(to: now)
+        oracle.begin(cloud, at: now)
+        for index in nodes.indices { turn(of: index) }
+        if let first = nodes.compactMap(\.machine).first { oracle.check(first.report) }
+    }
+
+    private mutating func injectFaults() {
         for kind in kinds where random.chance(1.0 / 300) {
             cloud.faults.formSymmetricDifference([kind])
             trace(
@@ -139,6 +172,8 @@ package struct FleetRun {
         switch effect {
         case .audit(let action): machine.handleAuditResult(action.id, true)
         case .perform(let action):
+            let isForeign = foreign.contains { $0.id.name == action.id.subject }
+            oracle.expect(!isForeign, "\(action.id) concerns a machine of another cluster")
             oracle.check(action, wanted: machine.report.target, cloud)
             let answer = cloud.perform(action, at: now)
             oracle.note(answer, to: action)
@@ -151,7 +186,7 @@ package struct FleetRun {
             } else {
                 cloud.hang(at: now)
             }
-        case .list(let request): machine.handleList(cloud.list(at: now), request: request)
+        case .list(let request): machine.handleList(cloud.list(at: now) + foreign, request: request)
         case .share(let state):
             nodes[index].disk = state
             let sender = nodes[index].own.id

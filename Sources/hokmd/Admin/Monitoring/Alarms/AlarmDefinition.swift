@@ -113,6 +113,9 @@ package struct AlarmDefinition: Sendable {
         .init(
             .policyOverridden, .info,
             todo: "To keep this policy, select it in the policy file."),
+        .init(
+            .restoredCopy, .critical,
+            todo: "If the original is gone for good, run `hokmd restore --original-is-gone`."),
 
         // MARK: One node
         .init(
@@ -263,7 +266,7 @@ package struct AlarmDefinition: Sendable {
         .init(
             .scalerForeignInstances, .warning,
             logged: "the provisioner lists instances that are not the scaler's",
-            todo: "Let the provisioner list only the scaler's servers."),
+            todo: "Delete them if no cluster uses them, or give each cluster its own name."),
         .init(
             .scalerNotSaved, .warning,
             todo: "Free the disk of the state-dir."),

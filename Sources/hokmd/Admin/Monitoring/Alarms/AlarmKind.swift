@@ -27,6 +27,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case serversNotSpread = "servers_not_spread"
     case singleLocation = "single_location"
     case migrationSlow = "migration_slow"
+    case restoredCopy = "restored_copy"
     // Alarms of one node, which reports them to the others.
     case auditNotWritable = "audit_not_writable"
     case keyFileNotWritten = "key_file_not_written"

@@ -18,14 +18,16 @@ package struct ScalerPresence {
     /// none.
     var lack: AlarmCause? {
         guard acting == nil else { return nil }
-        let scalers = snapshot.members.filter { $0.modes.contains(.scaler) && $0.status != .left }
-        let present = scalers.filter { $0.status.isPresent && !snapshot.isOfOtherCluster($0) }
-        let launched = snapshot.present.filter(\.isLaunched)
+        let scalers = snapshot.members.filter {
+            $0.modes.contains(.scaler) && $0.status != .left && !snapshot.isOfOtherCluster($0)
+        }
+        let present = scalers.filter(\.status.isPresent)
+        let launched = snapshot.participants.filter(\.isLaunched)
         guard !scalers.isEmpty || !launched.isEmpty else { return nil }
         let consequence = "No scaler acts, so no server is added, replaced or removed"
         if !present.isEmpty {
             // The active scaler is only known from the load reports of servers.
-            guard snapshot.present.contains(where: { $0.modes.contains(.server) }) else {
+            guard snapshot.participants.contains(where: { $0.modes.contains(.server) }) else {
                 return nil
             }
             let names = present.map(\.name).joined(separator: ", ")

@@ -4,7 +4,7 @@ package import Calls
 extension NodeCalls {
     static let configuration: [any NodeCall.Type] = [
         GetConfiguration.self, PullConfiguration.self, PushConfiguration.self,
-        RevertConfiguration.self,
+        RevertConfiguration.self, ConfirmOriginal.self,
     ]
 }
 
@@ -15,6 +15,7 @@ package protocol ConfigurationOffice: Sendable {
     func export() throws(AdminRefusal) -> ConfigurationExport
     func push(_ options: [String]) async throws(AdminRefusal) -> ActionReport
     func revert(to version: Int?) async throws(AdminRefusal) -> ActionReport
+    func confirmOriginal() async throws(AdminRefusal) -> ActionReport
 }
 
 package struct GetConfiguration: RoutedCall, NodeCall {
@@ -68,5 +69,17 @@ package struct RevertConfiguration: RoutedCall, NodeCall {
 
     func answer(on node: AdminNode) async throws -> ActionReport {
         try await node.parts.configuration.revert(to: version.flatMap { Int($0) })
+    }
+}
+
+/// Lets a cluster that was founded from a backup act in the place of the original.
+package struct ConfirmOriginal: RoutedCall, NodeCall {
+    package static let route = AdminRoute.action(
+        "/v1/restore/original-is-gone", "restore --original-is-gone")
+
+    package init() {}
+
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        try await node.parts.configuration.confirmOriginal()
     }
 }

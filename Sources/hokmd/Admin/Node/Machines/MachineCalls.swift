@@ -110,7 +110,11 @@ package struct Recover: RoutedCall, NodeCall {
         guard !isForDatabase else { return try await node.queries.ask(RecoverDatabase()) }
         let action = RecoverAction(
             gossip: node.gossip, reports: node.reports, meter: node.parts.store?.meter)
-        return ActionReport(try await action.perform(lost: lost.map { [$0] } ?? []))
+        let hadView = node.gossip.snapshot.view != nil
+        let report = try await action.perform(lost: lost.map { [$0] } ?? [])
+        // The new view has a lineage of its own, and the operator has declared all former members lost.
+        if !hadView { _ = try await node.parts.configuration.confirmOriginal() }
+        return ActionReport(report)
     }
 }
 

@@ -144,7 +144,7 @@ struct StatusReader {
     var scalerSummary: ScalerSummary? {
         let own = scaler?.status
         guard own?.report.isActing != true else { return own?.summary(at: .now) }
-        for member in gossip.snapshot.present where member.name != name {
+        for member in gossip.snapshot.participants where member.name != name {
             guard let acting = reportedStatus(of: member)?.scaler else { continue }
             return ScalerSummary(
                 acting: member.name, policy: acting.policy.map { PolicySummary($0) },

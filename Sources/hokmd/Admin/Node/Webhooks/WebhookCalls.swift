@@ -44,6 +44,9 @@ package struct TestWebhook: RoutedCall, NodeCall {
     func answer(on node: AdminNode) async throws -> ActionReport {
         let store = try node.anyStore()
         guard let webhook = store.site?.sender else { throw StoreFailure("no webhook-url") }
+        guard !webhook.isHeld else {
+            throw StoreFailure("a copy of a cluster sends no webhook; see hokmd status")
+        }
         struct Test: Encodable {
             let type = "test"
             let timestamp = RFC3339.text(seconds: UInt64(clamping: SystemClock.seconds))

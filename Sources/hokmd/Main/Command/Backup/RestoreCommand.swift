@@ -1,8 +1,10 @@
 import ArgumentParser
+import ClusterConfiguration
 import Core
 import Glibc
 import Gossip
 import Monitoring
+import NodeAdmin
 import Platform
 import StoreMessages
 import StoreSQLite
@@ -15,11 +17,15 @@ struct RestoreCommand: ParsableCommand {
         abstract: "Restores a node from a backup on this machine, and rejoins its cluster.",
         discussion: """
             Writes the files to their original paths, and starts the package's service. It founds \
-            a cluster only with --found, or if the backup is that of a single node.
+            a cluster only with --found, or if the backup is that of a single node. Such a cluster \
+            changes nothing outside until you say that the original is gone, so you can try a backup anywhere.
             """)
 
-    @Argument(help: "A file that hokmd backup wrote, or - for standard input.", completion: .file())
-    var file: String
+    @Argument(
+        help: ArgumentHelp(
+            "A file that hokmd backup wrote, or - for standard input.", valueName: "file"),
+        completion: .file())
+    var backupFile: String?
 
     @Flag(help: "Create the cluster again, because all its machines are lost.")
     var found = false
@@ -33,11 +39,25 @@ struct RestoreCommand: ParsableCommand {
     @Flag(help: "Discard this machine's current cluster, games and results.")
     var force = false
 
+    @Flag(
+        help:
+            "Let the new cluster send webhooks, change the DNS, and start and end machines. Without a file, it applies to the running cluster."
+    )
+    var originalIsGone = false
+
+    @OptionGroup var operatorOptions: OperatorOptions
+
+    private var file: String { backupFile ?? "" }
+
     func validate() throws {
+        if backupFile == nil, !originalIsGone || found || force || join != nil {
+            throw ValidationError("Missing expected argument '<file>'")
+        }
         if found, join != nil { throw ValidationError("--found and --join exclude each other") }
     }
 
     func run() throws {
+        guard backupFile != nil else { return try operatorOptions.perform(ConfirmOriginal()) }
         let source = OwnedFile.absolute(file)
         let backup = try CheckedBackup(file)
         let manifest = backup.manifest
@@ -57,6 +77,7 @@ struct RestoreCommand: ParsableCommand {
         try formerNodes.requireAbsent(isFounding: isFounding)
         let options = options(manifest, seeds: isFounding ? [] : seeds, saved: saved?.settings)
         let new = try saved?.setting(options)
+        let isOriginal = isFounding && (originalIsGone || askWhetherOriginalIsGone(manifest))
 
         if let present {
             if !force { try present.requireNothingToLose(orResults: true) }
@@ -64,9 +85,15 @@ struct RestoreCommand: ParsableCommand {
         }
         try clear(manifest, except: source)
         try backup.restore(isFounding: isFounding)
+        try note(isOriginal ? .confirmed : .unconfirmed, in: manifest.stateFolder)
         // Until this step, a start of the node would join and found nothing.
         if let new { try backup.configuration?.item.restore(Array(new.text.utf8)) }
         if isFounding { try list(backup.openOrders, of: manifest) }
+        if isFounding, !isOriginal {
+            print(
+                "This cluster is a copy, and changes nothing outside. If the original is gone for good, run: "
+                    + "hokmd restore --original-is-gone")
+        }
 
         if present != nil { try Program.run(["systemctl", "daemon-reload"]) }
         guard !formerNodes.refuseKey else { throw needsInvitation(manifest, new) }
@@ -88,6 +115,26 @@ struct RestoreCommand: ParsableCommand {
         print(
             "\(manifest.node) has \(isFounding ? "founded" : "rejoined") \(manifest.cluster), from the backup of \(manifest.time)"
         )
+    }
+
+    private func askWhetherOriginalIsGone(_ manifest: BackupFile.Manifest) -> Bool {
+        guard file != "-", isatty(STDIN_FILENO) == 1 else { return false }
+        print(
+            "Is the original \(manifest.cluster) gone for good? This cluster then takes over its site, its DNS "
+                + "name and its rented machines. [y/N] ", terminator: "")
+        fflush(nil)
+        return ["y", "yes"].contains(readLine()?.lowercased() ?? "")
+    }
+
+    private func note(_ restoration: Restoration, in folder: String?) throws(Failure) {
+        guard let folder else { return }
+        let path = "\(folder)/\(StoredConfiguration.fileName)"
+        let bytes = try? File.read(path, bytesMax: StoredConfiguration.bytesMax)
+        // The node refuses to start with the file of a later release.
+        guard bytes.map(StoredConfiguration.isNewer) != true else { return }
+        var stored = bytes.flatMap(StoredConfiguration.init) ?? StoredConfiguration()
+        stored.note(restoration)
+        try OwnedFile(private: path).write(stored.bytes)
     }
 
     /// An invitation brings the cluster's present key, and the node keeps its name and its other files.

@@ -131,13 +131,27 @@ struct ConfigurationDesk: ConfigurationOffice {
         try await carryOut(.revert(version))
     }
 
+    func confirmOriginal() async throws(AdminRefusal) -> ActionReport {
+        guard service.state.status.standing != .original else {
+            return "this cluster is no copy; nothing has changed"
+        }
+        try requireMainNode()
+        guard await service.confirmOriginal() else {
+            throw .unavailable(
+                "no quorum has stored this yet; it counts as soon as one does")
+        }
+        return "this cluster now sends webhooks, changes the DNS, and starts and ends machines"
+    }
+
+    private func requireMainNode() throws(AdminRefusal) {
+        guard service.state.settings.isFurther else { return }
+        throw .conflict("\(node) only follows the configuration; run this on a machine's main node")
+    }
+
     private func carryOut(_ command: ConfigurationCommand) async throws(AdminRefusal)
         -> ActionReport
     {
-        guard !service.state.settings.isFurther else {
-            throw .conflict(
-                "\(node) only follows the configuration; run this on a machine's main node")
-        }
+        try requireMainNode()
         switch await service.carryOut(command) {
         case .success(let outcome):
             let change =

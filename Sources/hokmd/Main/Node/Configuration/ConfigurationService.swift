@@ -3,6 +3,7 @@ import Core
 import Dispatch
 import Gossip
 import Logging
+import NIOCore
 import Platform
 import ServiceLifecycle
 import Synchronization
@@ -45,6 +46,7 @@ final class ConfigurationService: Service {
 
     /// The machine waits for disks and networks, which no test's time scale makes faster.
     private static var now: Instant { TimeScale.real.instant(.now()) }
+    private static let confirmationMax = TimeAmount.seconds(8)
     private static let importRetry = DispatchTimeInterval.milliseconds(200)
 
     init(
@@ -84,6 +86,16 @@ final class ConfigurationService: Service {
     {
         for await state in states() where isReached(state) { return state }
         return nil
+    }
+
+    /// Returns nil if the time ends first.
+    func state(
+        within time: TimeAmount, where isReached: @escaping @Sendable (ConfigurationState) -> Bool
+    ) async -> ConfigurationState? {
+        let waiting = Task { await state(where: isReached) }
+        let limit = gossip.eventLoop.scheduleTask(in: time) { waiting.cancel() }
+        defer { limit.cancel() }
+        return await waiting.value
     }
 
     func run() async {
@@ -146,6 +158,12 @@ final class ConfigurationService: Service {
 
     /// Gives up the values that the node has kept since its upgrade.
     func follow() { post(.follow) }
+
+    /// Lets a copy of a cluster act as the original. Returns false if no quorum has stored that in time.
+    func confirmOriginal() async -> Bool {
+        post(.confirmOriginal)
+        return await state(within: Self.confirmationMax) { $0.status.standing == .original } != nil
+    }
 
     /// Changes what other services record in the state.
     func note(_ change: (inout ConfigurationState) -> Void) {

@@ -27,7 +27,9 @@ struct ConfigurationStart: Sendable {
             throw Failure(
                 .unavailable, Failure.reason(of: GossipError.newerState(path: path, release: nil)))
         }
-        if stored == nil { legacy = LegacyState(in: folder, of: settings, files: files.local) }
+        if stored?.isBlank != false {
+            legacy = LegacyState(in: folder, of: settings, files: files.local)
+        }
     }
 
     /// Throws if a mistake in the node's files leaves it without any values to start with.

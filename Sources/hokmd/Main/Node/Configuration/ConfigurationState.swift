@@ -124,6 +124,14 @@ struct ConfigurationState: Sendable {
         return causes
     }
 
+    var copyCause: AlarmCause? {
+        guard status.standing == .copy else { return nil }
+        return .advising(
+            .restoredCopy,
+            "This cluster was founded from a backup, so it sends no webhook, changes no DNS, and "
+                + "neither starts nor ends a machine.")
+    }
+
     static func restartText(_ options: [String]) -> String {
         "The change of \(options.joined(separator: ", ")) takes effect only after a restart"
     }

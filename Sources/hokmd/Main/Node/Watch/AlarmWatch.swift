@@ -110,6 +110,7 @@ final class AlarmWatch: Sendable {
             override: reading.scaling?.override, now: now / 1_000_000)
         let single = [
             spread.cause,
+            node.configuration.state.copyCause,
             game.importReport(in: snapshot)?.cause,
             snapshot.hasWebhook && lacksSender(snapshot) ? ResultCauses.withoutSender : nil,
         ]
@@ -197,7 +198,7 @@ final class AlarmWatch: Sendable {
     }
 
     private func causesElsewhere(_ snapshot: ClusterSnapshot) -> [AlarmCause] {
-        snapshot.present.filter { $0.id != snapshot.own.id }.flatMap { member in
+        snapshot.participants.filter { $0.id != snapshot.own.id }.flatMap { member in
             guard !member.metadata.isHeldBack else {
                 let text =
                     "\(member.name) does not serve. `hokmd config` on that machine shows why."

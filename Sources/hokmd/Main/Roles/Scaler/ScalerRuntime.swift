@@ -121,7 +121,8 @@ final class ScalerRuntime: Service {
         -> ScalerConfiguration
     {
         var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
-        scaling.isDryRun = state.settings.dryRun
+        scaling.isDryRun = state.settings.dryRun || state.status.standing == .copy
+        scaling.clusterID = state.status.version?.origin
         scaling.launchedShare =
             Double(settings.rooms.capacity) * Double(NodeReport.Load.usualWeight)
         scaling.isLaunchedShareGuessed =

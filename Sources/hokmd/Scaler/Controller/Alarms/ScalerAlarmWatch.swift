@@ -53,6 +53,8 @@ struct ScalerAlarmWatch: Sendable {
             causes = Self.causes(in: roster, context).merging(
                 Self.causes(in: balancers.roster, context)
             ) { own, _ in own }
+            causes[.scalerForeignInstances] = Self.text(
+                ofForeign: roster.inventory.unnamed + roster.foreign + balancers.roster.foreign)
             causes[.scalerDNSFails] = balancers.entry.problem
             causes[.scalerBadRelease] = Self.badReleases(roster.versions, rollout, at: now)
             if goal.policy.mode != .off, let decision = planner.decisions.latest {
@@ -143,6 +145,15 @@ struct ScalerAlarmWatch: Sendable {
         causes[.scalerPlayersCollapsed] = policy.mode == .act ? outage : nil
     }
 
+    private static func text(ofForeign instances: [InstanceID]) -> String? {
+        guard !instances.isEmpty else { return nil }
+        let shown = instances.prefix(10).map(\.name)
+        let more = instances.count > shown.count ? " and \(instances.count - shown.count) more" : ""
+        return
+            "The provisioner lists \(Instance.bounded(shown.joined(separator: ", ")))\(more), which this cluster has "
+            + "not launched. The scaler leaves them alone."
+    }
+
     private static func causes(in roster: Roster, _ context: ScalerContext)
         -> [AlarmKind: String]
     {
@@ -156,12 +167,6 @@ struct ScalerAlarmWatch: Sendable {
             causes[.scalerAuditFails] =
                 "The audit log cannot be written, so \(Quantities.counted(waiting, "action")) of the scaler "
                 + (waiting == 1 ? "waits." : "wait.")
-        }
-        let foreign = roster.inventory.foreignCount
-        if foreign > 0 {
-            causes[.scalerForeignInstances] =
-                "The provisioner lists \(Quantities.counted(foreign, "server")) that no scaler named, and the "
-                + "scaler leaves them alone."
         }
         let stuck = roster.instances.filter {
             (roster.actions[.terminate, $0.id]?.action.attempt ?? 0) > 3

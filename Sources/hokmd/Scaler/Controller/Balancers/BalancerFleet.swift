@@ -103,7 +103,9 @@ struct BalancerFleet: Sendable {
         let staying = nodes.filter { $0.state == .ready && roster[$0.name]?.isPlanned != false }
         let limit = acts && policy.balancers != nil ? connectionsPlanned : nil
         relief.update(staying, limit: limit ?? .infinity, entry, &context)
-        if !mayLackMembers {
+        if context.settings.isDryRun || policy.mode == .dryRun {
+            entry.forget()
+        } else if !mayLackMembers {
             let leaving = roster.instances.filter { !$0.isPlanned }.map(\.id.name)
             entry.update(
                 nodes, withheld: relief.nodes.union(leaving), roster.inventory.listing, &context)

@@ -25,8 +25,9 @@ extension ClusterState {
         if let view, let store = view.store {
             cordons = CordonRequest(view: view.number, servers: store.cordoned)
         }
+        let members = members.filter { !isOfOtherCluster($0) }
         let shares = MachineShares(members) { latestLoad($0)?.capacity }
-        for member in members where !isOfOtherCluster(member) {
+        for member in members {
             let id = member.id
             let metadata = member.metadata
             let isPresent = member.status.isPresent

@@ -24,6 +24,8 @@ struct Roster: Sendable {
     private(set) var serial: UInt64 = 0
     /// All servers of the cluster by name, launched or not.
     private(set) var members: [String: ClusterState.Server] = [:]
+    /// The listed instances that the scaler of another cluster has named.
+    private(set) var foreign: [InstanceID] = []
     var backoff = LaunchBackoff()
     var versions = VersionHistory()
     var inventory: Inventory
@@ -68,7 +70,7 @@ struct Roster: Sendable {
 
     mutating func nextID(_ context: ScalerContext) -> InstanceID {
         serial += 1
-        let id = InstanceID(serial: serial, prefix: context.settings.namePrefix)
+        let id = InstanceID(serial: serial, prefix: context.settings.launchPrefix)
         return cordons.contains(id) ? nextID(context) : id
     }
 
@@ -198,13 +200,14 @@ struct Roster: Sendable {
         // Keeps `serial` above the number of every known server, so that no name is used twice even
         // if the state was lost.
         let names = members.keys.map { InstanceID($0) } + (inventory.listing?.ids ?? [])
-        let serials = names.compactMap { $0.serial(prefix: context.settings.namePrefix) }
+        let serials = names.compactMap(context.settings.serial)
         serial = max(serial, serials.max() ?? 0)
         var adopted = 0
         if let listing = inventory.consumeNewListing() {
             let known = Set(instances.map(\.id))
             let found = listing.instances.values.filter { !known.contains($0.id) }
-            for listed in found.sorted(by: { $0.id < $1.id }) {
+            foreign = found.filter { !isOwn($0, context) }.map(\.id).sorted()
+            for listed in found.sorted(by: { $0.id < $1.id }) where isOwn(listed, context) {
                 var instance = orphan(listed, policy, at: context.now)
                 rollouts.classify(&instance)
                 insert(instance, &context)
@@ -215,6 +218,13 @@ struct Roster: Sendable {
         }
         actions.concludeVisible(of: instances, evidence, &context)
         return rollouts.active == nil ? adopted : 0
+    }
+
+    /// Whether this cluster has launched an instance that the roster lacks. Only such a one may get an entry, and
+    /// the scaler ends nothing without one. Names from before the cluster's ID count only for members.
+    private func isOwn(_ listed: ListedInstance, _ context: ScalerContext) -> Bool {
+        let showsID = context.settings.ownPrefix.flatMap(listed.id.serial) != nil
+        return showsID || !listed.mayBeForeign || members[listed.id.name] != nil
     }
 
     /// The entry for a listed instance that the roster lacks.

@@ -29,7 +29,7 @@ struct EndedServers: Equatable, Sendable {
     ///   - serial: the number of the last server that was launched.
     /// - Returns: the servers that have certainly ended.
     mutating func update(
-        _ listing: Listing, missing: Set<NodeID>, serial: UInt64, prefix: String
+        _ listing: Listing, missing: Set<NodeID>, serial: UInt64, prefixes: [String]
     ) -> Set<NodeID> {
         let before = absences
         absences = [:]
@@ -38,15 +38,16 @@ struct EndedServers: Equatable, Sendable {
         var number = max(serial, Self.serialMin)
         let end = number - min(number, Self.namesMax)
         while left > 0, number > end {
-            let id = InstanceID(serial: number, prefix: prefix)
+            for id in prefixes.map({ InstanceID(serial: number, prefix: $0) }) {
+                let node = NodeID(name: id.name)
+                guard missing.contains(node) else { continue }
+                left -= 1
+                guard !listing.has(id) else { continue }
+                let count = before[id, default: 0] + 1
+                absences[id] = count
+                if count >= Self.listsMin { ended.insert(node) }
+            }
             number -= 1
-            let node = NodeID(name: id.name)
-            guard missing.contains(node) else { continue }
-            left -= 1
-            guard !listing.has(id) else { continue }
-            let count = before[id, default: 0] + 1
-            absences[id] = count
-            if count >= Self.listsMin { ended.insert(node) }
         }
         return ended
     }

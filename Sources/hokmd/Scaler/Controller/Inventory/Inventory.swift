@@ -14,8 +14,8 @@ struct Inventory: Sendable {
     private(set) var unansweredSince: Moment?
     /// Why the last request failed; nil if it was answered.
     private(set) var failure: String?
-    /// The number of instances in the last list whose names no scaler gave.
-    private(set) var foreignCount = 0
+    /// The instances in the last list whose names no scaler gave.
+    private(set) var unnamed: [InstanceID] = []
     private var isListingNew = false
     private var lastRequest: UInt64 = 0
     /// When `lastRequest` was sent; nil if no answer is expected.
@@ -66,8 +66,8 @@ struct Inventory: Sendable {
         unansweredSince = nil
         failure = nil
         let prefix = context.settings.namePrefix
-        foreignCount = instances.count {
-            $0.id.serial(prefix: prefix) == nil && !LaunchedNode.isName($0.id.name)
+        unnamed = instances.map(\.id).filter {
+            $0.serial(prefix: prefix) == nil && !LaunchedNode.isName($0.name)
         }
         take(instances, named: prefix, requestedAt: requestedAt)
         return true
@@ -110,8 +110,9 @@ struct Inventory: Sendable {
         guard let listing else { return }
         let now = context.now
         let settings = context.settings
+        let prefixes = [settings.ownPrefix, settings.namePrefix].compactMap(\.self)
         let ended = endedServers.update(
-            listing, missing: missing, serial: serial, prefix: settings.namePrefix)
+            listing, missing: missing, serial: serial, prefixes: prefixes)
         if endedServers.needsConfirmation { scheduleRequest(by: now + settings.decideEvery) }
         if !ended.isEmpty { context.effects.append(.ended(ended)) }
     }

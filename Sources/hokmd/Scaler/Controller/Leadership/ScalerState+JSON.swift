@@ -17,6 +17,7 @@ extension ScalerState {
     /// The members that are left out while they are empty.
     private var extras: [(String, JSONValue)] {
         var extras = override.map { [("override", $0.json)] } ?? []
+        if let clusterID { extras.append(("cluster", .string("\(clusterID)"))) }
         if rollouts != RolloutRecord() { extras.append(("rollouts", rollouts.json)) }
         if !capacity.isEmpty { extras.append(("capacity", .array(capacity.map(\.json)))) }
         if let json = backoff.json { extras.append(("backoff", json)) }
@@ -68,6 +69,7 @@ extension ScalerState {
         self.init(at: at, engine: engine)
         self.revision = revision
         self.serial = serial
+        clusterID = json["cluster"]?.string.flatMap { UInt64($0) }
         backoff = LaunchBackoff(json: json)
         shortSince = Moment(json: json["shortSince"])
         override = json["override"].flatMap(PolicyOverride.init(json:))

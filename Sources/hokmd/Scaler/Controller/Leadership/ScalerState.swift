@@ -7,6 +7,8 @@ package struct ScalerState: Equatable, Sendable {
     /// The number of this state, counted over all scalers that were ever active. The higher one is
     /// newer.
     package internal(set) var revision: UInt64 = 0
+    /// See `ScalerSettings.clusterID`.
+    var clusterID: UInt64?
     package internal(set) var at: Moment
     /// The number of the last instance that was named.
     package internal(set) var serial: UInt64 = 0

@@ -286,6 +286,7 @@ package struct ScalerMachine: Sendable {
     var state: ScalerState {
         get {
             var state = shared
+            state.clusterID = context.settings.clusterID
             state.store(roster, planner, alarms.shortage)
             state.balancers = balancers.state(at: shared.at).map { [$0] } ?? []
             state.rollouts = rollouts.record
@@ -306,6 +307,7 @@ package struct ScalerMachine: Sendable {
     /// Continues from the last shared state, read from the state directory. Must be called before
     /// anything else.
     package mutating func restore(_ state: ScalerState) {
+        guard !isOfOtherCluster(state) else { return }
         var state = state
         state.dropBackoff()
         adopt(state)
@@ -314,7 +316,7 @@ package struct ScalerMachine: Sendable {
 
     /// Handles a state that another scaler shared.
     package mutating func handleSharedState(_ other: ScalerState, from scaler: NodeID) {
-        guard let cluster, cluster.own.id != scaler else { return }
+        guard let cluster, cluster.own.id != scaler, !isOfOtherCluster(other) else { return }
         leadership.receivedState(isFromPreceding: cluster.precedesOwn(scaler), at: now)
         guard other.revision > shared.revision else {
             context.counters[.inputsIgnored] += 1
@@ -323,6 +325,13 @@ package struct ScalerMachine: Sendable {
         // Another scaler was active while this one was suspended, or believed the other one gone.
         if isActing { stopActing() }
         adopt(other)
+    }
+
+    private func isOfOtherCluster(_ state: ScalerState) -> Bool {
+        guard let own = context.settings.clusterID, let other = state.clusterID else {
+            return false
+        }
+        return own != other
     }
 
     private mutating func adopt(_ other: ScalerState) {

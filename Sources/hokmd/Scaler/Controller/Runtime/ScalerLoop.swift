@@ -30,6 +30,8 @@ final class ScalerLoop {
     private var timer: Scheduled<Void>?
     /// Servers whose end this scaler has announced.
     private var announcedEnds: Set<NodeID> = []
+    /// The members of another cluster with the same name and key. Nothing of theirs reaches the scaler.
+    private var strangers: Set<NodeID> = []
     private var isStopped = false
     private var lastEventAt: Moment
     /// The forecasts from before the clock jumped ahead, if no state directory has their history.
@@ -162,7 +164,11 @@ final class ScalerLoop {
             keyring = update.keyring
             hub.use(update.keyring)
         }
-        hub.keepLinks(to: update.snapshot, except: options.hasRooms ? update.snapshot.own.id : nil)
+        let snapshot = update.snapshot
+        strangers = Set(snapshot.members.filter(snapshot.isOfOtherCluster).map(\.id))
+        hub.keepLinks(
+            to: snapshot, except: options.hasRooms ? snapshot.own.id : nil,
+            only: Set(snapshot.members.map(\.id)).subtracting(strangers))
         if let view = update.snapshot.view, view.number > hub.view { hub.view = view.number }
         recorder.record(update, at: .now)
         handle(.tick)
@@ -189,7 +195,7 @@ final class ScalerLoop {
     }
 
     private func handle(_ event: ScalerNode.Event) {
-        guard !isStopped else { return }
+        guard !isStopped, event.author.map(strangers.contains) != true else { return }
         let now = Moment.now
         let jump = now - lastEventAt
         if max(jump, .zero - jump) > ScalerLimits.clockJumpMin { handleJump(jump, to: now) }
@@ -340,9 +346,9 @@ final class ScalerLoop {
 
     private func updateDNS(_ hosts: [String], by plan: DNSPlan, isNews: Bool) {
         if isNews { note("publishing balancers", [("addresses", hosts.joined(separator: ","))]) }
-        Task { [post] in
+        Task { [post, owner = node.machine.context.settings.clusterID] in
             do throws(ProvisionerError) {
-                try await plan.publish(hosts)
+                try await plan.publish(hosts, owner: owner)
                 post(.published(failure: nil))
             } catch { post(.published(failure: "\(error)")) }
         }
@@ -392,5 +398,15 @@ final class ScalerLoop {
         disk.runIfActive(eventLoop: loop) { try write(store) }.whenFailure { [log] error in
             log.error("\(kind) not saved", metadata: ["reason": "\(error)"])
         }
+    }
+}
+
+extension ScalerNode.Event {
+    /// The other node whose report or state it is.
+    fileprivate var author: NodeID? {
+        if case .report(let report) = self { return NodeID(name: report.node) }
+        if case .sharedState(let message) = self { return message.scaler }
+        if case .serverLoad(_, let server) = self { return server }
+        return nil
     }
 }

@@ -20,6 +20,8 @@ package final class WebhookSender: Sendable {
     private let timeMax: TimeAmount
     private let log: Logger
     private let secrets: Mutex<WebhookSecrets>
+    /// The requests that wait for the end of a hold; nil without one. The callers limit their number.
+    private let held = Mutex<[@Sendable () -> Void]?>(nil)
 
     /// - Parameters:
     ///   - timeMax: for a whole request. The specification recommends 15 to 30 s.
@@ -40,6 +42,11 @@ package final class WebhookSender: Sendable {
     package func send(
         id: String, body: [UInt8], completion: @escaping @Sendable (DeliveryOutcome) -> Void
     ) {
+        let waits = held.withLock { held in
+            held?.append { self.send(id: id, body: body, completion: completion) }
+            return held != nil
+        }
+        guard !waits else { return }
         let now = SystemClock.seconds
         let valid = secrets.withLock { $0 }
         let signatures = valid.signatures(id: id, timestamp: now, body: body)
@@ -69,6 +76,17 @@ package final class WebhookSender: Sendable {
             let isDown = (error as? HTTPClient.Fault)?.kind == .notConnected
             return .failed(reason: "\(isDown ? "cannot connect: " : "")\(error)", retryAfter: nil)
         }
+    }
+
+    package var isHeld: Bool { held.withLock { $0 != nil } }
+
+    /// While a hold lasts, no request leaves, and none fails.
+    package func setHeld(_ isHeld: Bool) {
+        let released = held.withLock { held in
+            defer { held = isHeld ? held ?? [] : nil }
+            return isHeld ? [] : held ?? []
+        }
+        for send in released { send() }
     }
 
     /// Signs with these secrets from now on.

@@ -2,6 +2,7 @@ package import Core
 internal import Link
 package import Monitoring
 internal import Policy
+internal import Provisioners
 internal import Text
 
 /// Finds the causes of the scaler's alarms, in the last decision and in the roster.

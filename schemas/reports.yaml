@@ -389,6 +389,7 @@ ConfigExport:
   required: [version, options, flags, unavailable]
   properties:
     version: {type: integer}
+    file: {type: [string, "null"], description: "The absolute path of the node's configuration file."}
     options:
       type: array
       items:

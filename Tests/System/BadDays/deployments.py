@@ -316,7 +316,7 @@ def test_an_edit_does_not_take_the_port_of_another_node(world):
     second = add(world, first)
     own = second.address("players")
     second.configure({"players": first.address("players")})
-    wait("an alarm", lambda: "in use" in second.alarm("configuration_refused"), details=second.alarms)
+    wait("an alarm", lambda: "the port is taken" in second.alarm("configuration_refused"), details=second.alarms)
     assert second.address("players") == own
 
 

@@ -74,8 +74,9 @@ def test_a_copy_changes_nothing_until_it_replaces_the_original(world):
     wait("the copy publishes as the same owner", lambda: outside.entries()[len(published):] == published[-1:])
     node.restart()
     assert not node.alarm("restored_copy") and "no copy" in node.command("restore", "--original-is-gone")
-    wait("the machines of the original are its own", lambda: all(name in node.command("scaling") for name in rented),
-         details=lambda: node.command("scaling"))
+    # The script tells no time of launch, so a balancer may have served, and gets two minutes to return.
+    wait("no machine of the original is left", lambda: not outside.machines(), seconds=180,
+         details=lambda: node.command("status"))
 
 
 def test_a_terminal_is_asked_whether_the_original_is_gone(world):

@@ -13,7 +13,7 @@ package enum Standing: Sendable {
 }
 
 /// What `hokmd restore` has left for the node's first start.
-package enum Restoration: String, Codable, Sendable {
+package enum RestoreNote: String, Codable, Sendable {
     /// A cluster that the node founds is a copy, also if the backup has no configuration.
     case unconfirmed
     /// An operator has said that the original is gone.
@@ -24,7 +24,7 @@ extension ConfigurationVersion {
     func belongs(to view: View) -> Bool { Lineage.areRelated(lineage, view.lineage) }
 
     /// The lineage that the next version names.
-    func nextLineage(in view: View, after restoration: Restoration?) -> UInt64 {
+    func nextLineage(in view: View, after restoration: RestoreNote?) -> UInt64 {
         let isOriginal = revision == 0 ? restoration == nil : belongs(to: view)
         return isOriginal || restoration == .confirmed ? view.lineage : lineage
     }

@@ -38,7 +38,7 @@ package struct StoredConfiguration: Equatable, Codable, Sendable {
         current == nil && memory.baseline.parts.isEmpty && memory.legacy.parts.isEmpty
     }
 
-    package mutating func note(_ restoration: Restoration) { memory.restoration = restoration }
+    package mutating func note(_ restoration: RestoreNote) { memory.restoration = restoration }
 
     /// Whether a later release has written these bytes.
     package static func isNewer(_ bytes: [UInt8]) -> Bool {
@@ -79,5 +79,5 @@ struct NodeMemory: Equatable, Codable, Sendable {
     var proposed: [Proposed] = []
     var legacy = LegacyValues()
     /// It stays until a view names a version that shows it.
-    var restoration: Restoration?
+    var restoration: RestoreNote?
 }

@@ -58,13 +58,8 @@ struct GameService: Service {
         configuration.note { $0.running = settings }
         gossip.update { $0.deliversResults = settings.deliversResults }
         let webhook = try settings.stateDirectory == nil ? nil : settings.makeWebhook(log: log)
-        webhook?.sender.setHeld(true)
-        let holding = Task {
-            for await state in configuration.states() {
-                webhook?.sender.setHeld(state.status.standing != .original)
-            }
-        }
-        defer { holding.cancel() }
+        let signing = webhook.map(follow)
+        defer { signing?.cancel() }
         // The loop is not shut down, because the admin port may still ask it for its totals.
         let loop = SocketLoop()
         instruments.loops.add(loop)
@@ -102,10 +97,6 @@ struct GameService: Service {
             await cancelWhenGracefulShutdown { [gateways] in
                 var gateways = gateways
                 for await state in configuration.states() {
-                    // The version's check has accepted these secrets.
-                    if let secrets = try? state.settings.webhookSecrets() {
-                        webhook?.sender.use(secrets)
-                    }
                     await gateways.follow(state.settings)
                     guard state.followed != state.status.values else { continue }
                     configuration.note { $0.followed = state.status.values }
@@ -119,6 +110,20 @@ struct GameService: Service {
         } catch {
             await stop(players, rooms, store, isOrderly: false)
             throw error
+        }
+    }
+
+    /// Keeps the secrets up to date, and lets only the original of a cluster post to the site.
+    private func follow(_ webhook: SiteWebhook) -> Task<Void, Never> {
+        webhook.sender.setHeld(true)
+        return Task {
+            for await state in configuration.states() {
+                // The version's check has accepted these secrets.
+                if let secrets = try? state.settings.webhookSecrets() {
+                    webhook.sender.use(secrets)
+                }
+                webhook.sender.setHeld(state.status.standing != .original)
+            }
         }
     }
 

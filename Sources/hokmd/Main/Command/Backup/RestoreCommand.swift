@@ -126,7 +126,7 @@ struct RestoreCommand: ParsableCommand {
         return ["y", "yes"].contains(readLine()?.lowercased() ?? "")
     }
 
-    private func note(_ restoration: Restoration, in folder: String?) throws(Failure) {
+    private func note(_ restoration: RestoreNote, in folder: String?) throws(Failure) {
         guard let folder else { return }
         let path = "\(folder)/\(StoredConfiguration.fileName)"
         let bytes = try? File.read(path, bytesMax: StoredConfiguration.bytesMax)

@@ -17,7 +17,7 @@ public struct Keyring: Sendable, Equatable {
     public internal(set) var keys: [Key]
     /// Removed keys that may still open seat tokens, in the order of removal.
     public internal(set) var retired: [RetiredKey] = []
-    /// Counts the changes of the active key. Of two keyrings, the one with the greater generation
+    /// Counts the changes of the active key, and the removals. Of two keyrings, the one with the greater generation
     /// is newer.
     public private(set) var generation: UInt32
     /// A key file or another member may contain any generation. This limit ensures that it can
@@ -55,6 +55,12 @@ public struct Keyring: Sendable, Equatable {
         guard let index = keys.firstIndex(where: { $0.id == id }) else { throw .unknownKey }
         keys.swapAt(0, index)
         self.generation = max(self.generation, min(generation, Keyring.generationMax))
+    }
+
+    /// Makes this keyring newer than that of a member which has missed a removal. Keys that only files have set stay
+    /// without a generation.
+    package mutating func countRemoval() {
+        if generation > 0 { generation = min(generation + 1, Keyring.generationMax) }
     }
 
     public mutating func remove(_ id: UInt32) throws(Refusal) {

@@ -7,7 +7,7 @@ import Testing
 extension EndToEnd {
     /// Tests that replace the cluster's keys while players sit at their tables.
     @Suite struct KeyRotationTests {
-        /// Makes all times ten times shorter: a key may be removed after six seconds without use.
+        /// Makes all times ten times shorter.
         private static let isFast = (["HOKMD_TESTING=1"], ["--time-scale", "0.1"])
 
         private func command(_ arguments: [String]) async throws -> String {

@@ -36,14 +36,26 @@ import Testing
         #expect(world.violation == nil)
     }
 
+    @Test func `a node that was down during a removal drops the key when it returns`() throws {
+        var world = try rotated()
+        world.start(3)
+        world.run(for: .seconds(10))
+        world.crash(3)
+        let old = try #require(Key(bytes: World.keyBytes))
+        let removed = world.change(.remove(old.id), at: 0)
+        world.run(for: .seconds(15))
+        #expect(removed && world.nodes[3].keyring.key(old.id) != nil)
+        world.start(3)
+        world.run(for: .seconds(2))
+        #expect(
+            world.nodes[3].keyring.keys == world.nodes[0].keyring.keys && world.violation == nil)
+    }
+
     @Test func `a key that is removed lets nobody in`() throws {
         var world = try rotated()
         let old = try #require(Key(bytes: World.keyBytes))
-        let early = world.change(.remove(old.id), at: 0)
-        #expect(!early)
-        world.run(for: .seconds(62))
-        let late = world.change(.remove(old.id), at: 0)
-        #expect(late)
+        let removed = world.change(.remove(old.id), at: 0)
+        #expect(removed)
         world.run(for: .seconds(2))
         for index in 0..<3 { #expect(world.nodes[index].keyring.key(old.id) == nil) }
         // The node has only the old key, so it can't join.

@@ -1,18 +1,20 @@
 """The cluster's key changes with one command, and no node or backup is locked out for good."""
 
 import re
+import subprocess
 
 from configured import ConfiguredNode, start_cluster
+from databases import command, run_one
+from replicas import add_node, broken_disk, wait_for_replicas
+from rooms import expect_exact, open_rooms
 from support.nodes import agree
+from support.paths import BINARY
 from support.waiting import wait
-from world import World
-
-# A node refuses to remove a key for a minute.
-ROTATION_SECONDS = 150
+from world import SiteNode, World
 
 
-def keys(node: ConfiguredNode, use: str) -> list[str]:
-    return re.findall(rf"(?m)^(\w{{8}}) +{use}", node.command("keys", "list"))
+def keys(node: SiteNode, use: str) -> list[str]:
+    return re.findall(rf"(?m)^(\w{{8}}) +{use}", command(node, "keys", "list"))
 
 
 def test_a_backup_from_before_a_rotation_rejoins_by_the_printed_remedy(world: World) -> None:
@@ -27,7 +29,6 @@ def test_a_backup_from_before_a_rotation_rejoins_by_the_printed_remedy(world: Wo
     third.run()
     wait("all nodes are ready", lambda: agree(nodes))
 
-    first.patience = ROTATION_SECONDS
     first.command("keys", "rotate")
     new = keys(first, "active")
     assert new != old
@@ -67,3 +68,61 @@ def test_a_node_that_cannot_write_its_key_file_keeps_its_key(world: World) -> No
     file.mkdir()
     assert "a1 cannot write its key-file" in node.command("keys", "rotate", fails=True)
     assert keys(node, "active") == old and not keys(node, "accepted")
+
+
+def change_key(node: SiteNode) -> str:
+    """Makes a new key the active one, and returns the ID of the old one."""
+    (old,) = keys(node, "active")
+    subprocess.run([BINARY, "keygen", "--out", node.folder / "new.key"], check=True, capture_output=True)
+    command(node, "keys", "add", "new.key")
+    command(node, "keys", "use", *keys(node, "accepted"))
+    return old
+
+
+def test_a_key_stays_while_a_voter_is_down_that_has_missed_the_change(world: World) -> None:
+    first, _, third = nodes = start_cluster(world, 3)
+    third.kill()
+    wait("the failure is known", lambda: third.name not in first.members())
+    old = change_key(first)
+    assert "a3 is not running" in first.command("keys", "remove", old, fails=True)
+    third.run()
+    wait("all nodes are ready", lambda: agree(nodes))
+    first.command("keys", "remove", old)
+    third.kill()
+    assert keys(third.run(), "accepted") == []
+
+
+def test_a_node_that_returns_with_a_removed_key_drops_it(world: World) -> None:
+    first, _, third = start_cluster(world, 3)
+    old = change_key(first)
+    file = third.home / "cluster.key"
+    before = wait("the file has the new key", lambda: "generation 1" in file.read_text() and file.read_text())
+    first.command("keys", "remove", old)
+    third.kill()
+    file.write_text(before)
+    third.run()
+    wait("the key is gone", lambda: keys(third, "accepted") == [] and "retired" in file.read_text())
+
+
+def test_a_key_stays_while_a_full_disk_has_rooms_with_it(world: World) -> None:
+    node = add_node(world).run()
+    wait_for_replicas([node])
+    rooms = open_rooms(node)
+    with broken_disk(node, "full"):
+        old = change_key(node)
+        assert "stored rooms" in command(node, "keys", "remove", old, fails=True)
+    wait("the key is removed", lambda: command(node, "keys", "remove", old), tolerated=(AssertionError,))
+    node.stop()
+    expect_exact(node.run(), rooms)
+
+
+def test_a_key_stays_while_the_database_is_down(world: World) -> None:
+    database, node = run_one(world)
+    rooms = open_rooms(node)
+    database.crash()
+    old = change_key(node)
+    assert "stored rooms" in command(node, "keys", "remove", old, fails=True)
+    database.start()
+    wait("the key is removed", lambda: command(node, "keys", "remove", old), tolerated=(AssertionError,))
+    node.stop()
+    expect_exact(node.run(), rooms)

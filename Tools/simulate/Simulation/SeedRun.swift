@@ -138,6 +138,7 @@ package struct SeedRun: FaultRun {
         world.run(for: .seconds(13))
         world.act(world.externalClients?.faultsEnded(now: world.now) ?? [])
         guard let first = agree() else { return nil }
+        world.fail(injector.keys.missedRemoval(in: world).map { (.agreement, $0) })
         injector.killSomeForGood(in: &world)
         guard let second = agree() else { return nil }
         world.run(for: SeedRun.restAfter)

@@ -14,7 +14,6 @@ package struct MembershipState: Sendable {
     var generator: Randomness
     var peers = Peers()
     var keyring: Keyring
-    var keyUses = KeyUses()
     var join: JoinState
     var news = Dissemination()
     var announcements = Announcements()

@@ -366,6 +366,7 @@ public struct SWIM: Sendable {
             node.counters[.packetsUndecodable] += 1
         }
         keyManager.sendKeysIfPrimaryDiffers(source, node: &node)
+        keyManager.compareKeys(with: source, node: &node)
     }
 
     private mutating func handle(_ message: Message, from source: PacketSource) {

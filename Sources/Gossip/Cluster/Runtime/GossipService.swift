@@ -310,6 +310,15 @@ public final class GossipService: Sendable {
         try await eventLoop.submit { [driver] in driver.value.swim.keyring }.get()
     }
 
+    /// The keys with which this node would start again; nil if it stores none.
+    package func keyFile() async throws -> (keyring: Keyring, isReadOnly: Bool)? {
+        try await eventLoop.submit { [driver] in
+            let options = driver.value.options
+            guard options.keyFile != nil || options.stateDirectory != nil else { return nil }
+            return (driver.value.keys.fileContent, driver.value.keys.isKeyFileReadOnly)
+        }.get()
+    }
+
     /// Asks every present member to make the change, and returns their answers.
     ///
     /// - Throws: `KeyRefusal` if this node can't make the change itself, or is running another one.

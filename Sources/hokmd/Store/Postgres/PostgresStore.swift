@@ -293,6 +293,15 @@ package final class PostgresStore: SharedStorage {
         needsReseal = false
     }
 
+    /// Throws unless this node owns the database.
+    package func isSealed(with key: Key) throws(StoreFailure) -> Bool {
+        guard isOwner, let prefix = (try? RecordCipher(key))?.prefix else {
+            throw StoreFailure("this node has not acquired the database")
+        }
+        guard ciphers.prefixes.first == prefix else { return false }
+        return try rooms(notSealedWith: [prefix]).isEmpty
+    }
+
     private func rooms(notSealedWith prefixes: [[UInt8]]) throws(StoreFailure) -> [RoomID] {
         try fenced(
             "SELECT code FROM hokmd.rooms WHERE hokmd.holds($1) AND substr(sealed, 1, 4) <> ALL ($2)",

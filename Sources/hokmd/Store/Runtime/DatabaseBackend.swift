@@ -37,6 +37,11 @@ final class DatabaseBackend: StoreBackend {
         store.session.close()
     }
 
+    func isSealed(with key: Key, isPrimary: Bool) throws(StoreFailure) -> Bool {
+        guard isPrimary else { return true }
+        return try store.isSealed(with: key)
+    }
+
     func run(_ job: DiskJob, now: Instant) -> DiskResult {
         let result = worker.run(job, now: now)
         watermark.record(worker.watermark)

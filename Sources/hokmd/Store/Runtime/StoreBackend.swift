@@ -15,6 +15,8 @@ protocol StoreBackend: AnyObject {
     /// Call it after jobs, and each second.
     func maintain()
     func use(_ keyring: Keyring)
+    /// Whether the rooms that this node is responsible for need no other key.
+    func isSealed(with key: Key, isPrimary: Bool) throws(StoreFailure) -> Bool
     func resumeDeliveries()
     /// Puts `store.db` aside if it belongs to another cluster. Returns whether no such file is in use afterwards.
     func retireFile(unlessOf lineage: UInt64) -> Bool
@@ -45,6 +47,9 @@ final class FileBackend: StoreBackend {
 
     func open() throws(StoreFailure) { _ = try file.usage() }
     func use(_ keyring: Keyring) { file.use(keyring) }
+    func isSealed(with key: Key, isPrimary: Bool) throws(StoreFailure) -> Bool {
+        try file.isSealed(with: key)
+    }
     func resumeDeliveries() { disk.resumeDeliveries() }
     func close() { file.close() }
 

@@ -82,6 +82,13 @@ package final class StoreService: StoreReading {
         try await perform { backend throws(StoreFailure) in try body(backend.reader) }
     }
 
+    /// Whether this node's file, or the database of which it is the primary, needs no other key.
+    package func isSealed(with key: Key) async throws -> Bool {
+        try await perform { [isPrimary = status.isPrimary] backend throws(StoreFailure) in
+            try backend.isSealed(with: key, isPrimary: isPrimary)
+        }
+    }
+
     /// Returns nil if there is no database to which this node objects.
     package func recoverDatabase() async throws -> String? {
         guard status.isPrimary else { throw Self.notServing }

@@ -15,7 +15,8 @@ import Testing
         return try #require(reports.first)
     }
 
-    @Test func `a key is removed only after it was unused for a minute`() throws {
+    @Test func `a key is removed as soon as no member uses it, and no member fails by that`() throws
+    {
         var network = Network(seed: 6)
         for index in 0..<3 { network.start(index) }
         network.run(for: .seconds(2))
@@ -29,11 +30,6 @@ import Testing
             #expect(report.missing.isEmpty && report.answers.count == 3)
             #expect(report.answers.values.allSatisfy { $0.outcome == .done })
         }
-        network.run(for: .seconds(50))
-        #expect(throws: KeyRefusal.refused(.inUse)) {
-            try network.nodes[0].machine.change(.remove(old.id), now: network.now)
-        }
-        network.run(for: .seconds(12))
         let report = try change(&network, .remove(old.id))
         #expect(report.missing.isEmpty && report.answers.count == 3)
         for node in network.nodes { #expect(node.machine.keyring.keys == [new]) }

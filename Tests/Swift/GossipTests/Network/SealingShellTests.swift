@@ -32,10 +32,6 @@ import Testing
             #expect(list.answers.count == 3)
             #expect(
                 list.answers.values.allSatisfy { $0.keyIDs == [other.id, TestCluster.key.id] })
-            // The old key sealed a packet within the last minute.
-            await #expect(throws: KeyRefusal.refused(.inUse)) {
-                try await nodes[0].change(.remove(TestCluster.key.id))
-            }
             await #expect(throws: KeyRefusal.refused(.unknownKey)) {
                 try await nodes[0].change(.use(1))
             }

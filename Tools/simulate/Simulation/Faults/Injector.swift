@@ -21,7 +21,7 @@ package struct Injector {
     private var random: Randomness
     private var undos: [(at: Instant, undo: Undo)] = []
     private var next: Instant
-    private var keys = KeyRotation()
+    private(set) var keys = KeyRotation()
     /// The nodes whose state directory has a backup.
     private var backups: Set<Int> = []
     /// The nodes that crash for good right after their start.

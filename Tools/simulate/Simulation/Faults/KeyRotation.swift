@@ -5,7 +5,8 @@ internal import Keys
 /// primary, and removes an old key only when every node has the new one.
 struct KeyRotation: Sendable {
     private var newest = [UInt8](repeating: 5, count: Key.bytesCount)
-    private var isInstalled = true
+    /// The removed keys, each with the node that got the command.
+    private var removals: [(id: UInt32, node: Int)] = []
 
     mutating func step(
         in world: inout World, at index: Int, using random: inout Randomness
@@ -16,15 +17,30 @@ struct KeyRotation: Sendable {
                 return world.change(
                     .use(key.id, generation: world.nodes[index].swim.nextKeyGeneration), at: index)
             }
-            // The node refuses to remove a key that was used within the last minute.
             let isUsed = world.nodes.allSatisfy { $0.keyring.primary.id == key.id }
             if let old = keyring.keys.last, old.id != key.id, isUsed, random.chance(0.5) {
-                return world.change(.remove(old.id), at: index)
+                guard world.change(.remove(old.id), at: index) else { return false }
+                removals.append((old.id, index))
+                return true
             }
             guard keyring.keys.count < 4 else { return false }
             newest = random.bytes(Key.bytesCount)
         }
         return world.change(.install(newest), at: index)
+    }
+
+    /// Names a running node that still accepts a key which another running node has removed.
+    func missedRemoval(in world: World) -> String? {
+        let running = world.nodes.filter { $0.isUp && $0.lifecycle == .staying }
+        for removal in removals
+        where running.contains(where: {
+            $0.index == removal.node && $0.keyring.key(removal.id) == nil
+        }) {
+            if let node = running.first(where: { $0.keyring.key(removal.id) != nil }) {
+                return "\(node.name) still accepts the removed key \(Key.text(of: removal.id))"
+            }
+        }
+        return nil
     }
 
     /// Whether the key file of each node contains the key, including nodes that are down.

@@ -17,7 +17,7 @@ public struct KeyAnswer: Equatable, Sendable {
         case unknownKey = 1
         case isPrimary = 2
         case full = 3
-        /// A packet was sealed or opened with this key within the last minute.
+        /// Release 0.6.0 refuses to remove a key that it has used within the last minute.
         case inUse = 4
         case badKey = 5
         /// The command was carried out, but the member's key file can't be written and does not contain the active key.

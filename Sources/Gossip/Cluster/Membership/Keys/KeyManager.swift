@@ -8,7 +8,10 @@ struct KeyManager: Sendable {
 
     private static let keyRetry: Duration = .milliseconds(500)
 
+    private static let comparisonInterval = Duration.seconds(1)
+
     private var keyOperation: KeyOperation?
+    private var compareAt = Instant.origin
     /// The ids of the keys in a key file that can't be written; nil if the file can be written.
     var readOnlyFileKeys: [UInt32]?
     /// Seconds since 1970, as the owner last set them.
@@ -87,12 +90,9 @@ struct KeyManager: Sendable {
             case .use(let id, let generation):
                 try node.keyring.use(id, generation: generation)
             case .remove(let id):
-                if let used = node.keyUses[id], used.duration(to: node.now) < KeyChange.idleTime,
-                    node.keyring.key(id) != nil, node.keyring.primary.id != id
-                {
-                    outcome = .inUse
-                } else if node.keyring.key(id) != nil {
+                if node.keyring.key(id) != nil {
                     try node.keyring.retire(id, wallClock: wallClock + clockDoubt)
+                    node.keyring.countRemoval()
                 }
             }
         } catch {
@@ -145,6 +145,20 @@ struct KeyManager: Sendable {
     }
 
     // MARK: Members that missed a change
+
+    /// Asks a sender for its keys while this node has several, since it may have missed a removal.
+    mutating func compareKeys(with source: PacketSource, node: inout MembershipState) {
+        guard node.keyring.keys.count > 1, source.keyID == node.keyring.primary.id,
+            compareAt <= node.now,
+            node.isTrusted(source)
+        else { return }
+        compareAt = node.now + Self.comparisonInterval
+        node.enqueue(
+            OutgoingPacket(
+                to: source.address, recipient: source.id,
+                message: .keys([], generation: node.keyring.generation),
+                keyID: source.keyID, carriesNews: false))
+    }
 
     /// Sends keys to a sender that does not use this node's active key. One of the two nodes was
     /// absent when the primary changed, and the packet is sealed with a key that both have. During
@@ -200,8 +214,11 @@ struct KeyManager: Sendable {
         guard let primary = theirs.first, theirs.count == keys.count else { return }
         var adopted = Keyring(
             primary: primary, accepted: Array(theirs.dropFirst()), generation: generation)
-        // Keep this node's keys too while there is room, since other members may still use them.
-        for key in node.keyring.keys { _ = try? adopted.install(key) }
+        // If only the active key has changed, other members may still use this node's keys. Any further
+        // generation may be a removal.
+        if primary != node.keyring.primary, generation <= node.keyring.generation + 1 {
+            for key in node.keyring.keys { _ = try? adopted.install(key) }
+        }
         adopted.remember(node.keyring, wallClock: wallClock, doubt: clockDoubt)
         node.keyring = adopted
         node.emit(.keyring(adopted))

@@ -90,7 +90,6 @@ struct PacketOpener: Sendable {
         if source.isProven, let position, node.table.entries[position].refused != nil {
             detector.discardRefusal(position, node: &node)
         }
-        node.keyUses.record(header.keyID, at: node.now)
         return .source(source)
     }
 

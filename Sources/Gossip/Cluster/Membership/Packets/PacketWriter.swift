@@ -44,7 +44,6 @@ struct PacketWriter: Sendable {
     private mutating func sealContent(
         with key: Key, sequence: UInt64, into buffer: inout [UInt8], node: inout MembershipState
     ) {
-        node.keyUses.record(key.id, at: node.now)
         let header = PacketHeader(
             keyID: key.id, sender: node.id, instance: node.table.ownIncarnation.instance,
             sequence: sequence == 0 ? node.outgoing.nextSequence() : sequence)

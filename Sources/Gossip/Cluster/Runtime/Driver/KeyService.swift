@@ -8,9 +8,9 @@ internal import Platform
 final class KeyService {
     private var pendingChange: EventLoopPromise<KeyReport>?
     /// The content of the key file when it was last read or written.
-    private var fileContent: Keyring
+    private(set) var fileContent: Keyring
     /// Whether the key file can't be written.
-    private var isKeyFileReadOnly: Bool
+    private(set) var isKeyFileReadOnly: Bool
 
     init(_ start: GossipStart) {
         fileContent = start.configuration.keyring
@@ -136,14 +136,10 @@ public enum KeyChange: Sendable {
     case add(Key)
     /// Makes the key the primary, which seals all packets from now on.
     case use(UInt32)
-    /// Removes the key. Members refuse this if they used the key within the last minute. Seat
-    /// tokens that were sealed with it stay valid.
+    /// Removes the key. The caller must know that no node needs it. Seat tokens that were sealed with it stay valid.
     case remove(UInt32)
     /// Removes the key even if it is in use, and invalidates the seat tokens that were sealed with
     /// it. If a member's answer still lists the key, the member has not received the revocation
     /// yet, and the caller must try again.
     case revoke(UInt32)
-
-    /// How long a key must have been unused before it may be removed.
-    package static let idleTime = Duration.seconds(60)
 }

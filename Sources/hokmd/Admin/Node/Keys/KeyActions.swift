@@ -40,15 +40,23 @@ struct KeyActions {
         try await change(.use(try number(id)), "key \(id) is active")
     }
 
-    func removeKey(_ id: String) async throws(AdminRefusal) -> String {
+    func removeKey(_ id: String, asking queries: NodeQueries) async throws(AdminRefusal) -> String {
         let key = try number(id)
-        try await requireRemovable(key, id, orRetired: false)
-        return try await change(.remove(key), "key \(id) is removed")
+        try await requireRemovable(key, id)
+        let removal = KeyRemoval(key: key, queries: queries)
+        if let obstacle = await removal.obstacle() {
+            throw .unavailable("key \(id) may still be needed, and stays: \(obstacle)")
+        }
+        let done = try await change(.remove(key), "key \(id) is removed")
+        if let remainder = await removal.remainder() {
+            throw .unavailable("key \(id) is not removed everywhere yet: \(remainder)")
+        }
+        return done
     }
 
     func revokeKey(_ id: String) async throws(AdminRefusal) -> String {
         let key = try number(id)
-        try await requireRemovable(key, id, orRetired: true)
+        try await requireRemovable(key, id)
         var report = try await report(of: .revoke(key))
         for _ in 1..<Self.revocationTries
         where report.missing.isEmpty
@@ -67,23 +75,15 @@ struct KeyActions {
         return done
     }
 
-    /// Checks that the key exists and that no node still needs it. The removal itself can't tell: a
+    /// Checks that the key exists and is active nowhere. The removal itself can't tell: a
     /// member without the key reports success.
-    private func requireRemovable(
-        _ key: UInt32, _ id: String, orRetired: Bool
-    ) async throws(AdminRefusal) {
-        guard let known = try? await gossip.change(.list) else { return }
-        let isRetired =
-            (try? await gossip.keyring())?.isRetired(key) ?? false
-        guard
-            known.answers.values.contains(where: { $0.keyIDs.contains(key) })
-                || (orRetired && isRetired)
-        else {
-            throw AdminRefusal(
-                .notFound,
-                isRetired
-                    ? "key \(id) is removed already; --now ends the seat tokens made with it too"
-                    : "there is no key \(id)")
+    ///
+    /// A removed key passes, so that a second attempt can confirm the first.
+    private func requireRemovable(_ key: UInt32, _ id: String) async throws(AdminRefusal) {
+        let known = try await report(of: .list)
+        let isRetired = (try? await gossip.keyring())?.isRetired(key) ?? false
+        guard isRetired || known.answers.values.contains(where: { $0.keyIDs.contains(key) }) else {
+            throw AdminRefusal(.notFound, "there is no key \(id)")
         }
         guard known.keyFileStale.isEmpty else { throw AdminRefusal(.conflict, keyFileStale(known)) }
         let users = known.answers.filter { $0.value.keyIDs.first == key }.keys

@@ -3,7 +3,7 @@ package import Calls
 
 extension NodeCalls {
     static let keys: [any NodeCall.Type] = [
-        ListKeys.self, AddKey.self, UseKey.self, RemoveKey.self,
+        ListKeys.self, AddKey.self, UseKey.self, RemoveKey.self, CheckKeyRemoval.self,
     ]
 }
 
@@ -61,6 +61,7 @@ package struct RemoveKey: RoutedCall, NodeCall {
 
     func answer(on node: AdminNode) async throws -> ActionReport {
         let keys = KeyActions(gossip: node.gossip)
-        return ActionReport(try await isLeaked ? keys.revokeKey(id) : keys.removeKey(id))
+        return ActionReport(
+            try await isLeaked ? keys.revokeKey(id) : keys.removeKey(id, asking: node.queries))
     }
 }

@@ -10,14 +10,14 @@ struct KeyRotationCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "rotate", abstract: "Replaces the cluster's keys by a new key.",
         discussion: """
-            All nodes must be running, and must be able to write their key files. The command \
-            takes about a minute, and players keep their seats.
+            All nodes must be running, and must be able to write their key files. The old key \
+            is removed when no node and no database needs it. Players keep their seats.
             """)
 
     @OptionGroup var options: OperatorOptions
 
-    /// Packets with the old key may still be on their way when the wait begins.
-    private static let waitTime = KeyChange.idleTime + .seconds(3)
+    /// A node that reboots is back within this time.
+    private static let waitMax = Duration.seconds(120)
 
     func run() throws {
         let client = try options.client(isAction: true)
@@ -54,13 +54,21 @@ struct KeyRotationCommand: ParsableCommand {
                 + "start it, or remove it with hokmd forget \(absent)")
     }
 
+    /// Repeats the request while a node needs the key, or has not answered.
     private func remove(_ id: String) throws(Failure) {
-        let call = RemoveKey { $0.id = id }
-        guard (try? options.perform(call)) == nil else { return }
-        Failure.printError("waiting a minute, until no node uses key \(id) any more")
-        Program.pause(Self.waitTime)
-        do { try options.perform(call) } catch {
-            throw Failure(.failed, "\(error.reason); then finish with hokmd keys remove \(id)")
+        let end = ContinuousClock.now + Self.waitMax
+        var shown = ""
+        while true {
+            do { return try options.perform(RemoveKey { $0.id = id }) } catch {
+                guard .now < end else {
+                    throw Failure(
+                        .failed, "\(error.reason); then finish with hokmd keys remove \(id)")
+                }
+                if exchange(&shown, with: error.reason) != error.reason {
+                    Failure.printError("waiting: \(shown)")
+                }
+            }
+            Program.pause(.seconds(1))
         }
     }
 }

@@ -225,6 +225,17 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
         }
     }
 
+    /// True also if there is no file. It encrypts the rooms anew if that is due.
+    package func isSealed(with key: Key) throws(StoreFailure) -> Bool {
+        try translating { () throws(StoreProblem) in
+            if folder.connection == nil, try !folder.files.exists() { return true }
+            return try folder.attempt { open throws(StoreProblem) in
+                try reseal(open)
+                return open.tables.summary.keyID == key.id
+            }
+        }
+    }
+
     private func reseal(_ open: StoreConnection) throws(StoreProblem) {
         let key = folder.keyring.primary
         guard open.tables.summary.keyID != key.id else { return }

@@ -95,7 +95,9 @@ struct Edits {
         {
             return true
         }
-        return version.editedIn[key] ?? 0 > baseline.edits[key]?.seenAt ?? baseline.number
+        // A policy that counts as a whole also changes settings that have no edit of their own.
+        let ofPart = baseline.edits.filter { $0.key.part == key.part }.map(\.value.seenAt).min()
+        return version.editedIn[key] ?? 0 > baseline.edits[key]?.seenAt ?? ofPart ?? baseline.number
     }
 
     private mutating func apply(_ keys: [SettingKey]) {

@@ -17,6 +17,8 @@ final class ConfigurationHost {
     var actor: ConfigurationActor?
     /// The commands that wait for the node.
     var commands: [ConfigurationCommand] = []
+    /// The commands that the node has got and has not answered.
+    var openCommands = 0
 
     init(name: String, role: NodeRole, files: SimulatedFiles, disk: UInt64) {
         self.name = name
@@ -84,7 +86,10 @@ final class ConfigurationActor: SimulatedActor, @unchecked Sendable {  // One th
             let new = Surroundings(own: own, members: known, view: view, seesMajority: seesMajority)
             if exchange(&cluster, with: new) != new { events.append(.cluster(new)) }
         }
-        if case .wake = input { events += exchange(&host.commands, with: []).map { .command($0) } }
+        if case .wake = input {
+            host.openCommands += host.commands.count
+            events += exchange(&host.commands, with: []).map { .command($0) }
+        }
         var effects: [ActorEffect] = []
         for event in events {
             for effect in machine?.handle(event, now: now, using: &generator) ?? [] {
@@ -146,7 +151,9 @@ final class ConfigurationActor: SimulatedActor, @unchecked Sendable {  // One th
             oracle.checkRequest(request, of: host, in: view)
             return [.requestConfiguration(request)]
         case .announce(let revision): return [.configurationRevision(revision)]
-        case .answer: return []
+        case .answer:
+            host.openCommands -= 1
+            return []
         }
     }
 }

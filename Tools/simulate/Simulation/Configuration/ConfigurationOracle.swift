@@ -29,6 +29,10 @@ final class ConfigurationOracle {
     /// The machine whose edit has given each setting its present value.
     private var authors: [SettingKey: String] = [:]
 
+    private var latestStamp: ConfigurationStamp?
+    /// Whether restores have destroyed every copy of the latest version. A node's older copy may then replace it.
+    private(set) var isLatestLost = false
+
     var latest: ConfigurationVersion { versions.last ?? ConfigurationVersion() }
 
     private func fail(_ invariant: Violation.Invariant, _ text: String) {
@@ -46,7 +50,11 @@ final class ConfigurationOracle {
         for setting in SimulatedSetting.allCases where former[setting] != host.files[setting] {
             let old = former[setting].map { setting.value($0).value }
             let new = host.files[setting].map { setting.value($0).value }
-            permits.append(Permit(machine: host.name, key: setting.key, value: new))
+            // A push that still waits takes the files as they are now.
+            permits.append(
+                Permit(
+                    machine: host.name, key: setting.key, value: new,
+                    isCommand: host.openCommands > 0))
             if members.contains(host.name) {
                 edits[host.name, default: [:]][setting.key] = (old, new)
             }
@@ -67,6 +75,14 @@ final class ConfigurationOracle {
             }
             permits.append(
                 Permit(machine: host.name, key: setting.key, value: value, isCommand: true))
+        }
+    }
+
+    /// Call it when a machine has lost what it had stored.
+    func checkForLoss(among hosts: some Sequence<ConfigurationHost>) {
+        guard let digest = latestStamp?.digest else { return }
+        isLatestLost = !hosts.contains {
+            $0.stored?.contents[digest] != nil || $0.actor?.machine?.contents[digest] != nil
         }
     }
 
@@ -115,11 +131,26 @@ final class ConfigurationOracle {
         }
         let former = latest
         let changed = version.values.keys(differingFrom: former.values)
-        if !changed.isEmpty, version.number != former.number + 1 {
+        let isReplacement = isLatestLost
+        let isNext =
+            isReplacement ? version.number >= former.number : version.number == former.number + 1
+        if !changed.isEmpty, !isNext {
             fail(.oneConfiguration, "version \(version.number) follows version \(former.number)")
         }
-        for key in changed { judge(key, version.values[key], by: machine, after: former) }
+        for key in changed where !isReplacement {
+            judge(key, version.values[key], by: machine, after: former)
+        }
+        // A later change of a certificate is judged by itself.
+        for key in changed where key.part.isOffered {
+            for name in edits.keys { edits[name]?[key] = nil }
+        }
         versions.append(version)
+        latestStamp = stamp
+        isLatestLost = false
+        if isReplacement {
+            edits = [:]
+            authors = [:]
+        }
         everInForce.formUnion(version.values.entries.map(\.value))
     }
 

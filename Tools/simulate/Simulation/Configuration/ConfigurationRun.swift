@@ -65,6 +65,7 @@ package struct ConfigurationRun: FaultRun {
         while world.now < end, world.violation == nil {
             advance(until: min(end, injector.nextDeadline, nextAction))
             injector.act(on: &world)
+            site.goneMachines = Set(world.nodes.filter(\.hasGone).map(\.name))
             guard nextAction <= world.now else { continue }
             operators.act(in: &world)
             let pauseMax: Duration = random.chance(0.3) ? .milliseconds(50) : .seconds(2)
@@ -124,6 +125,8 @@ package struct ConfigurationRun: FaultRun {
     private mutating func replaceWhatIsLost() {
         let hasLostMachines = site.losses > 0 || world.nodes.contains(where: \.hasGone)
         guard hasLostMachines else { return }
+        site.oracle.checkForLoss(among: running)
+        if site.oracle.isLatestLost { return pushInPlaceOfLostVersion() }
         for node in world.nodes where node.isUp && !node.isLaunched {
             guard let host = site.hosts[node.index], let machine = host.actor?.machine,
                 !machine.status.isEditing
@@ -142,6 +145,18 @@ package struct ConfigurationRun: FaultRun {
                 return world.wakeActors(node.index)
             }
         }
+    }
+
+    private mutating func pushInPlaceOfLostVersion() {
+        guard
+            let node = world.nodes.first(where: {
+                $0.isUp && $0.lifecycle == .staying && !$0.isLaunched
+            }),
+            let host = site.hosts[node.index], host.openCommands == 0
+        else { return }
+        site.oracle.recordCommand(.push([]), on: host)
+        host.commands.append(.push([]))
+        world.wakeActors(node.index)
     }
 
     /// A member must start from its stored copy without writing, and change nothing by that.

@@ -10,6 +10,8 @@ final class ConfigurationSite {
     var firstFiles: [Int: SimulatedFiles] = [:]
     /// How often a machine has lost what it had stored.
     private(set) var losses = 0
+    /// The machines that have left for good.
+    var goneMachines: Set<String> = []
     private let bug: InjectedConfigurationBug
     /// The text of each value, for `hokmd config pull`.
     private var texts: [ClusterValue: String] = [:]
@@ -30,6 +32,8 @@ final class ConfigurationSite {
         host.commands = []
         let actor = ConfigurationActor(host, oracle: oracle, bug: bug)
         host.actor = actor
+        host.openCommands = 0
+        oracle.checkForLoss(among: hosts.values.filter { !goneMachines.contains($0.name) })
         return actor
     }
 

@@ -7,7 +7,8 @@ import time
 from configuration import make_cloud
 from configured import edit
 from joins import acting
-from members import Member
+from members import Member, add
+from replicas import wait_for_three_voters
 from support.paths import BINARY
 from support.waiting import wait
 from tiers import write_policy, write_script
@@ -120,3 +121,26 @@ def test_a_dry_run_publishes_nothing(world):
     stays("nothing is published", 13, lambda: not outside.entries())
     node.configure({"dry-run": "false"})
     wait("the address is published", outside.entries)
+
+
+def test_the_scaler_of_another_cluster_with_the_same_key_does_not_stop_this_one(world):
+    outside = Outside(world)
+    first = outside.node(balancers=1, ready_within=600).run()
+    nodes = [first, add(world, first), add(world, first)]
+    wait_for_three_voters(nodes)
+    dead = nodes.pop()
+    dead.kill()
+
+    strangers = [Member(world, dry_run="false") for _ in range(2)]
+    for stranger in strangers:
+        stranger.add_secret("key-file", (first.home / "key-file").read_text())
+    strangers[1].configure({"join": strangers[0].run().address("gossip")})
+    strangers[1].run().stop()
+    strangers[1].ports["gossip"] = dead.ports["gossip"]
+    strangers[1].run()
+    wait("the clusters meet", lambda: first.alarm("founded_apart"), details=first.alarms)
+
+    edit(first.home / "policy.yaml", "min: 1, max: 9", "min: 3, max: 9")
+    wait("the first cluster rents a machine", outside.machines, details=lambda: first.command("status"))
+    own = {node.name for node in nodes}
+    stays("each node names a scaler of its own cluster", 5, lambda: {acting(node) for node in nodes} <= own)

@@ -95,7 +95,7 @@ def test_a_key_stays_while_a_voter_is_down_that_has_missed_the_change(world: Wor
 def test_a_node_that_returns_with_a_removed_key_drops_it(world: World) -> None:
     first, _, third = start_cluster(world, 3)
     old = change_key(first)
-    file = third.home / "cluster.key"
+    file = third.folder / re.search(r"key-file: (.*)", third.configuration.read_text())[1]
     before = wait("the file has the new key", lambda: "generation 1" in file.read_text() and file.read_text())
     first.command("keys", "remove", old)
     third.kill()

@@ -1,12 +1,13 @@
 """Follows scaling.md from three machines to a cluster that grows and shrinks in both tiers, over HTTPS.
 
 A launched server and a launched balancer lose power on the way. The scaler keeps an unreachable server for eleven
-minutes, which decides how long this takes.
+minutes, which decides how long this takes. Meanwhile a copy from a backup runs with the same cloud and name server.
 """
 
 import datetime
 import os
 import re
+import shutil
 import ssl
 import statistics
 import subprocess
@@ -18,7 +19,7 @@ from authority import Authority
 from browsers import Browsers
 from datacentre import Datacentre, entry
 from hetzner_mock import TOKEN, Hetzner
-from network import BRIDGE, DOCS, DOMAIN, follow, status, until
+from network import BRIDGE, DOCS, DOMAIN, follow, ip, status, until
 from support.load import Players, summary
 
 # Small limits, so that a hundred players need six servers and four balancers.
@@ -149,6 +150,7 @@ class Growth:
                       lambda: max(browsers.open.values()) <= CONNECTIONS * 0.75, 180)
                 say(f"connections: {dict(browsers.open)}")
                 self.report_start_times()
+                self.start_copy()
                 balancer = min(self.ready("balancer") & self.cloud.machines.keys())
                 until("a launched balancer has players", self.first, lambda: browsers.open[self.address(balancer)])
                 cut = browsers.open[self.address(balancer)]
@@ -163,6 +165,22 @@ class Growth:
             say(summary(report))
         assert sum(report["closed_sockets"] for report in reports) <= cut, f"{cut} were on the lost balancer"
 
+    def start_copy(self):
+        """It reaches the cloud and the name server, but no node of the cluster."""
+        self.first.run("hokmd", "backup", "/hokmd.backup")
+        self.copy = self.datacentre.start("staging", 9).install(self.datacentre.package)
+        for number in 1, 2, 3:
+            for address in f"10.77.0.{number + 1}", f"203.0.113.{number}":
+                ip(f"route add blackhole {address}", self.copy)
+        shutil.copy(f"{self.first.root}/hokmd.backup", self.copy.root)
+        assert "is a copy" in self.copy.run("hokmd", "restore", "--found", "--force", "/hokmd.backup")
+        say("a copy runs")
+
+    def check_copy(self):
+        assert "restored_copy" in [alarm["name"] for alarm in status(self.copy)["alarms"]]
+        assert logged_at(self.copy, "hokmd", "scaler runs")
+        assert not logged_at(self.copy, "hokmd", "(publishing balancers|action=(launch|drain|terminate):)")
+
     def address(self, name):
         return self.cloud.machines[name].result().address
 
@@ -176,6 +194,7 @@ class Growth:
         assert entry() == FIXED
         until("no machine is left", self.first, lambda: not self.cloud.mock.running(), 700)
         say(f"all {len(self.cloud.mock.servers)} launched machines are deleted")
+        self.check_copy()
 
 
 with Datacentre(*sys.argv[1:4]) as place:

@@ -29,9 +29,10 @@ final class ConfigurationOracle {
     /// The machine whose edit has given each setting its present value.
     private var authors: [SettingKey: String] = [:]
 
+    private var voters: [NodeID] = []
     private var latestStamp: ConfigurationStamp?
-    /// Whether restores have destroyed every copy of the latest version. A node's older copy may then replace it.
-    private(set) var isLatestLost = false
+    /// Whether restores have destroyed each voter's copy of the latest version. An older copy may then replace it.
+    private var isLatestLost = false
 
     var latest: ConfigurationVersion { versions.last ?? ConfigurationVersion() }
 
@@ -78,12 +79,18 @@ final class ConfigurationOracle {
         }
     }
 
-    /// Call it when a machine has lost what it had stored.
-    func checkForLoss(among hosts: some Sequence<ConfigurationHost>) {
-        guard let digest = latestStamp?.digest else { return }
-        isLatestLost = !hosts.contains {
+    /// Whether one of these machines has the latest version.
+    func isLatestHeld(by hosts: some Sequence<ConfigurationHost>) -> Bool {
+        guard let digest = latestStamp?.digest else { return true }
+        return hosts.contains {
             $0.stored?.contents[digest] != nil || $0.actor?.machine?.contents[digest] != nil
         }
+    }
+
+    /// Call it when a machine may have lost what it had stored.
+    func checkForLoss(among hosts: [ConfigurationHost]) {
+        let voting = hosts.filter { voters.contains(NodeID(name: $0.name)) }
+        if !isLatestHeld(by: voting) { isLatestLost = true }
     }
 
     /// The machine has other files now, or a node that has lost what it knew about them.
@@ -124,6 +131,9 @@ final class ConfigurationOracle {
 
     /// Judges the version that a newly chosen view names.
     func recordView(_ view: View) {
+        if view.configuration?.revision ?? 0 >= latest.revision {
+            voters = view.voters.members.map(\.node)
+        }
         guard let stamp = view.configuration, stamp.revision > latest.revision else { return }
         guard let (version, machine) = drafts[stamp] else {
             return fail(
@@ -131,7 +141,8 @@ final class ConfigurationOracle {
         }
         let former = latest
         let changed = version.values.keys(differingFrom: former.values)
-        let isReplacement = isLatestLost
+        let isReplacement =
+            isLatestLost && former.changes.last.map(version.changes.contains) == false
         let isNext =
             isReplacement ? version.number >= former.number : version.number == former.number + 1
         if !changed.isEmpty, !isNext {

@@ -125,8 +125,10 @@ package struct ConfigurationRun: FaultRun {
     private mutating func replaceWhatIsLost() {
         let hasLostMachines = site.losses > 0 || world.nodes.contains(where: \.hasGone)
         guard hasLostMachines else { return }
-        site.oracle.checkForLoss(among: running)
-        if site.oracle.isLatestLost { return pushInPlaceOfLostVersion() }
+        guard site.oracle.isLatestHeld(by: running) else {
+            site.oracle.checkForLoss(among: running)
+            return pushInPlaceOfLostVersion()
+        }
         for node in world.nodes where node.isUp && !node.isLaunched {
             guard let host = site.hosts[node.index], let machine = host.actor?.machine,
                 !machine.status.isEditing

@@ -7,6 +7,8 @@ import Sockets
 struct VersionCheck: ConfigurationRules {
     /// Stands for a secret that this node does not have. It is a valid URL, and no check reads it as a file.
     private static let unknownSecret = Array("https://secret.invalid/".utf8)
+    /// The clock of an authority may be ahead of this one.
+    private static let clockLeewaySeconds: Int64 = 300
 
     func mistake(
         in values: ClusterValues, changed: [SettingKey], contents: [ContentDigest: [UInt8]]
@@ -20,7 +22,7 @@ struct VersionCheck: ConfigurationRules {
                     let bytes = values[key]?.digest.flatMap({ contents[$0] })
                 else { continue }
                 _ = try file.check(bytes, Settings.clusterFile(file.row), Settings())
-                if file.row.sets(\.tlsCertificate), !changed.isEmpty { try requireUnexpired(bytes) }
+                if file.row.sets(\.tlsCertificate), !changed.isEmpty { try requireValidNow(bytes) }
             }
             if changed.isEmpty || changed.contains(where: { $0.part == .policy }) {
                 _ = try values.policy()
@@ -49,10 +51,13 @@ struct VersionCheck: ConfigurationRules {
         return settings
     }
 
-    private func requireUnexpired(_ content: [UInt8]) throws {
-        guard let until = try certificate(content).validity()?.until, until <= SystemClock.seconds
-        else { return }
-        throw Failure(.badConfiguration, "the certificate has expired")
+    private func requireValidNow(_ content: [UInt8]) throws {
+        guard let validity = try certificate(content).validity() else { return }
+        let now = SystemClock.seconds
+        if validity.until <= now { throw Failure(.badConfiguration, "the certificate has expired") }
+        if validity.from > now + Self.clockLeewaySeconds {
+            throw Failure(.badConfiguration, "the certificate is not valid yet")
+        }
     }
 
     private func certificate(_ content: [UInt8]) -> CertificateFiles {

@@ -110,7 +110,7 @@ extension EndToEnd {
                 }
 
                 let early = try await hokmd(["keys", "remove", removed] + admin)
-                #expect(early.ending == .exit(1) && early.errors.last?.contains("--now") == true)
+                #expect(early.ending == .exit(0) && early.output.contains("--now"))
                 let asked = try await hokmd(["keys", "remove", removed, "--now"] + admin)
                 #expect(asked.ending == .exit(1))
                 #expect(asked.errors.contains { $0.contains("can't return to their seats") })

@@ -91,7 +91,7 @@ extension Settings {
         A cluster has one numbered configuration: the policy, the options that the table below marks `cluster`, and the
         content of their files. **To change it, edit the file on any machine.** Within a second, the node applies your
         edit to the version in force, checks the result, and has a quorum store it. Removing a line is an edit too,
-        which sets the default on all nodes. A changed flag or variable counts at the node's next start.
+        which sets the default on all nodes, except that `auth` needs an explicit `off`. A changed flag or variable counts at the node's next start.
 
         Only what you have changed counts. So the files on the other machines become outdated and do no harm, also
         after a machine is restored with its `state-dir`, and you can deploy one file to all machines in any order.

@@ -348,3 +348,13 @@ def test_an_edit_that_a_restored_quorum_has_made_is_not_lost_silently(world):
          lambda: len({str(node.get("/v1/config")["changes"]) for node in nodes}) == 1
          and is_named(first, "hold") and is_named(others[0], "base-path"),
          details=lambda: [node.command("config") for node in nodes])
+
+
+def test_a_file_that_has_lost_its_end_admits_no_guest(world):
+    node = Member(world, auth="required").run()
+    version = node.version()
+    node.configure({"auth": None, "auth-keys-file": None})
+    wait("an alarm", lambda: "`auth: off`" in node.alarm("configuration_refused"), details=node.alarms)
+    assert node.restart().admission() == "auth_required" and node.version() == version
+    node.configure({"auth": "off"})
+    wait_for_admission([node], "joined")

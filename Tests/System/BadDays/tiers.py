@@ -99,7 +99,7 @@ def test_a_balancer_follows_a_change_of_options_and_its_players_stay(world):
     token = world.signer.token("u2")
     wait("the edit applies", lambda: second.admission(token) != "joined")
 
-    change(**{"auth": None, "auth-keys-file": None, "word-filter": None})
+    change(**{"auth": "off", "auth-keys-file": None, "word-filter": None})
     wait("guests are admitted", lambda: second.admission() == "joined")
 
 

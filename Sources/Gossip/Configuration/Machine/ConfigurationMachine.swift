@@ -259,7 +259,9 @@ package struct ConfigurationMachine: Sendable {
     }
 
     private mutating func advanceProposal(now: Instant) {
-        let mayRequest = !copy.isWriting || isRequesting
+        // Otherwise the node would not see an undo that is made while it is down.
+        let mayRequest =
+            editor.memory.proposed.allSatisfy { copy.hasStoredAttempt($0.id) } || isRequesting
         guard var attempt = proposal else { return }
         let due = attempt.advance(in: cluster, role: role, mayRequest: mayRequest, now: now)
         proposal = attempt

@@ -34,7 +34,7 @@ struct DraftProposal: Sendable {
 
     mutating func recordHolder(_ holder: VoterID) { holders.insert(holder) }
 
-    /// - Parameter mayRequest: false while this node still writes its own record of the attempt.
+    /// - Parameter mayRequest: false until this node has stored its own record of the attempt.
     mutating func advance(in cluster: Surroundings, role: NodeRole, mayRequest: Bool, now: Instant)
         -> [ConfigurationEffect]
     {

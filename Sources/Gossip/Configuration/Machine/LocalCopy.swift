@@ -48,7 +48,10 @@ struct LocalCopy: Sendable {
         current = stored.current.flatMap { whole($0) }
     }
 
-    var isWriting: Bool { writing != nil }
+    /// Whether the disk has the node's record of an attempt.
+    func hasStoredAttempt(_ id: UInt64) -> Bool {
+        written.head.memory.proposed.contains { $0.id == id }
+    }
 
     var nextDeadline: Instant { min(store.nextDeadline, retryAt ?? .never) }
 

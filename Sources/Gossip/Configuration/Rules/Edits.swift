@@ -112,7 +112,9 @@ struct Edits {
         guard overtaken.isEmpty else { return problems.append(.overtaken(changed, in: overtaken)) }
         var new = values
         new.take(changed, from: files.values)
-        if let mistake = judge.mistake(in: new, changed: changed) {
+        let objection = changed.filter { files.values[$0] == nil }.compactMap(judge.rules.objection)
+            .first
+        if let mistake = objection ?? judge.mistake(in: new, changed: changed) {
             return problems.append(.refused(changed, reason: mistake))
         }
         values = new

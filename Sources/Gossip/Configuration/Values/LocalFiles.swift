@@ -33,6 +33,9 @@ package protocol ConfigurationRules: Sendable {
         in values: ClusterValues, changed: [SettingKey], contents: [ContentDigest: [UInt8]]
     ) -> String?
 
+    /// Why the removal of a setting's line must not count as an edit; nil if it does.
+    func objection(toRemoving key: SettingKey) -> String?
+
     /// Whether a content is a certificate for the same host names as another one.
     func renews(_ content: [UInt8], _ former: [UInt8]) -> Bool
 }

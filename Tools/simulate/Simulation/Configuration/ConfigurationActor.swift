@@ -47,8 +47,6 @@ final class ConfigurationActor: SimulatedActor, @unchecked Sendable {  // One th
     private var cluster = Surroundings()
     private var read: SimulatedFiles = [:]
     private var write: (record: StoredConfiguration, at: Instant)?
-    /// Whether the disk lacks something that the machine has wanted to store.
-    private(set) var hasUnstored = false
 
     init(_ host: ConfigurationHost, oracle: ConfigurationOracle, bug: InjectedConfigurationBug) {
         self.host = host
@@ -129,7 +127,6 @@ final class ConfigurationActor: SimulatedActor, @unchecked Sendable {  // One th
     private func finish(_ record: StoredConfiguration) -> Bool {
         guard !host.isDiskFull || !host.role.hasDisk else { return bug == .unstoredDraft }
         if host.role.hasDisk { host.stored = record }
-        hasUnstored = false
         if let own { oracle.recordWrite(of: record, by: own.id) }
         return true
     }
@@ -144,7 +141,6 @@ final class ConfigurationActor: SimulatedActor, @unchecked Sendable {  // One th
             if case .offer(let stamp) = message { oracle.checkDraft(stamp, of: host) }
             return [.direct(message.encode(), to: target)]
         case .store(let record):
-            hasUnstored = true
             write = (record, now + generator.duration(in: .microseconds(200)...(.milliseconds(20))))
             return []
         case .request(let request):

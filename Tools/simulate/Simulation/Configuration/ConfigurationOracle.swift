@@ -96,11 +96,6 @@ final class ConfigurationOracle {
     /// The machine has other files now, or a node that has lost what it knew about them.
     func forgetEdits(of host: ConfigurationHost) { edits[host.name] = nil }
 
-    /// A node that ends with a baseline that it could not store does not see an edit that restores the stored one.
-    func forgetUndos(of host: ConfigurationHost) {
-        authors = authors.filter { $0.value != host.name }
-    }
-
     // MARK: What the nodes do
 
     func recordWrite(of record: StoredConfiguration, by node: NodeID) {

@@ -23,9 +23,6 @@ final class ConfigurationSite {
     func makeActor(for node: SimulatedNode) -> ConfigurationActor {
         let host = hosts[node.index] ?? makeHost(for: node)
         hosts[node.index] = host
-        if let former = host.actor, former.hasUnstored || !host.role.hasDisk {
-            oracle.forgetUndos(of: host)
-        }
         if exchange(&host.disk, with: node.disk.id) != node.disk.id {
             if host.role.hasDisk { restore(host) } else { losses += 1 }
         }

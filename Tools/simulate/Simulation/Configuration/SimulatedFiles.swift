@@ -76,6 +76,8 @@ struct SimulatedRules: ConfigurationRules {
         return hasTypo ? "a file has a mistake" : nil
     }
 
+    func objection(toRemoving key: SettingKey) -> String? { nil }
+
     /// The first letter of a certificate stands for its host names.
     func renews(_ content: [UInt8], _ former: [UInt8]) -> Bool { content.first == former.first }
 }

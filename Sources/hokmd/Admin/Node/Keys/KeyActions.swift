@@ -47,7 +47,9 @@ struct KeyActions {
         if let obstacle = await removal.obstacle() {
             throw .unavailable("key \(id) may still be needed, and stays: \(obstacle)")
         }
-        let done = try await change(.remove(key), "key \(id) is removed")
+        let isRepeat = (try? await gossip.keyring())?.isRetired(key) ?? false
+        let hint = isRepeat ? " already; --now ends the seat tokens made with it too" : ""
+        let done = try await change(.remove(key), "key \(id) is removed\(hint)")
         if let remainder = await removal.remainder() {
             throw .unavailable("key \(id) is not removed everywhere yet: \(remainder)")
         }

@@ -40,7 +40,7 @@ struct ConfigurationDesk: ConfigurationOffice {
                 {
                     "own"
                 } else {
-                    own == nil && key.part != .policy ? "follows" : "outdated"
+                    key.part.isOffered || own == nil && key.part != .policy ? "follows" : "outdated"
                 }
             return .init(
                 name: key.label, cluster: Self.text(cluster[key], of: key),

@@ -31,6 +31,12 @@ struct VersionCheck: ConfigurationRules {
         } catch { return Failure.reason(of: error) }
     }
 
+    /// A file that has lost its end must not admit guests.
+    func objection(toRemoving key: SettingKey) -> String? {
+        key == Settings.row(\.site.auth).key
+            ? "auth has no line; to admit guests, write `auth: off`" : nil
+    }
+
     func renews(_ content: [UInt8], _ former: [UInt8]) -> Bool {
         certificate(content).hasSameNames(as: certificate(former))
     }

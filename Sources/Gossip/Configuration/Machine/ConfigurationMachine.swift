@@ -212,7 +212,8 @@ package struct ConfigurationMachine: Sendable {
         // The version is lost. The node's own copy replaces it if no other node could have it, or on a command.
         // A quorum has stored it, so only the time with a quorum counts.
         let hasSearched = unhinderedSince <= now && unhinderedSince + Self.missingMax <= now
-        let isLost = hasSearched && isMissing([target.digest], now: now)
+        let isAnnounced = cluster.newestRevision >= target.revision
+        let isLost = hasSearched && !isAnnounced && isMissing([target.digest], now: now)
         guard isLost, cluster.isAlone || editor.isPushing else { return nil }
         var version = copy.current?.version ?? ConfigurationVersion()
         version.replace(lost: target)

@@ -9,6 +9,8 @@ struct FormerNodes {
     private let hasKey: Bool
     private let answers: [Address: NodeProbe.Answer]
 
+    private static let trial = "To try the backup, use a machine that can't reach that address"
+
     /// It blocks for up to two seconds.
     ///
     /// - Parameters:
@@ -46,7 +48,7 @@ struct FormerNodes {
                 throw Failure(
                     .failed,
                     "\(manifest.node) still runs at \(address), so nothing was changed; stop it for "
-                        + "good first, or add this machine with hokmd invite")
+                        + "good first, or add this machine with hokmd invite. \(Self.trial)")
             // Such a node has been restored too, and waits for a founder.
             case .node(_, isWithoutCluster: true): continue
             case .node, .refusal:
@@ -54,7 +56,8 @@ struct FormerNodes {
                 throw Failure(
                     .failed,
                     "a former node of \(manifest.cluster) answers at \(address), so nothing was "
-                        + "changed; restore without --found, or stop that node for good")
+                        + "changed; restore without --found, or stop that node for good. \(Self.trial)"
+                )
             }
         }
     }

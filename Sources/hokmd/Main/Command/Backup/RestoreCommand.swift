@@ -18,7 +18,7 @@ struct RestoreCommand: ParsableCommand {
         discussion: """
             Writes the files to their original paths, and starts the package's service. It founds \
             a cluster only with --found, or if the backup is that of a single node. Such a cluster \
-            changes nothing outside until you say that the original is gone, so you can try a backup anywhere.
+            changes nothing outside until you say that the original is gone, so you can try a backup on a spare machine.
             """)
 
     @Argument(

@@ -135,6 +135,10 @@ final class AlarmWatch: Sendable {
                 waitedFor: totals?.storage.resultsWaitedFor ?? .zero,
                 copyBytes: reading.metrics.compactMap(\.store?.bytes).max() ?? 0
             ).all
+        // A copy has not tried the site.
+        if state.status.standing == .copy {
+            ofStore.removeAll { $0.alarm.name == AlarmKind.webhookFailing.rawValue }
+        }
         // Gossip and the store may find the same fault of the disk.
         for cause in ofStore where !causes.contains(where: { $0.alarm.name == cause.alarm.name }) {
             causes.append(cause)

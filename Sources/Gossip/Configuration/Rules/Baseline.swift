@@ -50,11 +50,10 @@ struct Baseline: Equatable, Codable, Sendable {
         }
     }
 
-    /// The baseline as the cluster keeps it for a node without a disk.
+    /// The baseline as the cluster keeps it for a node without a disk. An edit that is refused stays so after a restart.
     func recorded(in number: Int) -> Baseline {
         var recorded = self
         recorded.number = number
-        recorded.edits = [:]
         return recorded
     }
 

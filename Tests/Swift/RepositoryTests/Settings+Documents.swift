@@ -110,6 +110,7 @@ extension Settings {
         - **Some options need a restart**: `replicas`, `durability`, `bots`, `bot-think`, `results-size`, `webhook-url`,
           `webhook-events`, and adding or removing a file of the webhook or of the database. The alarm `restart_needed`
           names each node that still needs one. Replace a launched server with `hokmd drain`.
+        - **Players keep their games** when an option changes, except for `base-path`, whose former address then ends.
         - **A machine that joins changes nothing.** If it has other values than the cluster, apart from shipped
           defaults, its log and its status name them, and it does not serve until you pull or push. Only the first
           server, balancer, scaler or node with a `state-dir` brings the options of its kind. Launched servers ignore

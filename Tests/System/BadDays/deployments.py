@@ -358,3 +358,11 @@ def test_a_file_that_has_lost_its_end_admits_no_guest(world):
     assert node.restart().admission() == "auth_required" and node.version() == version
     node.configure({"auth": "off"})
     wait_for_admission([node], "joined")
+
+
+def test_a_pull_on_a_server_writes_no_option_whose_secret_it_lacks(world):
+    first = Member(world, auth="required").run()
+    server = add(world, first, "server", state_dir=None, audit_log=None, players=None)
+    text = server.pull()
+    assert "left out" in text and "auth" not in server.configuration.read_text(), text
+    assert not server.restart().alarm("configuration_refused")

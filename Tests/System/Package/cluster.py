@@ -145,6 +145,7 @@ def main():
         "b1": Node("b1", "127.0.0.1", "balancer", {"join": "[127.0.0.2:7946]", **tls}),
         "s1": Node("s1", "127.0.0.2", "server", {"join": "[127.0.0.1:7946]"}),
         "s2": Node("s2", "127.0.0.3", "server", {"join": "[127.0.0.1:7946]"})}
+    evict_program()
     try:
         for node in nodes.values():
             node.start()

@@ -71,7 +71,7 @@ package struct ConfigurationExport: CallAnswer, Codable, Equatable {
     package var policy: String?
     /// The flags and variables that differ, which no file can change.
     package var flags: [String] = []
-    /// The options that differ, and whose secrets this node does not get.
+    /// The options that differ, and that belong with a secret which this node does not get.
     package var unavailable: [String] = []
 
     package init(version: Int) { self.version = version }

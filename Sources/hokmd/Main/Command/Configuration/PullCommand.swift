@@ -57,7 +57,7 @@ struct PullCommand: ParsableCommand {
         }
         if !export.unavailable.isEmpty {
             Failure.printError(
-                "this node does not get the secrets of \(export.unavailable.joined(separator: ", "))"
+                "left out, because this node does not get their secrets: \(export.unavailable.joined(separator: ", "))"
             )
         }
         guard left.isEmpty else {

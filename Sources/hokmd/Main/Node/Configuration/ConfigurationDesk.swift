@@ -84,6 +84,10 @@ struct ConfigurationDesk: ConfigurationOffice {
         var export = ConfigurationExport(version: version.number)
         export.file = state.files.settings.config.map { OwnedFile.absolute($0.text) }
         let local = state.files.local
+        // An option without the secret that it needs would make the file invalid.
+        let lacking = version.values.filter {
+            $0.value.digest.map { state.contents[$0] == nil } ?? false
+        }.keys
         for (row, key) in Settings.shared where !key.part.isOffered && local.states(key.part) {
             let value = version.values[key]
             guard local.values[key]?.inVersion != value || local.invalid.contains(key) else {
@@ -94,7 +98,7 @@ struct ConfigurationDesk: ConfigurationOffice {
                 !row.isPath || value == nil
             {
                 export.flags.append(place.text)
-            } else if value?.digest != nil, bytes == nil {
+            } else if lacking.contains(where: { $0.part == key.part }) {
                 export.unavailable.append(row.name)
             } else {
                 var settings = Settings()

@@ -178,7 +178,7 @@ extension ConfigurationProblem.Obstacle {
         case .olderNodes(let names):
             "these nodes have an earlier release: \(names.prefix(5).joined(separator: ", "))"
                 + (names.count > 5 ? " and more" : "")
-        case .notStored: "too few nodes have stored it; check their disks"
+        case .notStored: "this node or a quorum has not stored it; check their disks"
         case .notAgreed: "the voters have not agreed on it yet"
         case .missing: "this node does not have the cluster's configuration"
         }

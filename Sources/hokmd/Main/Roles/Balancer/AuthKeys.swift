@@ -145,8 +145,12 @@ final class AuthKeys: Sendable {
             authenticator.keys = state.file.adding(state.url.keys)
             let problem = state.url.problem
             let hasKeys = !authenticator.keys.algorithms.isEmpty
+            let hasFetched = !state.url.keys.algorithms.isEmpty
             let effect =
-                hasKeys ? "The last valid content stays in use" : "No token can be verified"
+                hasFetched
+                ? "The last valid content stays in use"
+                : hasKeys
+                    ? "Only the keys of auth-keys-file are in use" : "No token can be verified"
             let text = problem.map { "\(effect): \($0)." }
             alarms.post(.authKeysRefused, text)
             alarms.post(.authKeysMissing, site.auth == .required && !hasKeys ? text : nil)

@@ -401,7 +401,7 @@ ConfigExport:
           content: {type: [string, "null"], description: "The content of that file, in URL-safe base64."}
     policy: {type: [string, "null"], description: "The policy file. It is null if the machine has none, or the same."}
     flags: {type: array, items: {type: string}, description: "The flags and variables that differ, which no file can change."}
-    unavailable: {type: array, items: {type: string}, description: "The options that differ, and whose secrets this node does not get."}
+    unavailable: {type: array, items: {type: string}, description: "The options that differ, and that belong with a secret which this node does not get."}
 
 PolicyInForce:
   type: [object, "null"]

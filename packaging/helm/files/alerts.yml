@@ -252,7 +252,7 @@ groups:
       - alert: HokmdAlarm
         # Those without a rule of their own.
         expr: >-
-          max by (job, namespace, cluster, alarm, severity) (hokmd_alarm_active{alarm=~"isolated|name_taken|refused|no_cluster|not_joined|no_servers|no_balancers|unlinked|catching_up|mute_voter|incompatible_version|founded_apart|answers_slow|servers_not_spread|migration_slow|disk_slow|disk_low|store_not_writable|store_discarded|rooms_not_stored|rooms_not_restored|lease_over|key_file_not_written|certificate_expired|configuration_refused|restart_needed|invariant_broken|webhook_failing|webhook_without_sender|results_waiting|results_too_large|webhook_secret_refused|auth_keys_refused|auth_keys_missing|brand_refused|word_filter_refused|scaler_budget_below_minimum|scaler_flapping|scaler_metrics_missing|scaler_emergency_persists|scaler_not_saved"})
+          max by (job, namespace, cluster, alarm, severity) (hokmd_alarm_active{alarm=~"isolated|name_taken|refused|no_cluster|not_joined|no_servers|no_balancers|unlinked|catching_up|mute_voter|incompatible_version|founded_apart|answers_slow|servers_not_spread|migration_slow|restored_copy|disk_slow|disk_low|store_not_writable|store_discarded|rooms_not_stored|rooms_not_restored|lease_over|key_file_not_written|certificate_expired|configuration_refused|restart_needed|invariant_broken|webhook_failing|webhook_without_sender|results_waiting|results_too_large|webhook_secret_refused|auth_keys_refused|auth_keys_missing|brand_refused|word_filter_refused|scaler_budget_below_minimum|scaler_flapping|scaler_metrics_missing|scaler_emergency_persists|scaler_not_saved"})
           > 0
         for: 2m
         annotations:

@@ -2,6 +2,7 @@ internal import Calls
 internal import Core
 internal import Gossip
 internal import Keys
+internal import NIOCore
 internal import StoreRuntime
 
 /// Asks a node whether it could start again without a key.
@@ -50,7 +51,7 @@ struct KeyRemoval {
 
     /// A node usually writes its key file and encrypts its rooms anew within this time.
     private static let waitMax = Duration.seconds(3)
-    private static let pause = Duration.milliseconds(100)
+    private static let pause = TimeAmount.milliseconds(100)
     private static let answerMax = Duration.seconds(2)
 
     /// Returns why the key can't be removed yet; nil if no node needs it.
@@ -64,9 +65,8 @@ struct KeyRemoval {
         while true {
             let objections = await objections(objection)
             if objections.isEmpty { return nil }
-            guard .now < end, (try? await Task.sleep(for: Self.pause)) != nil else {
-                return objections.sorted().prefix(5).joined(separator: "; ")
-            }
+            guard .now < end else { return objections.sorted().prefix(5).joined(separator: "; ") }
+            try? await queries.gossip.eventLoop.scheduleTask(in: Self.pause) {}.futureResult.get()
         }
     }
 

@@ -149,10 +149,12 @@ class Year:
         # A machine gets several servers only if each has a part of its seats.
         host.run("sed", "-i", "-E", "-e", f"s/\\b(min|max): [0-9]+/\\1: {servers}/g",
                  "-e", "s/playersPerInstance: auto/playersPerInstance: 1000/", "/etc/hokmd/policy.yaml")
+
+        def is_in_force(node: Host) -> bool:
+            latest = node.get("/v1/config")["changes"][0]
+            return latest["node"] == host.name and "policy:limits.min" in latest["settings"]
         for each in self.hosts:
-            until(f"the edit on {host.name} is in force", each.machine, lambda each=each: (
-                each.get("/v1/config")["changes"][0]["node"] == host.name
-                and each.get("/v1/status")["servers"]["min"] == servers))
+            until(f"the edit on {host.name} is in force", each.machine, lambda each=each: is_in_force(each))
         self.expect_servers(servers)
 
     def expect_servers(self, count: int) -> None:

@@ -131,7 +131,7 @@ package struct ConfigurationRun: FaultRun {
         }
         for node in world.nodes where node.isUp && !node.isLaunched {
             guard let host = site.hosts[node.index], let machine = host.actor?.machine,
-                !machine.status.isEditing
+                host.openCommands == 0
             else { continue }
             for case .missing(let keys) in machine.status.problems {
                 let lost = keys.compactMap { site.oracle.latest.values[$0]?.digest }

@@ -35,8 +35,10 @@ package struct StoredConfiguration: Equatable, Codable, Sendable {
 
     /// Whether only `hokmd restore` has written it, for a backup of a release without a configuration.
     package var isBlank: Bool {
-        current == nil && memory.baseline.parts.isEmpty && memory.legacy.parts.isEmpty
+        current == nil && !hasBaseline && memory.legacy.parts.isEmpty
     }
+
+    package var hasBaseline: Bool { !memory.baseline.parts.isEmpty }
 
     package mutating func note(_ restoration: RestoreNote) { memory.restoration = restoration }
 

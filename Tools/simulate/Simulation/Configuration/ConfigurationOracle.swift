@@ -19,6 +19,7 @@ final class ConfigurationOracle {
     private var drafts: [ConfigurationStamp: (version: ConfigurationVersion, machine: String)] = [:]
     private var holders: [ContentDigest: Set<NodeID>] = [:]
     private var permits: [Permit] = []
+    private var spent: [Permit] = []
     /// The values that each machine's files have ever had.
     private var written: [String: Set<ClusterValue>] = [:]
     private var everInForce: Set<ClusterValue> = []
@@ -93,6 +94,12 @@ final class ConfigurationOracle {
         if !isLatestHeld(by: voting) { isLatestLost = true }
     }
 
+    /// A node that starts without a baseline may be new to the cluster. Its certificate is then its own.
+    func recordStartWithoutBaseline(of host: ConfigurationHost) {
+        members.remove(host.name)
+        edits[host.name] = edits[host.name]?.filter { !$0.key.part.isOffered }
+    }
+
     /// The machine has other files now, or a node that has lost what it knew about them.
     func forgetEdits(of host: ConfigurationHost) { edits[host.name] = nil }
 
@@ -154,6 +161,8 @@ final class ConfigurationOracle {
         latestStamp = stamp
         isLatestLost = false
         if isReplacement {
+            // A restored node makes an edit again that only the lost versions had.
+            permits += spent.filter { version.values[$0.key] != $0.value }
             edits = [:]
             authors = [:]
         }
@@ -176,7 +185,7 @@ final class ConfigurationOracle {
         }
         authors[key] = used.contains(where: \.isCommand) ? nil : machine
         if isBrought { return }
-        if let index = permits.firstIndex(of: permit) { permits.remove(at: index) }
+        if let index = permits.firstIndex(of: permit) { spent.append(permits.remove(at: index)) }
         permits.removeAll { $0.key == key && $0.machine != machine && !$0.isCommand }
     }
 

@@ -26,6 +26,7 @@ final class ConfigurationSite {
         if exchange(&host.disk, with: node.disk.id) != node.disk.id {
             if host.role.hasDisk { restore(host) } else { losses += 1 }
         }
+        if host.stored?.hasBaseline != true { oracle.recordStartWithoutBaseline(of: host) }
         host.commands = []
         let actor = ConfigurationActor(host, oracle: oracle, bug: bug)
         host.actor = actor

@@ -366,3 +366,14 @@ def test_a_pull_on_a_server_writes_no_option_whose_secret_it_lacks(world):
     text = server.pull()
     assert "left out" in text and "auth" not in server.configuration.read_text(), text
     assert not server.restart().alarm("configuration_refused")
+
+
+def test_an_edit_right_after_a_pull_counts_also_if_it_restores_the_former_line(world):
+    first = Member(world, hold="20s").run()
+    second = add(world, first, hold="20s")
+    version = common_version([first, second])
+    first.configure({"hold": "40s"})
+    version = common_version([first, second], after=version)
+    second.pull()
+    second.configure({"hold": "20s"})
+    common_version([first, second], after=version)

@@ -89,7 +89,7 @@ def test_a_terminal_is_asked_whether_the_original_is_gone(world):
                               input=f"{answer}\n", capture_output=True, text=True, check=True, timeout=node.patience)
         assert "gone for good?" in done.stdout, done.stdout
         node.run()
-        wait("the test of the webhook shows it", lambda is_copy=is_copy: node.command("webhooks", "test", fails=is_copy),
+        wait("the test of the webhook shows it", lambda fails=is_copy: node.command("webhooks", "test", fails=fails),
              tolerated=(AssertionError,))
         assert bool(node.alarm("restored_copy")) == is_copy
 

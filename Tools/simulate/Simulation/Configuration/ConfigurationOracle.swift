@@ -57,6 +57,7 @@ final class ConfigurationOracle {
                 Permit(
                     machine: host.name, key: setting.key, value: new,
                     isCommand: host.openCommands > 0))
+            edits[host.name]?[setting.key] = nil
             if members.contains(host.name) {
                 edits[host.name, default: [:]][setting.key] = (old, new)
             }

@@ -12,7 +12,7 @@ extension NodeCalls {
 package protocol ConfigurationOffice: Sendable {
     func report() async -> ConfigurationReport
     /// Also ends the use of the values that the node has kept since its upgrade.
-    func export() throws(AdminRefusal) -> ConfigurationExport
+    func export() async throws(AdminRefusal) -> ConfigurationExport
     func push(_ options: [String]) async throws(AdminRefusal) -> ActionReport
     func revert(to version: Int?) async throws(AdminRefusal) -> ActionReport
     func confirmOriginal() async throws(AdminRefusal) -> ActionReport
@@ -34,8 +34,8 @@ package struct PullConfiguration: RoutedCall, NodeCall {
 
     package init() {}
 
-    func answer(on node: AdminNode) throws -> ConfigurationExport {
-        try node.parts.configuration.export()
+    func answer(on node: AdminNode) async throws -> ConfigurationExport {
+        try await node.parts.configuration.export()
     }
 }
 

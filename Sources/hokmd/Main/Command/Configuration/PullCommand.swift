@@ -51,6 +51,10 @@ struct PullCommand: ParsableCommand {
         var writer = PulledFiles(file, policy: policy)
         try writer.write(export)
         for path in writer.written { print("wrote \(path)") }
+        // This makes the node read the files. It would otherwise miss an edit that restores a former value at once.
+        if !writer.written.isEmpty {
+            _ = try client.send(PullConfiguration(), by: options.operatorName)
+        }
         var left = writer.unwritten
         if !export.flags.isEmpty {
             left.append("start the node without \(export.flags.joined(separator: ", "))")

@@ -75,7 +75,8 @@ struct ConfigurationDesk: ConfigurationOffice {
         }
     }
 
-    func export() throws(AdminRefusal) -> ConfigurationExport {
+    func export() async throws(AdminRefusal) -> ConfigurationExport {
+        await service.reload()
         let state = service.state
         guard let version = state.status.version else {
             throw .unavailable("\(node) does not have the cluster's configuration")

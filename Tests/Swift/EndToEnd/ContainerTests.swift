@@ -164,7 +164,7 @@ extension EndToEnd {
                 try await poll(until: "the orphan is reaped") { kill(orphan, 0) != 0 }
                 // If the exit status of its scripts got lost, the scaler would launch no other
                 // server.
-                try await node.wait("scaling", "action=launch:auto-2")
+                try await node.wait("scaling", "action=launch:\(servers.name(2))")
                 try await node.wait("view installed", "serving=2")
                 kill(first, SIGINT)
                 #expect(try await node.process.ended() == .exit(0))

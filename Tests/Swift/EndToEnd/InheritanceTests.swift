@@ -75,8 +75,8 @@ extension EndToEnd {
             try write(
                 """
                 #!/bin/sh
-                [ "$1" != launch ] || { echo $HOKMD_INSTANCE_OPTIONS >"$0.new"; mv "$0.new" "$0.out"; }
-                [ "$1" != list ] || [ ! -e "$0.out" ] || echo auto-1
+                [ "$1" != launch ] || { echo $2 >"$0.name"; echo $HOKMD_INSTANCE_OPTIONS >"$0.new"; mv "$0.new" "$0.out"; }
+                [ "$1" != list ] || [ ! -e "$0.out" ] || cat "$0.name"
 
                 """, to: script, mode: 0o755)
             try await withCluster { add in
@@ -87,7 +87,7 @@ extension EndToEnd {
                 let variables = lines(of: "\(script).out").joined().split(separator: " ")
                     .map(String.init)
                 let server = try await ClusterNode.start(
-                    "auto-1", join: node, environment: variables)
+                    lines(of: "\(script).name").joined(), join: node, environment: variables)
                 add(server)
                 let port = try await server.waitForPort("admin")
                 try await expectProtection(port: port)

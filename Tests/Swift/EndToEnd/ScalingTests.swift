@@ -245,7 +245,7 @@ extension EndToEnd {
                     "s1", mode: "scaler", environment: ["HOKMD_DRY_RUN=false"], ["--policy", file])
                 add(node)
                 try await poll(until: "the launch is under way") {
-                    servers.calls.contains("launch auto-1 ")
+                    servers.calls.contains { $0.hasPrefix("launch auto-") }
                 }
                 #expect(try await node.end(by: SIGTERM, within: .seconds(30)) == .exit(0))
             }

@@ -41,14 +41,17 @@ extension EndToEnd {
 
         /// Each action is recorded once, except the one that was pending during the takeover: both
         /// scalers recorded it.
-        private func expectEachActionOnce(before killed: String, after survivor: String) throws {
+        private func expectEachActionOnce(
+            of servers: ScriptedServers, before killed: String, after survivor: String
+        ) throws {
             let before = try actions(in: killed)
             let after = try actions(in: survivor)
             let all = Set(before.keys).union(after.keys)
-            #expect(all == Set((1...4).map { "launch:auto-\($0)" }))
-            #expect(Set(before.keys).intersection(after.keys) == ["launch:auto-3"])
-            #expect(before["launch:auto-3"] == after["launch:auto-3"])
-            #expect(after["launch:auto-4"]?.contains("auto-1") == true, "\(after)")
+            #expect(all == Set((1...4).map { "launch:\(servers.name($0))" }))
+            #expect(Set(before.keys).intersection(after.keys) == ["launch:\(servers.name(3))"])
+            #expect(before["launch:\(servers.name(3))"] == after["launch:\(servers.name(3))"])
+            #expect(
+                after["launch:\(servers.name(4))"]?.contains(servers.name(1)) == true, "\(after)")
         }
 
         private func startScaler(_ name: String, join: ClusterNode? = nil, policy: String)
@@ -90,17 +93,17 @@ extension EndToEnd {
                 try servers.hold()
                 for node in [active, other] { node.forget() }
                 _ = try policy(servers, min: 3)
-                try await active.wait("scaling", "action=launch:auto-3")
+                try await active.wait("scaling", "action=launch:\(servers.name(3))")
                 try await poll(until: "the launch is under way") {
-                    servers.calls.contains("launch auto-3 ")
+                    servers.calls.contains("launch \(servers.name(3)) ")
                 }
                 #expect(try await active.end(by: SIGKILL) == .signal(SIGKILL))
-                try await other.wait("scaling", "action=launch:auto-3")
+                try await other.wait("scaling", "action=launch:\(servers.name(3))")
                 servers.resume()
                 try await other.wait("view installed", "serving=3")
-                #expect(servers.started.sorted() == ["auto-1", "auto-2", "auto-3"])
+                #expect(servers.started.sorted() == (1...3).map(servers.name))
 
-                let admin = try await adminPort(of: "auto-2", asking: other)
+                let admin = try await adminPort(of: servers.name(2), asking: other)
                 func told() async throws -> String? {
                     let scaling = try await RawConnection.get("/v1/scaling", port: admin).body
                     return try JSONValue.parse(Array(scaling.utf8))["acting"]?.string
@@ -113,22 +116,23 @@ extension EndToEnd {
                 // That server may be the third voter beside the killed scaler.
                 let forgotten = try await hokmd(["forget", "s2", "--admin", "127.0.0.1:\(admin)"])
                 #expect(forgotten.ending == .exit(0), "\(forgotten.errors)")
-                kill(try #require(servers.running["auto-1"]), SIGKILL)
+                kill(try #require(servers.running[servers.name(1)]), SIGKILL)
                 try await poll(until: "the next is started") { servers.started.count == 4 }
-                #expect(servers.started.last == "auto-4")
+                #expect(servers.started.last == servers.name(4))
                 try await other.wait(until: "three are ready again") {
                     try await other.metric(#"hokmd_scaler_instances{state="ready"}"#) == 3
                 }
-                #expect(servers.running.keys.sorted() == ["auto-2", "auto-3", "auto-4"])
+                #expect(servers.running.keys.sorted() == (2...4).map(servers.name))
 
                 // The report now comes through another server, and no node repeats the outdated
                 // one.
                 #expect(try await told() == other.name)
 
                 try expectEachActionOnce(
-                    before: "\(path)/\(active.name).log", after: "\(path)/\(other.name).log")
-                #expect(servers.calls.count { $0 == "launch auto-3 " } == 2)
-                #expect(servers.calls.count { $0 == "launch auto-4 " } == 1)
+                    of: servers, before: "\(path)/\(active.name).log",
+                    after: "\(path)/\(other.name).log")
+                #expect(servers.calls.count { $0 == "launch \(servers.name(3)) " } == 2)
+                #expect(servers.calls.count { $0 == "launch \(servers.name(4)) " } == 1)
             }
         }
     }

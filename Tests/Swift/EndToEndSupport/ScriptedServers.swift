@@ -42,6 +42,12 @@ final class ScriptedServers {
     /// The names of the servers, in the order in which they were started.
     var started: [String] { lines(of: file("started")) }
 
+    /// The name of the server with this number, which has digits of the cluster's ID. A launch must have begun.
+    func name(_ number: Int) -> String {
+        let first = calls.first { $0.hasPrefix("launch ") }?.split(separator: " ")[1] ?? ""
+        return "\(first.dropLast())\(number)"
+    }
+
     /// The process ids of the running servers, by name.
     var running: [String: pid_t] {
         var found: [String: pid_t] = [:]

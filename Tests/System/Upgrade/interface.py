@@ -66,6 +66,11 @@ def check_files(program: str, package: str) -> None:
     subprocess.check_output([program, "check", "--config", f"{folder}/hokmd.yaml", *flags])
 
 
+def without_id(text: str) -> str:
+    """Removes the digits of the cluster's ID from the names of launched servers."""
+    return re.sub(r"auto-\d{6}(?=\d)", "auto-", text)
+
+
 def provisioner_calls(program: str, folder: str) -> set[str]:
     """The arguments and variables that a `command` provisioner gets for a server that never becomes ready."""
     node = Node(folder, "sc1", "scaler", flags=["--policy", f"{folder}/policy.yaml"])
@@ -82,8 +87,8 @@ def provisioner_calls(program: str, folder: str) -> set[str]:
             "provisioner": {"type": "command", "command": [str(script), "eu-1"]}}))
         for each in nodes:
             each.start(program)
-        wait("the server is terminated", lambda: "terminate auto-1: done" in calls.read_text())
-    return {re.sub(r":\d+", ":PORT", line).split(",")[0] for line in calls.read_text().splitlines()
+        wait("the server is terminated", lambda: "terminate auto-1: done" in without_id(calls.read_text()))
+    return {re.sub(r":\d+", ":PORT", line).split(",")[0] for line in without_id(calls.read_text()).splitlines()
             if "auto-" not in line or "auto-1" in line}
 
 

@@ -305,7 +305,9 @@ package struct ConfigurationMachine: Sendable {
         let waiting: [ConfigurationProblem] =
             lateAt <= now ? [.waiting(editor.pending, obstacle)] : []
         status.problems = editor.problems + waiting + missingProblem(now: now)
-        let isWhole = lacking.isEmpty && editor.isAdmitted && copy.current?.stamp == target
+        let isWhole =
+            lacking.isEmpty && editor.isAdmitted && copy.current?.stamp == target
+            && copy.store.hasAll(inForce.values.filter { role.uses($0.key.part) }.digests)
         start.update(
             isWhole: isWhole, isCurrent: isCurrent && cluster.view != nil,
             // The node uses its own values of an offered part in any case.

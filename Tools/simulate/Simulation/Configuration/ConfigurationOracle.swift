@@ -187,7 +187,11 @@ final class ConfigurationOracle {
         authors[key] = used.contains(where: \.isCommand) ? nil : machine
         if isBrought { return }
         if let index = permits.firstIndex(of: permit) { spent.append(permits.remove(at: index)) }
-        permits.removeAll { $0.key == key && $0.machine != machine && !$0.isCommand }
+        func isOvertaken(_ other: Permit) -> Bool {
+            other.key == key && other.machine != machine && !other.isCommand
+        }
+        spent += permits.filter(isOvertaken)
+        permits.removeAll(where: isOvertaken)
     }
 
     /// Checks a node after each of its steps.
@@ -235,7 +239,8 @@ final class ConfigurationOracle {
                 "\(host.name) has revision \(status.version?.revision ?? 0) of \(latest.revision): \(status.problems)"
         }
         if status.isEditing { return "\(host.name) has an edit that waits: \(status.problems)" }
-        let isExplained = !status.problems.isEmpty
+        let isExplained =
+            !status.problems.isEmpty || host.actor?.machine?.files.invalid.isEmpty == false
         return status.mayServe || isExplained
             ? nil : "\(host.name) does not serve, and has no alarm"
     }

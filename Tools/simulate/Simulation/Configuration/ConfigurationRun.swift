@@ -133,17 +133,19 @@ package struct ConfigurationRun: FaultRun {
             guard let host = site.hosts[node.index], let machine = host.actor?.machine,
                 host.openCommands == 0
             else { continue }
-            for case .missing(let keys) in machine.status.problems {
-                let lost = keys.compactMap { site.oracle.latest.values[$0]?.digest }
-                guard !lost.isEmpty,
-                    !running.contains(where: { $0.actor?.machine?.contents[lost[0]] != nil }),
-                    let setting = SimulatedSetting.allCases.first(where: { $0.key == keys[0] })
-                else { continue }
+            for case .missing(let keys) in machine.status.problems where !keys.isEmpty {
+                let lost = SimulatedSetting.allCases.filter { setting in
+                    guard let digest = site.oracle.latest.values[setting.key]?.digest else {
+                        return false
+                    }
+                    return !running.contains { $0.actor?.machine?.contents[digest] != nil }
+                }.filter { keys.contains($0.key) || machine.files.states($0.key.part) }
+                guard !lost.isEmpty else { continue }
                 var files = host.files.filter { !$0.value.contains(SimulatedSetting.typo) }
-                files[setting] = site.fresh("a")
+                for setting in lost { files[setting] = site.fresh("a") }
                 operators.write(files, at: node.index, in: &world)
                 site.oracle.recordCommand(.push(keys), on: host)
-                host.commands.append(.push([setting.key]))
+                host.commands.append(.push(lost.map(\.key)))
                 return world.wakeActors(node.index)
             }
         }

@@ -1,6 +1,7 @@
 import Calls
 import ClusterConfiguration
 import Core
+import NIOCore
 import NodeAdmin
 import Policy
 import Scaler
@@ -77,6 +78,8 @@ struct ConfigurationDesk: ConfigurationOffice {
 
     func export() async throws(AdminRefusal) -> ConfigurationExport {
         await service.reload()
+        // A pull must not take back an edit that is about to be in force.
+        _ = await service.state(within: .seconds(3)) { !$0.status.isEditing }
         let state = service.state
         guard let version = state.status.version else {
             throw .unavailable("\(node) does not have the cluster's configuration")

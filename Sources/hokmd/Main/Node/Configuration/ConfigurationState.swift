@@ -162,7 +162,7 @@ struct ConfigurationState: Sendable {
                     + "run `hokmd config push`"
             case .missing(let keys):
                 "no member has sent this node the cluster's \(keys.labels). If all copies are lost, set it "
-                    + "on this machine, and run `hokmd config push \(keys[0].name)`"
+                    + "on this machine, and run `hokmd config push \(keys.map(\.name).joined(separator: " "))`"
             }
         let isOfPolicy = !problem.keys.isEmpty && problem.keys.allSatisfy { $0.part == .policy }
         return isOfPolicy

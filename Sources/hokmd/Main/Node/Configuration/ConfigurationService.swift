@@ -173,9 +173,9 @@ final class ConfigurationService: Service {
             return (former, state)
         }
         log.write(from: former, to: new)
-        // Each listener's last state is the latest, also if several threads get here at once.
-        listeners.withLock { listeners in
-            for listener in listeners.values { listener.yield(state) }
+        // The queue keeps the order. A yield under the lock could deadlock with the cancellation of a listener.
+        queue.async { [self] in
+            for listener in listeners.withLock({ Array($0.values) }) { listener.yield(state) }
         }
     }
 

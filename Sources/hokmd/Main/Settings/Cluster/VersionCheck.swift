@@ -2,9 +2,24 @@ import ClusterConfiguration
 import Gossip
 import Platform
 import Sockets
+import Synchronization
 
 /// Checks a version of the cluster's configuration as a whole, by the rules that a single node's files must meet.
-struct VersionCheck: ConfigurationRules {
+final class VersionCheck: ConfigurationRules {
+    private struct Question: Equatable {
+        let values: ClusterValues
+        let changed: [SettingKey]
+        let known: [ContentDigest]
+    }
+
+    /// The machine asks again at each event while a change waits. On a busy machine, a check for each would take
+    /// longer than the events take to arrive.
+    private let answers = Mutex<
+        [(question: Question, mistake: String?, until: ContinuousClock.Instant)]
+    >([])
+    /// The validity of a certificate depends on the time.
+    private static let answerLifetime = Duration.seconds(10)
+
     /// Stands for a secret that this node does not have. It is a valid URL, and no check reads it as a file.
     private static let unknownSecret = Array("https://secret.invalid/".utf8)
     /// The clock of an authority may be ahead of this one.
@@ -12,6 +27,22 @@ struct VersionCheck: ConfigurationRules {
 
     func mistake(
         in values: ClusterValues, changed: [SettingKey], contents: [ContentDigest: [UInt8]]
+    ) -> String? {
+        let question = Question(
+            values: values, changed: changed, known: values.digests.filter { contents[$0] != nil })
+        return answers.withLock { answers in
+            answers.removeAll { $0.until <= .now }
+            if let answer = answers.first(where: { $0.question == question }) {
+                return answer.mistake
+            }
+            let mistake = check(values, changed: changed, contents: contents)
+            answers.append((question, mistake, .now + Self.answerLifetime))
+            return mistake
+        }
+    }
+
+    private func check(
+        _ values: ClusterValues, changed: [SettingKey], contents: [ContentDigest: [UInt8]]
     ) -> String? {
         do {
             let settings = try settings(of: values, contents: contents)

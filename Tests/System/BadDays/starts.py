@@ -5,6 +5,7 @@ import sqlite3
 import subprocess
 
 from damage import pay_and_owe
+from databases import command
 from replicas import wait_for_replicas
 from rooms import ask, expect_exact, open_rooms
 from world import set_host_name
@@ -177,6 +178,9 @@ def test_a_former_cluster_leaves_its_results_to_the_next_and_its_rooms_in_a_file
         with contextlib.closing(sqlite3.connect(node.state / former)) as database:
             assert database.execute("SELECT count(*) FROM rooms").fetchone()[0] >= 2
     assert {"promises.old", "promises.old.2"} < set(node.former_files())
+    # The node can't know whether other nodes of its former cluster still run.
+    node.wait_for_alarm("sends no webhook")
+    command(node, "restore", "--original-is-gone")
     expect_results(world, node, paid, owed)
 
 

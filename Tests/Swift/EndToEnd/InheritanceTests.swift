@@ -27,7 +27,7 @@ extension EndToEnd {
         }
 
         /// Checks that a server's admin port needs the token, and writes to the scaler's audit log.
-        private func expectProtection(port: Int) async throws {
+        private func expectProtection(of server: String, port: Int) async throws {
             try await AdminPort.waitUntilReady(port: port)
             let action = ["log-level", "notice", "--admin", "127.0.0.1:\(port)"]
             try #require(try await hokmd(action).ending == .exit(1))
@@ -36,7 +36,7 @@ extension EndToEnd {
                 try await hokmd(action + ["--admin-token-file", token]).ending == .exit(0)
             }
             let entries = try lines(of: audit).map { try JSONValue.parse(Array($0.utf8)) }
-                .filter { $0["server"] == "auto-1" && $0["action"] == "log-level" }
+                .filter { $0["server"]?.string == server && $0["action"] == "log-level" }
             #expect(entries.suffix(2).map { $0["event"]?.string } == ["action", "action ended"])
             #expect(entries.allSatisfy { $0["by"] == "ana" && $0["subject"] == "notice" })
             #expect(try await hokmd(["audit", "verify", audit]).ending == .exit(0))
@@ -57,7 +57,7 @@ extension EndToEnd {
                     return address != nil
                 }
                 let port = try #require(address?.split(separator: ":").last.flatMap { Int($0) })
-                try await expectProtection(port: port)
+                try await expectProtection(of: "auto-1", port: port)
                 let pid = try #require(
                     Instances.of(scope: "hokm of \(node.process.pid)@")["auto-1"])
                 let words = lines(of: "/proc/\(pid)/cmdline").joined()
@@ -86,11 +86,11 @@ extension EndToEnd {
                 try await poll(until: "the launch") { access("\(script).out", F_OK) == 0 }
                 let variables = lines(of: "\(script).out").joined().split(separator: " ")
                     .map(String.init)
-                let server = try await ClusterNode.start(
-                    lines(of: "\(script).name").joined(), join: node, environment: variables)
+                let name = lines(of: "\(script).name").joined()
+                let server = try await ClusterNode.start(name, join: node, environment: variables)
                 add(server)
                 let port = try await server.waitForPort("admin")
-                try await expectProtection(port: port)
+                try await expectProtection(of: name, port: port)
 
                 await node.clear()
                 let unrecorded = try await hokmd([

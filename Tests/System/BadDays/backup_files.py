@@ -29,7 +29,7 @@ def test_a_backup_goes_through_standard_output_and_a_pipe(world: World) -> None:
     assert not (world.folder / "-").exists()
     os.mkfifo(pipe := world.folder / "pipe")
     with ThreadPoolExecutor() as pool:
-        piped = pool.submit(pipe.read_bytes)
+        piped = pool.submit(subprocess.check_output, ["cat", pipe], timeout=node.patience)
         assert backup(node, pipe) == b""
     assert b"is whole" in run(node, "verify", "-", stdin=piped.result())
     node.lose()

@@ -31,10 +31,7 @@ package struct DNSPlan: Equatable, Sendable {
 
     package func publish(_ hosts: [String], owner: UInt64?) async throws(ProvisionerError) {
         var variables = ["HOKMD_TTL=\(timeToLive.components.seconds)"]
-        if let digits = owner.map({ String($0, radix: 16) }) {
-            variables.append(
-                "HOKMD_CLUSTER_ID=\(String(repeating: "0", count: 16 - digits.count))\(digits)")
-        }
+        if let owner { variables.append("HOKMD_CLUSTER_ID=\(owner.hexText)") }
         _ = try await Command.script(words, variables, timeMax: Self.timeMax)
             .output(of: hosts, named: program)
     }

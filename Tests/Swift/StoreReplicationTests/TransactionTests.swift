@@ -179,8 +179,8 @@ import Testing
             return .save(code, room(1), order)
         }
         let replies = try apply(
-            .adopt(.gap(until: 100)), table("~1", issued: #""a":100,"b":101"#),
-            table("~2", issued: #""a":101,"b":null"#), table("~3", issued: #""a":101,"b":101"#))
+            .adopt(.gap(until: 100)), table("~1", issued: #""a":160,"b":161"#),
+            table("~2", issued: #""a":161,"b":null"#), table("~3", issued: #""a":161,"b":161"#))
         #expect(replies == [.done, .closedEntries(["a"]), .closedEntries(["b"]), .done])
     }
 

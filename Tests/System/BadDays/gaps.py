@@ -58,8 +58,10 @@ def withdraw(node: SiteNode, entry: str) -> object:
 
 
 def sign_later(world: World, *entries: str) -> list[str]:
-    """Tokens whose `iat` is after the present second."""
-    return [sign(world, entry, iat=int(time.time()) + 1) for entry in entries]
+    """Tokens whose `iat` is more than a minute after the present second, from a site whose clock is that far ahead."""
+    second = int(time.time())
+    wait("the next second", lambda: time.time() >= second + 1)
+    return [sign(world, entry, iat=second + 61) for entry in entries]
 
 
 def test_entries_that_were_used_after_a_backup_pay_for_no_second_match(world: World) -> None:
@@ -67,7 +69,7 @@ def test_entries_that_were_used_after_a_backup_pay_for_no_second_match(world: Wo
     play(world, node, [sign(world, "a"), sign(world, "b")])
     assert withdraw(node, "spare") is False
     node.backup()
-    tokens = [sign(world, "c"), sign(world, "d")]
+    tokens = [sign(world, "c"), *sign_later(world, "d")]
     play(world, node, tokens)
     node.lose()
     assert "iat" in node.command("restore", "--original-is-gone", node.backup_file)
@@ -89,8 +91,6 @@ def test_the_entries_that_the_original_uses_beside_its_copy_are_unknown_too(worl
     node.run()
     assert withdraw(node, "a") == 409
     tokens = sign_later(world, "b", "c")
-    signed = time.time()
-    wait("the tokens are in the past", lambda: time.time() > signed + 1)
     node.command("restore", "--original-is-gone")
     expect_refusal(node, tokens)
 

@@ -147,6 +147,16 @@ import Testing
         #expect(try SignedUser(from: &reader) == user)
     }
 
+    @Test func `an entry is refused if its iat is more than a minute ahead`() throws {
+        func entry(ahead: Int) throws -> PoolEntry? {
+            let times = #""iat":\#(TokenFixture.now + ahead),"exp":\#(TokenFixture.now + 900)"#
+            return try user(#"{"sub":"u",\#(times),"hokm":{"entry":"a"}}"#).entry
+        }
+        #expect(try entry(ahead: 60) != nil)
+        let refusal = #expect(throws: RefusedToken.self) { try entry(ahead: 61) }
+        #expect(refusal?.cause == .notYetValid)
+    }
+
     @Test func `avoided users are named as in sub`() throws {
         let user = try user(#"{"sub":"u","exp":2e9,"hokm":{"avoid":["a",42]}}"#)
         #expect(user.avoided == ["a", "42"].map(Revocations.digest))

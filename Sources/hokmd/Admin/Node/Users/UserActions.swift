@@ -1,5 +1,5 @@
 import Calls
-import Gateway
+import Core
 import Platform
 import PlayerProtocol
 import StoreMessages
@@ -18,7 +18,7 @@ struct UserActions {
     func remove(_ user: String) async throws(AdminRefusal) -> String {
         let now = UInt64(clamping: SystemClock.seconds)
         var outcome = try await revoke(user, until: now)
-        let end = outcome.latestIssue ?? now + UInt64(Authenticator.leewaySeconds)
+        let end = outcome.latestIssue ?? now + SiteClock.leewaySeconds
         var text = "the user is removed, and earlier tokens are refused"
         if end > now {
             outcome = try await revoke(user, until: end)

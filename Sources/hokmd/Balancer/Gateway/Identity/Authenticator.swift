@@ -39,8 +39,7 @@ public final class Authenticator: Sendable {
 
     /// Identity providers that list a user's groups or roles issue tokens of this size.
     public static let tokenBytesMax = 8_192
-    /// How far the site's clock may differ from this node's.
-    package static let leewaySeconds = 60.0
+    private static let leewaySeconds = Double(SiteClock.leewaySeconds)
     /// A day. It covers a wrong time zone, and limits what one absurd `iat` does to later removals.
     private static let leadSecondsMax: UInt64 = 86_400
     /// The year 5138. A later `exp` is in milliseconds, and the token would never expire.
@@ -82,7 +81,7 @@ public final class Authenticator: Sendable {
     /// the site's clock. Nil if none has had an `iat`.
     package func latestIssue(at now: UInt64) -> UInt64? {
         let (latest, isAhead) = siteClock.withLock { $0 }
-        return latest.map { max($0, isAhead ? now + UInt64(Self.leewaySeconds) : now) }
+        return latest.map { max($0, isAhead ? now + SiteClock.leewaySeconds : now) }
     }
 
     /// Whether a token has named an unknown key since the last call.
@@ -115,6 +114,12 @@ public final class Authenticator: Sendable {
         }
         if let issuedAt = holder.user.issuedAt {
             let now = UInt64(clamping: unixSeconds)
+            // After a restore, only the `iat` shows that an entry can't have been used before.
+            guard holder.user.entry == nil || issuedAt <= now + SiteClock.leewaySeconds else {
+                throw RefusedToken(
+                    .notYetValid,
+                    "the token has an entry, and its iat is in the future; check the site's clock")
+            }
             siteClock.withLock { clock in
                 clock.latest = max(clock.latest ?? 0, min(issuedAt, now + Self.leadSecondsMax))
                 clock.isAhead = clock.isAhead || issuedAt > now

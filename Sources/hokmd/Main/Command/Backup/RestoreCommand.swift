@@ -89,8 +89,8 @@ struct RestoreCommand: ParsableCommand {
         if isFounding { try list(backup.openOrders, of: manifest, saved?.settings) }
         if isFounding, manifest.stateFolder != nil {
             print(
-                "Entries of pools may have been used since \(manifest.time). They now need a token with a new "
-                    + "iat; see docs/site.md#entries.")
+                "Entries of pools may have been used since \(manifest.time). They now need a token whose iat "
+                    + "is a minute later than the restore; see docs/site.md#entries.")
         }
         if isOriginal, !manifest.members.isEmpty {
             print("If the machines have new addresses, correct dns.addresses in the policy.")

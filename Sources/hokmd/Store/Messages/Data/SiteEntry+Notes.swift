@@ -40,5 +40,7 @@ extension SiteEntry {
     }
 
     /// Whether this gap may hide the use of a token's entry. A token without `iat` may be an early one.
-    package func hidesEntry(issuedAt: UInt64?) -> Bool { (issuedAt ?? 0) <= time }
+    package func hidesEntry(issuedAt: UInt64?) -> Bool {
+        (issuedAt ?? 0) <= time + SiteClock.leewaySeconds
+    }
 }

@@ -12,7 +12,7 @@ extension Decision {
         let plan = Plan(policy)
         guard input.state.timers.count == plan.rules.count else { return nil }
         let (outcome, state) = PolicyEvaluator.evaluate(
-            plan, input, Outlook(plan, input.metrics, at: input.time))
+            plan, input, Outlook(plan, at: input.time))
         return (Decision(input: input, outcome: outcome), state)
     }
 

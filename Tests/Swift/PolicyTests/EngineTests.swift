@@ -278,6 +278,15 @@ import YAML
         #expect(decision.outcome.alerts.contains(.overBudget) == (reaction != "cap"))
     }
 
+    @Test func `a spent budget keeps the surplus servers that players fill again`() throws {
+        let more = "cost: {pricePerInstanceHour: 1, budgetPerDay: 0.001}"
+        var fixture = EngineFixture(
+            try read(file("  buffer: {of: players, free: 0}", active: "buffer", more: more)),
+            ready: 2)
+        fixture.run(.seconds(60), players: 100)
+        #expect(fixture.run(.seconds(15), players: 900) { $0.ready = 4 }.target == 4)
+    }
+
     @Test func `a dry run decides and changes nothing`() throws {
         var policy = try shipped("buffer")
         policy.mode = .dryRun

@@ -36,7 +36,7 @@ import Testing
         #expect(fixture.run(.seconds(70 * 60), players: 900).target == 6)
     }
 
-    @Test func `before the first measured start, the lead is the longest start`() throws {
+    @Test func `without a stated start time, the lead is the longest start`() throws {
         let more = """
             crowds: [{players: 600, schedule: \(Self.evening)}]
             provisioner: {type: command, command: cloud}
@@ -46,6 +46,8 @@ import Testing
         var fixture = EngineFixture(policy, ready: 2)
         #expect(fixture.run(.seconds(49 * 60 - 15), players: 100).target == 2)
         #expect(fixture.run(.seconds(15), players: 100).target == 4)
+        fixture.run(.seconds(11 * 60), players: 100) { $0.startTime = .seconds(30) }
+        #expect(fixture.targets.suffix(44).allSatisfy { $0 == 4 })
     }
 
     @Test func `a link orders its servers ahead, and keeps them until its end`() throws {

@@ -15,14 +15,13 @@ struct Outlook: Sendable {
     /// The players of the largest crowd from now until the end of the lead time.
     let crowd: Double?
     private let minute: Int64
-    private let leadMinutes: Int64
 
     /// Limits the search for the next links.
     private static let leadMinutesMax: Int64 = 120
 
-    init(_ plan: Plan, _ metrics: ClusterMetrics, at now: Moment) {
+    init(_ plan: Plan, at now: Moment) {
         minute = Self.minute(of: now)
-        leadMinutes = Self.leadMinutes(plan.policy, metrics)
+        let leadMinutes = Self.leadMinutes(plan.policy)
         (step, links) = plan.route(at: now)
         crowd = plan.policy.crowd(from: now, within: .seconds(leadMinutes * 60))
         guard !links.isEmpty else { return }
@@ -37,19 +36,16 @@ struct Outlook: Sendable {
     }
 
     /// Schedules change only at full minutes.
-    func isCurrent(_ plan: Plan, _ metrics: ClusterMetrics, at now: Moment) -> Bool {
-        minute == Self.minute(of: now) && leadMinutes == Self.leadMinutes(plan.policy, metrics)
-    }
+    func isCurrent(at now: Moment) -> Bool { minute == Self.minute(of: now) }
 
     private static func minute(of moment: Moment) -> Int64 {
         floorDivide(moment.milliseconds, 60_000)
     }
 
-    /// The start time, and a minute for slower starts. Before the first measurement, a start may take as long as the
-    /// scaler waits for one.
-    private static func leadMinutes(_ policy: ScalingPolicy, _ metrics: ClusterMetrics) -> Int64 {
-        let start =
-            policy.capacity.startTime ?? metrics.startTime ?? policy.guards.failed.readyWithin
+    /// The longest start, and a minute. A measured start time would shrink with the first launches for a crowd, and
+    /// their servers would be given back before it comes.
+    private static func leadMinutes(_ policy: ScalingPolicy) -> Int64 {
+        let start = policy.capacity.startTime ?? policy.guards.failed.readyWithin
         return min(Int64((start.inSeconds / 60).rounded(.up)) + 1, leadMinutesMax)
     }
 }

@@ -29,7 +29,7 @@ package struct PolicyEngine: Sendable {
     }
 
     package mutating func decide(metrics: ClusterMetrics, at now: Moment) -> Decision {
-        let outlook = outlook(metrics, at: now)
+        let outlook = outlook(at: now)
         var forecast: Forecast?
         for (index, level) in observe(metrics, at: now) {
             if case .predictive(_, index, _, _) = outlook.step {
@@ -124,9 +124,9 @@ package struct PolicyEngine: Sendable {
         if known.timers.count != plan.rules.count { state.timers = timers }
     }
 
-    private mutating func outlook(_ metrics: ClusterMetrics, at now: Moment) -> Outlook {
-        if let known = latestOutlook, known.isCurrent(plan, metrics, at: now) { return known }
-        let outlook = Outlook(plan, metrics, at: now)
+    private mutating func outlook(at now: Moment) -> Outlook {
+        if let known = latestOutlook, known.isCurrent(at: now) { return known }
+        let outlook = Outlook(plan, at: now)
         latestOutlook = outlook
         return outlook
     }

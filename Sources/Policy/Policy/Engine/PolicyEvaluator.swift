@@ -273,7 +273,9 @@ struct PolicyEvaluator {
         var affordable = desired
         switch cost.onBudget {
         case .alert: break
-        case .hold: if left <= 0 { affordable = min(desired, max(current, least)) }
+        case .hold:
+            // More servers than the target are ready while their billing step is paid for.
+            if left <= 0 { affordable = min(desired, max(current, input.metrics.ready, least)) }
         case .cap:
             let midnight = Moment(milliseconds: (state.day + 1) * 86_400_000)
             let hours = max((midnight - now).inSeconds / 3600, 1.0 / 60)

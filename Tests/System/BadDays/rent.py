@@ -6,6 +6,7 @@ import re
 
 from clouds import boot, start_with_cloud
 from configured import edit, join
+from joins import acting
 from originals import stays
 from support.paths import BINARY
 from support.player import Player
@@ -114,3 +115,20 @@ def test_the_machines_of_a_former_provisioner_still_count_as_rented(world):
     stays("an alarm names the machine", 5, lambda: machine.name in node.alarm("scaler_foreign_instances"))
     assert machine.name in node.command("leave", "--admin", node.admin_address, fails=True)
     assert not json.loads(node.command("machines", "--json"))["local"]
+
+
+def test_a_machine_stays_named_while_its_former_provisioner_fails(world):
+    node, policy, machine, process = rent_server(world)
+    switch_off(node, policy)
+    cloud = world.folder / "cloud"
+    cloud.rename(world.folder / "away")
+    policy.write_text(re.sub(r"provisioner: .*", "provisioner: {type: process}", policy.read_text()))
+    wait("the edit is in force", lambda: "provisioner" in node.command("config"))
+    node.stop()
+    process.kill()
+    node.run()
+    wait("the scaler acts", lambda: acting(node))
+    stays("the machine is listed", 5, lambda: machine.name in node.command("machines"))
+    assert machine.name in node.alarm("scaler_foreign_instances") and not node.alarm("scaler_provisioner_silent")
+    wait("it can be forgotten", lambda: node.command("forget", machine.name), tolerated=(AssertionError,))
+    wait("the list is empty", lambda: "No machine" in node.command("machines"))

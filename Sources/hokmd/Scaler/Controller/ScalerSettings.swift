@@ -70,6 +70,8 @@ package struct ScalerSettings: Equatable, Sendable {
     /// A node that was ready is awaited for so long, as a reboot or an upgrade takes; see `Absentees`. It is zero
     /// where a replacement costs next to nothing.
     package var restartsWithin = Duration.zero
+    /// Where the provisioner has its machines.
+    var scope: ProvisionerScope?
     /// How many kinds of machines the provisioner can launch: that of its command, and its alternatives.
     package var launchChoices = 1
     /// A drain that takes longer raises an alarm. It is never aborted.
@@ -100,6 +102,7 @@ extension ProvisionerPlan {
     /// The scaler's default settings, adjusted to what this provisioner can do.
     package var scalerSettings: ScalerSettings {
         var settings = ScalerSettings()
+        settings.scope = scope
         settings.outcomeWithin = max(settings.outcomeWithin, answersWithin)
         switch self {
         case .process, .systemd: break

@@ -114,6 +114,10 @@ package struct ListedInstance: Equatable, Sendable {
     package var failure: String?
     /// Whether it comes from a list in which other clusters may have instances too.
     package var mayBeForeign = false
+    /// The provisioner whose machine it is.
+    package var scope: ProvisionerScope?
+    /// Why its provisioner, a former one, can't confirm that it still exists.
+    package var doubt: String?
 
     package init(id: InstanceID, launchedAt: Moment? = nil, version: String? = nil) {
         self.id = id

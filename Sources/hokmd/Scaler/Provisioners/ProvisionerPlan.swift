@@ -1,3 +1,4 @@
+internal import HTTPClient
 package import Policy
 package import YAML
 
@@ -84,6 +85,24 @@ package enum ProvisionerPlan: Equatable, Sendable {
             return "the systemd provisioner starts the installed program: upgrade the package"
         case .docker, .kubernetes, .nomad, .ecs: return ContainerImage.refusal(ofTag: version)
         }
+    }
+
+    /// It is equal for two plans only if they list the same machines.
+    package var scope: ProvisionerScope {
+        func place(_ endpoint: HTTPEndpoint?) -> String? { endpoint.map { "\($0)" } }
+        let words: [String?] =
+            switch self {
+            case .process: ["process"]
+            case .command(let script): ["command"] + script.choices.flatMap(\.self)
+            case .systemd(let units): ["systemd", units.template] + units.systemctl
+            case .docker(let engine): ["docker", place(engine.host), engine.scope]
+            case .kubernetes(let engine):
+                ["kubernetes", place(engine.address), engine.namespace, engine.deployment]
+            case .nomad(let engine):
+                ["nomad", place(engine.endpoint), engine.namespace, engine.job]
+            case .ecs(let engine): ["ecs", place(engine.endpoint), engine.region, engine.cluster]
+            }
+        return ProvisionerScope(of: words.map { $0 ?? "" })
     }
 
     package var launchesBalancers: Bool {

@@ -1,124 +1,150 @@
-package import Core
 internal import Synchronization
 
-/// The policy's provisioner together with those that it has replaced. The current one launches. A former one
-/// still lists and ends the servers that it has launched, so that no rented machine is forgotten.
-package final class ProvisionerSuccession: Provisioner {
-    private struct Source {
-        let number: Int
+/// The policy's provisioner together with those that it has replaced. The current one launches.
+///
+/// A machine belongs to the provisioner that has last listed it, or else to the one that got its launch. Only that
+/// one ends it, and the machine stays in the list until that one has answered without it. So no rented machine is
+/// forgotten. Former provisioners are asked in the background, so that a dead one delays nothing.
+package final class ProvisionerSuccession: Sendable {
+    package struct Source: Sendable {
+        let scope: ProvisionerScope
         let provisioner: any Provisioner
-        /// The servers of its latest list. Those of a former provisioner lack the current one's.
-        var listed: Set<InstanceID> = []
-        var failures = 0
-        var hasLaunched = false
-        /// Until when a server may appear whose launch the scaler has given up.
-        var watchedUntil: ContinuousClock.Instant?
+
+        package init(_ provisioner: any Provisioner, scope: ProvisionerScope) {
+            self.provisioner = provisioner
+            self.scope = scope
+        }
 
         func list() async throws(ProvisionerError) -> [ListedInstance] {
             try await provisioner.list().map { listed in
                 var instance = listed
                 instance.mayBeForeign = !provisioner.hasPrivateList
+                instance.scope = scope
                 return instance
             }
         }
     }
 
+    private struct Former {
+        let source: Source
+        /// Nil until it has answered.
+        var answer: Result<[ListedInstance], ProvisionerError>?
+        var isAsking = false
+        /// It is asked until then, because a server may appear whose launch the scaler has given up.
+        var watchedUntil = ContinuousClock.now
+    }
+
     private struct State {
         var current: Source
-        /// The latest comes first.
-        var former: [Source]
+        var hasLaunched = false
+        var former: [ProvisionerScope: Former] = [:]
     }
 
     private let state: Mutex<State>
 
-    /// A former provisioner is often one with a mistake, which the operator has corrected.
-    private static let failuresMax = 3
-    private static let formerMax = 10
     /// A provider may list a server so long after the call that has launched it.
     private static let latenessMax = Duration.seconds(900)
+    private static let unknown = "the configuration no longer has its settings"
 
-    package init(_ current: any Provisioner, former: [any Provisioner] = []) {
-        let sources = former.enumerated().map { Source(number: -1 - $0, provisioner: $1) }
-        state = Mutex(State(current: Source(number: 0, provisioner: current), former: sources))
+    /// - Parameter former: the latest comes first.
+    package init(_ current: Source, former: [Source] = []) {
+        var first = State(current: current)
+        for source in former.reversed() where source.scope != current.scope {
+            first.former[source.scope] = Former(source: source)
+        }
+        state = Mutex(first)
     }
 
-    private var current: any Provisioner { state.withLock { $0.current.provisioner } }
+    package var current: any Provisioner { state.withLock { $0.current.provisioner } }
 
-    package func replace(by new: any Provisioner) {
+    package func replace(by new: Source) {
         state.withLock { state in
-            if state.current.hasLaunched { state.current.watchedUntil = .now + Self.latenessMax }
-            let all = [state.current] + state.former
-            state.former = all.enumerated().filter { $0 < Self.formerMax || !$1.listed.isEmpty }
-                .map(\.element)
-            state.current = Source(number: state.current.number + 1, provisioner: new)
+            defer { state.current = new }
+            guard new.scope != state.current.scope else { return }
+            var former = Former(source: state.current)
+            if state.hasLaunched { former.watchedUntil = .now + Self.latenessMax }
+            state.former[state.current.scope] = former
+            state.hasLaunched = state.former.removeValue(forKey: new.scope) != nil
         }
     }
 
-    package var defaultVersion: String? { current.defaultVersion }
-    package var launchesOnThisMachine: Bool { current.launchesOnThisMachine }
-
     package func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
-        state.withLock { $0.current.hasLaunched = true }
+        state.withLock { $0.hasLaunched = true }
         return try await current.launch(request)
     }
 
-    package func list() async throws(ProvisionerError) -> [ListedInstance] {
-        try await list(expecting: [])
-    }
-
-    /// Asks the former provisioners only while the current one lacks a server that the scaler or one of them knows,
-    /// or while a late one may appear.
-    ///
-    /// - Throws: also if a former provisioner fails that has had servers. These may still be rented.
-    package func list(expecting known: [InstanceID]) async throws(ProvisionerError)
-        -> [ListedInstance]
+    /// - Parameter known: the machines of the scaler's state, each with its provisioner.
+    /// - Throws: only if the current provisioner fails.
+    package func list(expecting known: [InstanceID: ProvisionerScope])
+        async throws(ProvisionerError) -> [ListedInstance]
     {
-        let (asked, former) = state.withLock { ($0.current, $0.former) }
+        let asked = state.withLock { $0.current }
         var instances = try await asked.list()
         var found = Set(instances.map(\.id))
-        update(asked.number) { $0.listed = found }
-        for source in former {
-            let had = source.listed.subtracting(found)
-            update(source.number) { $0.listed = had }
-            let isWatched = source.watchedUntil.map { .now < $0 } ?? false
-            let mayHaveMore =
-                source.failures < Self.failuresMax && (isWatched || !found.isSuperset(of: known))
-            guard !had.isEmpty || mayHaveMore else { continue }
-            do {
-                let own = try await source.list().filter { !found.contains($0.id) }
-                update(source.number) { $0.listed = Set(own.map(\.id)) }
-                instances += own
-                found.formUnion(own.map(\.id))
-            } catch {
-                guard had.isEmpty else {
-                    let names = had.map(\.name).sorted().joined(separator: ", ")
-                    throw .failed("the former provisioner, which has \(names): \(error)")
-                }
-                update(source.number) { $0.failures += 1 }
+        let missing = known.filter { $1 != asked.scope && !found.contains($0) }
+        let answers = askFormer(needing: Set(missing.values))
+        for (scope, answer) in answers {
+            guard case .success(let listed)? = answer else { continue }
+            // A machine that two of them list keeps its provisioner.
+            for instance in listed where missing[instance.id, default: scope] == scope {
+                if found.insert(instance.id).inserted { instances.append(instance) }
             }
+        }
+        for (id, scope) in missing where !found.contains(id) {
+            var assumed = ListedInstance(id: id)
+            assumed.scope = scope
+            assumed.mayBeForeign = source(of: scope)?.provisioner.hasPrivateList != true
+            switch answers[scope] {
+            case .success??: continue
+            case .failure(let error)??: assumed.doubt = "\(error)"
+            case .some(nil): assumed.doubt = "it has not answered"
+            case nil: assumed.doubt = Self.unknown
+            }
+            instances.append(assumed)
         }
         return instances
     }
 
-    package func terminate(_ instance: InstanceID) async throws(ProvisionerError) {
-        let former = state.withLock { $0.former.first { $0.listed.contains(instance) } }
-        try await (former?.provisioner ?? current).terminate(instance)
+    /// - Parameter scope: the provisioner of the machine; nil for the current one.
+    package func terminate(_ instance: InstanceID, in scope: ProvisionerScope?)
+        async throws(ProvisionerError)
+    {
+        guard let scope else { return try await current.terminate(instance) }
+        guard let source = source(of: scope) else {
+            throw .failed("its provisioner was replaced, and \(Self.unknown)")
+        }
+        try await source.provisioner.terminate(instance)
     }
 
-    package func removeSpares(lacksServers: Bool) async {
-        await current.removeSpares(lacksServers: lacksServers)
+    private func source(of scope: ProvisionerScope) -> Source? {
+        state.withLock { $0.current.scope == scope ? $0.current : $0.former[scope]?.source }
     }
 
-    package func responsible(for servers: Set<NodeID>) -> Set<NodeID> {
-        current.responsible(for: servers)
-    }
-
-    private func update(_ number: Int, _ change: (inout Source) -> Void) {
+    /// Requests a new list from each former provisioner that may have machines, and returns their latest answers.
+    private func askFormer(needing needed: Set<ProvisionerScope>)
+        -> [ProvisionerScope: Result<[ListedInstance], ProvisionerError>?]
+    {
         state.withLock { state in
-            if state.current.number == number { change(&state.current) }
-            for index in state.former.indices where state.former[index].number == number {
-                change(&state.former[index])
+            for (scope, var former) in state.former {
+                if needed.contains(scope) { former.watchedUntil = .now + Self.latenessMax }
+                if .now >= former.watchedUntil {
+                    former.answer = nil
+                } else if !former.isAsking {
+                    former.isAsking = true
+                    Task { [source = former.source] in await ask(source) }
+                }
+                state.former[scope] = former
             }
+            return state.former.mapValues(\.answer)
+        }
+    }
+
+    private func ask(_ source: Source) async {
+        let answer: Result<[ListedInstance], ProvisionerError>
+        do { answer = .success(try await source.list()) } catch { answer = .failure(error) }
+        state.withLock { state in
+            state.former[source.scope]?.answer = answer
+            state.former[source.scope]?.isAsking = false
         }
     }
 }

@@ -12,7 +12,14 @@ import Testing
 
         let state: Mutex<State>
 
-        init(_ machines: String...) { state = Mutex(State(machines: machines)) }
+        let scope: ProvisionerScope
+
+        init(_ machine: String) {
+            state = Mutex(State(machines: [machine]))
+            scope = ProvisionerScope(text: machine)
+        }
+
+        var source: ProvisionerSuccession.Source { .init(self, scope: scope) }
 
         func launch(_ request: LaunchRequest) -> String {
             state.withLock { $0.machines.append(request.instance.name) }
@@ -35,47 +42,62 @@ import Testing
 
     private let old = Cloud("auto-1")
     private let new = Cloud("auto-2")
+    private let first = InstanceID("auto-1")
 
-    @Test func `a former provisioner lists and ends its machines, and is then left alone`()
-        async throws
-    {
-        let succession = ProvisionerSuccession(old)
-        _ = try await succession.list()
-        succession.replace(by: new)
-        #expect(try await succession.list().map(\.id.name) == ["auto-2", "auto-1"])
-        try await succession.terminate(InstanceID("auto-1"))
-        #expect(old.state.withLock { $0.machines } == [])
-        for _ in 0..<3 { #expect(try await succession.list().map(\.id.name) == ["auto-2"]) }
-        #expect(old.state.withLock { $0.lists } == 3)
+    /// Lists until the former provisioner's answer gives such a list.
+    private func list(
+        _ succession: ProvisionerSuccession, expecting known: [InstanceID: ProvisionerScope],
+        until isExpected: ([ListedInstance]) -> Bool
+    ) async throws {
+        let end = ContinuousClock.now + .seconds(30)
+        while !isExpected(try await succession.list(expecting: known)) {
+            try #require(.now < end)
+            await Task.yield()
+        }
     }
 
-    @Test func `a scaler that starts later asks it for the machines that the current one lacks`()
-        async throws
-    {
-        let succession = ProvisionerSuccession(new, former: [old])
-        _ = try await succession.list(expecting: [InstanceID("auto-2")])
+    @Test func `a former provisioner lists and ends its machines`() async throws {
+        let succession = ProvisionerSuccession(old.source)
+        succession.replace(by: new.source)
+        let known = [first: old.scope]
+        #expect(try await succession.list(expecting: known).map(\.id.name) == ["auto-2", "auto-1"])
+        try await list(succession, expecting: known) {
+            $0.last?.id == first && $0.last?.doubt == nil
+        }
+        try await succession.terminate(first, in: old.scope)
+        #expect(old.state.withLock { $0.machines } == [])
+        try await list(succession, expecting: known) { $0.map(\.id.name) == ["auto-2"] }
+    }
+
+    @Test func `it is left alone while the current one lists its machines`() async throws {
+        let succession = ProvisionerSuccession(new.source, former: [old.source])
+        let listed = try await succession.list(expecting: [InstanceID("auto-2"): old.scope])
+        #expect(listed.map(\.scope) == [new.scope])
         #expect(old.state.withLock { $0.lists } == 0)
-        #expect(try await succession.list(expecting: [InstanceID("auto-1")]).count == 2)
     }
 
     @Test func `a machine that appears after the replacement is found`() async throws {
-        let succession = ProvisionerSuccession(old)
+        let succession = ProvisionerSuccession(old.source)
         _ = try await succession.launch(LaunchRequest(InstanceID("auto-3"), join: []))
-        succession.replace(by: new)
-        #expect(try await succession.list().contains { $0.id.name == "auto-3" })
+        succession.replace(by: new.source)
+        try await list(succession, expecting: [:]) { $0.contains { $0.id.name == "auto-3" } }
     }
 
-    @Test func `its failure is an error only while it has machines`() async throws {
-        let succession = ProvisionerSuccession(new, former: [old])
+    @Test func `its machines stay listed while it fails, also after a restart`() async throws {
         old.state.withLock { $0.isDown = true }
-        #expect(try await succession.list(expecting: [InstanceID("auto-1")]).count == 1)
-        old.state.withLock { $0.isDown = false }
-        _ = try await succession.list(expecting: [InstanceID("auto-1")])
-        old.state.withLock { $0.isDown = true }
-        await #expect(
-            throws: ProvisionerError.failed("the former provisioner, which has auto-1: down")
-        ) {
-            try await succession.list()
+        let succession = ProvisionerSuccession(new.source, former: [old.source])
+        try await list(succession, expecting: [first: old.scope]) {
+            $0.map(\.doubt) == [nil, "down"]
+        }
+    }
+
+    @Test func `the machine of an unknown provisioner is neither forgotten nor ended elsewhere`()
+        async throws
+    {
+        let succession = ProvisionerSuccession(new.source)
+        #expect(try await succession.list(expecting: [first: old.scope]).last?.doubt != nil)
+        await #expect(throws: ProvisionerError.self) {
+            try await succession.terminate(first, in: old.scope)
         }
     }
 }

@@ -54,7 +54,13 @@ package struct Forget: RoutedCall, NodeCall {
 
     func answer(on node: AdminNode) async throws -> ActionReport {
         let snapshot = node.gossip.snapshot
-        let ids = try node.ids(names)
+        let machines = await forgetMachines(on: node)
+        let ids: [NodeID]
+        do { ids = try node.ids(names) } catch {
+            // A machine may never have been a member.
+            guard let machines else { throw error }
+            return machines
+        }
         for member in snapshot.present where ids.contains(member.id) {
             throw AdminRefusal.conflict(
                 member.name == node.name
@@ -68,6 +74,17 @@ package struct Forget: RoutedCall, NodeCall {
         }
         return ActionReport(
             ids.map { "\(snapshot.name(of: $0)) is forgotten" }.joined(separator: "; "))
+    }
+
+    /// Ends the scaler's wait for a former provisioner that fails. Nil if it awaits none of these nodes.
+    private func forgetMachines(on node: AdminNode) async -> ActionReport? {
+        let list = NameList([names])
+        guard list.names.contains(where: LaunchedNode.isName) else { return nil }
+        return try? await node.commandScaler(
+            ReturnMachines {
+                $0.names = list.field
+                $0.areGone = true
+            })
     }
 }
 

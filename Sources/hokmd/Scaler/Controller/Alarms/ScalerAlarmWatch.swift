@@ -196,7 +196,11 @@ struct ScalerAlarmWatch: Sendable {
         let stuck = roster.instances.filter {
             (roster.actions[.terminate, $0.id]?.action.attempt ?? 0) > 3
         }
-        if !stuck.isEmpty {
+        if let doubt = stuck.lazy.compactMap({ roster.inventory.doubt(about: $0.id) }).first {
+            causes[.scalerTerminationsFail] =
+                "These machines may still be rented: \(names(of: stuck)). Repair their former provisioner, "
+                + "or delete them by hand and run `hokmd forget NAME`. That provisioner fails: \(doubt)."
+        } else if !stuck.isEmpty {
             causes[.scalerTerminationsFail] =
                 "These nodes still run after three attempts to stop them: \(names(of: stuck))."
         }

@@ -1,4 +1,5 @@
 package import Calls
+internal import Provisioners
 
 /// Puts another policy in force, for an operator.
 package struct SelectPolicy: AdminCall {
@@ -49,13 +50,19 @@ package struct ChangeRollout: AdminCall {
 package struct ReturnMachines: AdminCall {
     package typealias Answer = ActionReport
     package static let topic: UInt8? = 37
-    package static var fields: [CallField<Self>] { [.init("names", \.names)] }
+    package static var fields: [CallField<Self>] {
+        [.init("names", \.names), .init("gone", \.areGone)]
+    }
     package var target: CallTarget { .actingScaler }
 
     /// Separated by commas; nil for all machines.
     package var names: String?
+    /// Whether the operator has deleted the machines by hand, because their former provisioner fails.
+    package var areGone = false
 
     package init() {}
+
+    var ids: [InstanceID]? { names?.split(separator: ",").map { InstanceID(String($0)) } }
 }
 
 /// Starts or cancels a `MachineTrial`, for an operator.

@@ -27,6 +27,8 @@ package struct Instance: Equatable, Sendable {
     package var launchedAt: Moment
     /// When the provider began to bill it; nil until it is listed. No restart and no takeover shifts this time.
     var rentedAt: Moment?
+    /// The provisioner that has last listed it, or else has got its launch; see `ProvisionerSuccession`.
+    var scope: ProvisionerScope?
     /// Which of the provisioner's alternatives it is launched with; 0 for the plain command.
     package var alternative = 0
     /// The version that it runs, or the requested version until that is known.

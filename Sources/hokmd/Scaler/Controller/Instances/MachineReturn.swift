@@ -25,7 +25,7 @@ enum MachineReturn {
             )
         }
         let all = scaler.instances.map(\.id)
-        let named = command.names?.split(separator: ",").map { InstanceID(String($0)) }
+        let named = command.ids
         if let unknown = named?.first(where: { !all.contains($0) }) {
             throw AdminRefusal(.notFound, "\(unknown) is no rented machine; see hokmd machines")
         }

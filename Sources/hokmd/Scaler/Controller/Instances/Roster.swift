@@ -213,6 +213,18 @@ struct Roster: Sendable {
         }
     }
 
+    /// Stops waiting for the former provisioner of these machines, and returns those that were waiting.
+    mutating func forget(_ ids: [InstanceID], _ context: inout ScalerContext) -> [InstanceID] {
+        let waiting = ids.filter {
+            inventory.doubt(about: $0) != nil && members[$0.name]?.state.isPresent != true
+        }
+        for (index, instance) in instances.enumerated() where waiting.contains(instance.id) {
+            instances[index].scope = nil
+            context.mustShare = true
+        }
+        return waiting
+    }
+
     mutating func retire(where isRemoved: (Instance) -> Bool) {
         for (index, instance) in instances.enumerated() where isRemoved(instance) {
             instances[index].isRetired = true
@@ -235,7 +247,9 @@ struct Roster: Sendable {
         var adopted = 0
         if let listing = inventory.consumeNewListing() {
             let known = Set(instances.map(\.id))
-            let found = listing.instances.values.filter { !known.contains($0.id) }
+            let found = listing.instances.values.filter {
+                !known.contains($0.id) && $0.doubt == nil
+            }
             foreign = found.filter { !isOwn($0, context) }.map(\.id).sorted()
             for listed in found.sorted(by: { $0.id < $1.id }) where isOwn(listed, context) {
                 var instance = orphan(listed, policy, at: context.now)
@@ -304,6 +318,11 @@ struct Roster: Sendable {
         for (index, instance) in instances.enumerated() {
             if let listed = listing.instances[instance.id] {
                 inventory.absences[instance.id] = nil
+                guard listed.doubt == nil else { continue }
+                if listed.scope != instance.scope {
+                    instances[index].scope = listed.scope
+                    context.mustShare = true
+                }
                 // An instance that never joins the cluster can't report its version.
                 if instance.version == nil, let version = listed.version {
                     instances[index].version = version
@@ -474,6 +493,10 @@ struct Roster: Sendable {
         }
         // The time for a start begins with the last attempt that may have created the server.
         let isSentNow = actions[id]?.stage == .performing(since: context.now)
+        if isSentNow, instance.scope == nil, let scope = context.settings.scope {
+            instances[index].scope = scope
+            context.mustShare = true
+        }
         let isFirstSign = !instance.isRequested && (exists || isSentNow)
         if isFirstSign || isSentNow && !inventory.everListed.contains(instance.id) {
             instances[index].isRequested = true

@@ -30,6 +30,8 @@ struct Inventory: Sendable {
 
     func lists(_ id: InstanceID) -> Bool { listing?.has(id) ?? false }
 
+    func doubt(about id: InstanceID) -> String? { listing?.instances[id]?.doubt }
+
     /// Whether the list is recent enough to act on. A slow list is old when it arrives, and the next one takes as
     /// long.
     func isFresh(_ context: ScalerContext) -> Bool {

@@ -125,6 +125,7 @@ extension Instance {
             ("hasUsedInvitation", hasUsedInvitation ? true : .null),
             ("addresses", addresses.isEmpty ? .null : .array(addresses.map { .string($0.host) })),
             ("trial", .text(trial?.rawValue)), ("rentedAt", rentedAt?.json ?? .null),
+            ("scope", .text(scope?.text)),
             ("alternative", alternative == 0 ? .null : .whole(alternative)),
         ]
         let json: JSONValue = [
@@ -170,6 +171,7 @@ extension Instance {
         addresses = hosts.compactMap { Address(host: $0, port: 0) }
         trial = json["trial"]?.string.flatMap(MachineTrial.init)
         rentedAt = Moment(json: json["rentedAt"])
+        scope = json["scope"]?.string.map(ProvisionerScope.init(text:))
         alternative = json["alternative"]?.int ?? 0
     }
 }

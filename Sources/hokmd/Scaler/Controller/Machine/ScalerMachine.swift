@@ -230,6 +230,12 @@ package struct ScalerMachine: Sendable {
         -> ActionReport
     {
         guard isActing else { throw Self.notActing }
+        if command.areGone {
+            let ids = command.ids ?? []
+            let forgotten = roster.forget(ids, &context) + balancers.roster.forget(ids, &context)
+            guard !forgotten.isEmpty else { throw .conflict("no such machine is awaited") }
+            return ActionReport(forgotten.map { "\($0) is forgotten" }.joined(separator: "; "))
+        }
         let ids = try MachineReturn.machines(of: command, in: self)
         roster.markReturned(ids, &context)
         balancers.roster.markReturned(ids, &context)

@@ -24,7 +24,7 @@ final class ScalerLoop {
     private let log: Logger
     private let publish: @Sendable (ScalerStatus) -> Void
 
-    private let provisioner: ProvisionerSuccession
+    private let provisioners: ProvisionerSuccession
     private var keyring: Keyring?
     private var subscription: ClusterSubscription?
     private var timer: Scheduled<Void>?
@@ -45,6 +45,7 @@ final class ScalerLoop {
     private var launchedAt: ContinuousClock.Instant?
 
     private var loop: SocketLoop { hub.eventLoop }
+    private var provisioner: any Provisioner { provisioners.current }
 
     init(
         _ options: ScalerOptions, node: ScalerNode,
@@ -70,8 +71,8 @@ final class ScalerLoop {
             records, store: options.stateFolder.map(RecordStore.init), reports: reports, loop: loop,
             disk: disk, log: log)
         // The former ones come first, because `process` keeps the settings that it has got last.
-        let former = options.formerPlans.map(options.ports.provisioner)
-        provisioner = ProvisionerSuccession(options.ports.provisioner(node.plan), former: former)
+        let former = options.formerPlans.map(options.ports.source)
+        provisioners = ProvisionerSuccession(options.ports.source(for: node.plan), former: former)
         hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handleLinkEvent($0) }
         hub.onFrame = { [unowned self] in receive($0, $1, on: $2, from: $3) }
@@ -271,16 +272,17 @@ final class ScalerLoop {
             let near = options.inheritedOnThisMachine
             let far = options.inherited
             let invitation = invitation(for: request.instance)
-            callProvisioner(for: action) { provisioner in
+            callProvisioner(for: action) { provisioners in
                 var request = request
                 request.invitation = invitation
-                let inherited = provisioner.launchesOnThisMachine ? near : far
+                let inherited = provisioners.current.launchesOnThisMachine ? near : far
                 if !inherited.isEmpty { request.options[LaunchRequest.inheritedOption] = inherited }
-                return .accepted(place: try await provisioner.launch(request))
+                return .accepted(place: try await provisioners.launch(request))
             }
         case .terminate(let instance, let action):
-            callProvisioner(for: action) { provisioner in
-                try await provisioner.terminate(instance)
+            let scope = node.machine.instances.first { $0.id == instance }?.scope
+            callProvisioner(for: action) { provisioners in
+                try await provisioners.terminate(instance, in: scope)
                 return .accepted()
             }
         case .list(let request): list(request)
@@ -291,7 +293,8 @@ final class ScalerLoop {
         case .movePlayers(let count, let balancer, let delay):
             note("relieving balancer", [("balancer", balancer), ("players", "\(count)")])
             Task { [move = options.ports.movePlayers] in await move(count, balancer, delay) }
-        case .replaceProvisioner(let plan): provisioner.replace(by: options.ports.provisioner(plan))
+        case .replaceProvisioner(let plan):
+            provisioners.replace(by: options.ports.source(for: plan))
         case .audit(let action): audit(action)
         case .save(let state): save(state)
         case .storeDecision(let decision): append("decision") { try $0.append(decision) }
@@ -326,11 +329,11 @@ final class ScalerLoop {
 
     private func callProvisioner(
         for action: ScalerAction,
-        _ call: @escaping @Sendable (any Provisioner) async throws -> ScalerAction.Answer
+        _ call: @escaping @Sendable (ProvisionerSuccession) async throws -> ScalerAction.Answer
     ) {
-        Task { [provisioner, post] in
+        Task { [provisioners, post] in
             do {
-                post(.answered(action.id, try await call(provisioner)))
+                post(.answered(action.id, try await call(provisioners)))
             } catch ProvisionerError.unfinished(let reason) {
                 post(.answered(action.id, .unfinished(reason)))
             } catch {
@@ -366,10 +369,10 @@ final class ScalerLoop {
     private func list(_ request: UInt64) {
         let acts = node.machine.isActing && node.machine.policy.mode == .act
         let lacksServers = node.machine.goal.lacksServers(in: node.machine.roster)
-        let known = node.machine.instances.map(\.id)
-        Task { [provisioner, post] in
+        let known = node.machine.instances.reduce(into: [:]) { $0[$1.id] = $1.scope }
+        Task { [provisioners, provisioner, post] in
             do {
-                let instances = try await provisioner.list(expecting: known)
+                let instances = try await provisioners.list(expecting: known)
                 post(
                     .listed(instances, request: request, defaultVersion: provisioner.defaultVersion)
                 )
@@ -413,5 +416,11 @@ extension ScalerNode.Event {
         if case .sharedState(let message) = self { return message.scaler }
         if case .serverLoad(_, let server) = self { return server }
         return nil
+    }
+}
+
+extension ScalerPorts {
+    fileprivate func source(for plan: ProvisionerPlan) -> ProvisionerSuccession.Source {
+        .init(provisioner(plan), scope: plan.scope)
     }
 }

@@ -91,6 +91,15 @@ import Testing
         #expect(bench.player(#"{"type":"back"}"#) == [.to(lobby, .present(bench.id))])
     }
 
+    @Test(arguments: [true, false])
+    mutating func `a page from the queue displaces another session only with back`(isInRoom: Bool) {
+        queue(confirms: true)
+        if isInRoom { _ = bench.server(lobby, .matched(bench.id, bench.room, isNew: false)) }
+        let question = bench.server(isInRoom ? anna : lobby, .contested(bench.id))
+        #expect(question == [.send(ServerMessage.drawn)] && pong().isEmpty)
+        #expect(confirmations(in: bench.player(#"{"type":"back"}"#)) == [.given])
+    }
+
     @Test mutating func `an old sign of life takes no seat`() {
         queue()
         _ = bench.server(lobby, .drawn(bench.id))

@@ -223,7 +223,7 @@ public struct SessionMachine {
             if let id = message.id { effects.append(.send(ServerMessage.ok(re: id, version: 0))) }
         case .ping:
             effects.append(.send(ServerMessage.pong(re: message.id, time: wallClock)))
-        case .input(.table(.back)) where state.isQueued:
+        case .input(.table(.back)) where state.isQueued || needsUser:
             if let id = message.id { effects.append(.send(ServerMessage.ok(re: id, version: 0))) }
             heard(isByUser: true, now: now, effects: &effects)
         case .input(let input):
@@ -321,23 +321,28 @@ public struct SessionMachine {
     ///
     /// - Parameter isByUser: false for a Pong, which a browser also sends for a page that is frozen.
     mutating func heard(isByUser: Bool = false, now: Instant, effects: inout [SessionEffect]) {
+        guard isByUser || !needsUser else { return }
         switch state {
         case .attaching(var attaching):
-            if let node = attaching.attempt.confirm(now: now, effects: &effects) {
+            if let node = attaching.attempt.confirm(asking: question, now: now, effects: &effects) {
                 effects.append(.toServer(node, attaching.frame(of: id, identity.profile, .given)))
             }
             state = .attaching(attaching)
         case .queued(var queued):
-            if let node = queued.attempt.confirm(now: now, effects: &effects) {
+            if let node = queued.attempt.confirm(asking: question, now: now, effects: &effects) {
                 effects.append(.toServer(node, queued.frame(of: id, .given)))
             }
-            if isByUser || !identity.profile.answersDraw {
-                queued.confirmDraw(id, now: now, effects: &effects)
-            }
+            queued.confirmDraw(id, now: now, effects: &effects)
             state = .queued(queued)
         case .fresh, .joined, .rejoining, .closed: return
         }
     }
+
+    /// Whether only `back` is a sign of life. A browser answers Pings for a page that has frozen in the queue.
+    private var needsUser: Bool { identity.profile.answersDraw && state.comesFromQueue }
+
+    /// Asks the client for a sign of life.
+    private var question: SessionEffect { needsUser ? .send(ServerMessage.drawn) : .ping }
 
     /// Tells the room that the client does not answer, or answers again. Only the first is repeated, so only
     /// that one may be left out.
@@ -452,7 +457,7 @@ public struct SessionMachine {
             guard !isRequestOld, attaching.origin?.isRepeated != true else {
                 return close(.tryLater, effects: &effects)
             }
-            attaching.attempt.contested(by: node, now: now, effects: &effects)
+            attaching.attempt.contested(by: node, asking: question, now: now, effects: &effects)
             state = .attaching(attaching)
         case .close(_, let code): close(code, effects: &effects)
         case .paused, .output, .acknowledged, .queued, .matched, .assigned, .echoed, .drawn,
@@ -569,10 +574,10 @@ public struct SessionMachine {
             .contested where isRequestOld || queued.isRepeated:
             return close(.tryLater, effects: &effects)
         case .contested:
-            queued.attempt.contested(by: node, now: now, effects: &effects)
+            queued.attempt.contested(by: node, asking: question, now: now, effects: &effects)
         case .drawn:
             queued.drawnAt = now
-            effects.append(identity.profile.answersDraw ? .send(ServerMessage.drawn) : .ping)
+            effects.append(question)
         case .refused(_, let code):
             return refusePlace(queued.reply.id, code, now: now, effects: &effects)
         case .matched(_, let room, let isNew):

@@ -75,18 +75,24 @@ struct ConnectAttempt: Equatable {
         return node
     }
 
-    mutating func contested(by node: NodeID, now: Instant, effects: inout [SessionEffect]) {
+    /// - Parameter question: asks the client for a sign of life.
+    mutating func contested(
+        by node: NodeID, asking question: SessionEffect, now: Instant,
+        effects: inout [SessionEffect]
+    ) {
         step = .contested(node, since: now)
-        effects.append(.ping)
+        effects.append(question)
     }
 
     /// Handles a sign of life of the client. After a late one the client is asked again.
     ///
     /// - Returns: the server to which the caller must send the confirmed request now.
-    mutating func confirm(now: Instant, effects: inout [SessionEffect]) -> NodeID? {
+    mutating func confirm(
+        asking question: SessionEffect, now: Instant, effects: inout [SessionEffect]
+    ) -> NodeID? {
         guard case .contested(let node, let since) = step else { return nil }
         guard now - since <= Self.signAgeMax else {
-            contested(by: node, now: now, effects: &effects)
+            contested(by: node, asking: question, now: now, effects: &effects)
             return nil
         }
         step = .asked(node)

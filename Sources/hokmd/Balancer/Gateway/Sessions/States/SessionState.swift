@@ -13,6 +13,10 @@ enum SessionState {
     case rejoining(Rejoining)
     case closed
 
+    var comesFromQueue: Bool {
+        if case .attaching(let request) = self { request.origin != nil } else { isQueued }
+    }
+
     var isQueued: Bool {
         if case .queued = self { true } else { false }
     }

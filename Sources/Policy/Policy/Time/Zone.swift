@@ -30,13 +30,8 @@ package struct Zone: Equatable, Sendable {
             return rule?.offset(at: seconds) ?? earliestOffset
         }
         if seconds >= last.at { return rule?.offset(at: seconds) ?? last.offset }
-        var low = 0
-        var high = transitions.count
-        while low < high {
-            let middle = (low + high) / 2
-            if transitions[middle].at <= seconds { low = middle + 1 } else { high = middle }
-        }
-        return low == 0 ? earliestOffset : transitions[low - 1].offset
+        let next = transitions.suffix(fromFirst: { $0.at > seconds }).startIndex
+        return next == 0 ? earliestOffset : transitions[next - 1].offset
     }
 
     package func civil(at moment: Moment) -> CivilTime {

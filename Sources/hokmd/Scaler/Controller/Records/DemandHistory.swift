@@ -75,13 +75,7 @@ package struct DemandHistory: Equatable, Sendable {
     /// The index of the first minute that is not before the given one.
     private func index(of number: Int64) -> Int {
         guard let last = minutes.last, last.number >= number else { return minutes.count }
-        var low = 0
-        var high = minutes.count
-        while low < high {
-            let middle = (low + high) / 2
-            if minutes[middle].number < number { low = middle + 1 } else { high = middle }
-        }
-        return low
+        return minutes.suffix(fromFirst: { $0.number >= number }).startIndex
     }
 
     /// The recorded ones among `count` minutes.

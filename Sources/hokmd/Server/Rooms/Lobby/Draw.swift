@@ -1,3 +1,5 @@
+internal import Core
+
 /// Draws tables at random from the waiting sides of one pool.
 ///
 /// The search adds a random side that fits all chosen ones, and takes it back if the table can't be
@@ -111,14 +113,8 @@ struct Draw {
         firstRung { (ratings[$0], $0) >= (ratings[index], index) }
     }
 
-    /// A binary search. `isAbove` must hold for all sides from one rung on.
+    /// `isAbove` must hold for all sides from one rung on.
     private func firstRung(where isAbove: (Int) -> Bool) -> Int {
-        var low = 0
-        var high = ladder.count
-        while low < high {
-            let middle = (low + high) / 2
-            if isAbove(ladder[middle]) { high = middle } else { low = middle + 1 }
-        }
-        return low
+        ladder.suffix(fromFirst: isAbove).startIndex
     }
 }

@@ -69,7 +69,8 @@ struct ProcessTable {
     /// Returns the identity of a process that leads a session, as servers do. The processes that a
     /// server starts do not.
     private static func leader(_ pid: pid_t) -> ProcessIdentity? {
-        guard let status = ProcessStatus(of: pid), status.session == pid, !status.isZombie else {
+        // Most processes lead none, and this call costs a fraction of reading their status.
+        guard getsid(pid) == pid, let status = ProcessStatus(of: pid), !status.isZombie else {
             return nil
         }
         return ProcessIdentity(pid: pid, startTicks: status.startTicks)

@@ -259,6 +259,15 @@ import Testing
         #expect(moves(&fixture) == [])
     }
 
+    @Test func `a large balancer is not overloaded at the limit of a small one`() throws {
+        var fixture = try settled(Self.section, Self.dns)
+        fixture.otherConnectionsMax = ["m1": 1_000]
+        fixture.connections = ["m1": 90]
+        fixture.run(60)
+        #expect(fixture.published.allSatisfy { $0.contains("203.0.113.1") })
+        #expect(moves(&fixture) == [])
+    }
+
     @Test func `without DNS an overloaded balancer gives its load balancer time to notice`() throws
     {
         var fixture = try settled(Self.section)

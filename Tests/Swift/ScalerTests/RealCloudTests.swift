@@ -124,6 +124,18 @@ import Testing
         #expect(trial(fixture) == nil && fixture.provisioned.isEmpty)
     }
 
+    @Test func `a trial's machine is deleted although the scaler is switched off meanwhile`() throws
+    {
+        var fixture = try settled()
+        _ = try fixture.machine.changeTrial(ChangeTrial())
+        fixture.run(1)
+        var policy = fixture.machine.policy
+        policy.mode = .off
+        fixture.machine.reload(policy)
+        fixture.run(40)
+        #expect(fixture.takeActions() == ["launch:auto-1", "drain:auto-1", "terminate:auto-1"])
+    }
+
     @Test func `a cancelled trial is deleted only after its launch has returned`() throws {
         var fixture = try settled()
         fixture.becomesReady = false

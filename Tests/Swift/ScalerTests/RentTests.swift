@@ -1,4 +1,5 @@
 import Core
+import Link
 import Policy
 import Testing
 
@@ -165,7 +166,33 @@ import Testing
         #expect(fixture.takeActions().contains { $0.hasPrefix("launch") })
     }
 
+    @Test func `a new provisioner gets no launch before it has listed`() throws {
+        var fixture = try settled()
+        var settings = fixture.machine.context.settings
+        settings.scope = ProvisionerScope(text: "mistyped")
+        fixture.answersLists = false
+        fixture.machine.reload(try testPolicy(limits: "{min: 5, max: 7}"), settings: settings)
+        fixture.run(5)
+        #expect(fixture.takeActions() == [])
+        fixture.answersLists = true
+        fixture.run(60)
+        #expect(fixture.takeActions().contains { $0.hasPrefix("launch") })
+    }
+
     // MARK: Crowds
+
+    @Test func `a new section balancers rents none by the size of a server`() throws {
+        var fixture = try settled()
+        var settings = fixture.machine.context.settings
+        settings.launchedShare = 20 * Double(NodeReport.Load.usualWeight)
+        let more = """
+            balancers: {min: 2, max: 6}
+            crowds: [{players: 70, schedule: {between: [2027-03-01T00:01Z, 2027-03-01T01:00Z]}}]
+            """
+        fixture.machine.reload(try testPolicy(limits: Self.limits, more: more), settings: settings)
+        _ = fixture.machine.advance(to: fixture.now)
+        #expect(fixture.machine.balancers.roster.instances.isEmpty)
+    }
 
     @Test func `a crowd gets its servers and its balancers before it comes`() throws {
         let more = """

@@ -81,6 +81,7 @@ struct ScalerFixture {
     /// The share of a balancer's CPU that one connection takes.
     var connectionCPU = 0.0
     var connectionsMax = 100
+    var otherConnectionsMax: [String: Int] = [:]
     /// The lists that the DNS command got, and why it fails.
     var published: [[String]] = []
     var publicationFailure: String?
@@ -237,7 +238,7 @@ struct ScalerFixture {
             let count = connections[balancer.name] ?? 0
             var status = NodeReport.Status(connections: count, memoryBytes: 0)
             status.metrics = ReportedMetrics(instance: 1, uptimeSeconds: 1)
-            status.metrics?.connectionsMax = connectionsMax
+            status.metrics?.connectionsMax = otherConnectionsMax[balancer.name] ?? connectionsMax
             let values = [Metric.cpu.rawValue: Double(count) * connectionCPU]
             machine.balancers.receive(
                 NodeReport(node: balancer.name, instance: 1, values: values, status: status),

@@ -72,7 +72,7 @@ struct FailedNodes {
         guard !names.isEmpty else { return nil }
         return .advising(
             .serverReplaced,
-            "\(names.joined(separator: ", ")) failed, and the scaler has launched a replacement.",
+            "\(names.joined(separator: ", ")) failed. The scaler deletes it, and runs as many nodes as needed.",
             about: names)
     }
 }

@@ -36,7 +36,8 @@ struct TrialProgress {
         let cause =
             isCancelled ? "the trial was cancelled" : givenUp?.reason ?? "the scaler has deleted it"
         let (missing, remedy) = advice(after: givenUp?.after ?? reached)
-        return "\(name) \(missing): \(cause). \(remedy)"
+        let condition = isCancelled ? "If that step took too long: " : ""
+        return "\(name) \(missing): \(cause). \(condition)\(remedy)"
     }
 
     mutating func cancel(after time: Duration) -> [Line] {

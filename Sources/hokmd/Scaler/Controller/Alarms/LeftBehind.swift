@@ -16,7 +16,7 @@ struct LeftBehind {
     var unattended: String? {
         guard policy.mode != .act else { return nil }
         let mayReturn = policy.mode == .off && !context.settings.isDryRun
-        let staying = rented.filter { !mayReturn || !$0.isReturned || $0.phase == .ready }
+        let staying = rented.filter { !mayReturn || !$0.isExempt || $0.phase == .ready }
         guard !staying.isEmpty else { return nil }
         let fact = "The scaler does not act, and these machines stay rented: \(names(of: staying))."
         if mayReturn, staying.allSatisfy(\.isReturned) {

@@ -24,6 +24,9 @@ struct BalancerFleet: Sendable {
     /// See `Goal.outdated`. Balancers are replaced one after the other.
     private var outdated: InstanceID?
 
+    /// What a balancer carries until one has reported its limit: three quarters of the default `connections-max`.
+    private static let usualConnections = 15_000.0
+
     init(_ policy: ScalingPolicy, _ context: ScalerContext) {
         planner = Planner(policy.forBalancers, context)
         roster = Roster(at: context.now)
@@ -113,8 +116,8 @@ struct BalancerFleet: Sendable {
             }
         }
         let staying = nodes.filter { $0.state == .ready && roster[$0.name]?.isPlanned != false }
-        let limit = acts && policy.balancers != nil ? connectionsPlanned : nil
-        relief.update(staying, limit: limit ?? .infinity, entry, &context)
+        let limits = acts && policy.balancers != nil ? connectionLimits : [:]
+        relief.update(staying, limit: { limits[$0] ?? .infinity }, entry, &context)
         if context.settings.isDryRun || policy.mode == .dryRun {
             entry.forget()
         } else if leadership.keepsDNS(context) {
@@ -141,6 +144,7 @@ struct BalancerFleet: Sendable {
         var settings = outer.settings
         settings.namePrefix = LaunchedNode.balancerPrefix
         settings.isLaunchedShareGuessed = true
+        settings.launchedShare = usualConnections * Double(NodeReport.Load.usualWeight)
         settings.choosesVersion = false
         settings.machine = nil
         // An unreachable balancer has no rooms to wait for, but may be rebooting.
@@ -152,6 +156,14 @@ struct BalancerFleet: Sendable {
         var goal = Goal(planner.engine, roster, isRollingOut: false, context)
         goal.outdated = outdated
         return goal
+    }
+
+    /// The plan is for the smallest balancer. A larger one is overloaded only at its own share.
+    private var connectionLimits: [String: Double] {
+        guard let connectionsPlanned, let least = loads.values.map(\.limit).min() else {
+            return [:]
+        }
+        return loads.mapValues { connectionsPlanned * Double($0.limit) / Double(least) }
     }
 
     private func isUnused(_ context: ScalerContext) -> (String) -> Bool {

@@ -18,9 +18,9 @@ struct BalancerRelief: Sendable {
 
     /// - Parameters:
     ///   - balancers: the ready ones that are to stay.
-    ///   - limit: the connections that the policy plans for one of them.
+    ///   - limit: the connections that the policy plans for the one of this name.
     mutating func update(
-        _ balancers: [ClusterState.Server], limit: Double, _ entry: PlayerEntry,
+        _ balancers: [ClusterState.Server], limit: (String) -> Double, _ entry: PlayerEntry,
         _ context: inout ScalerContext
     ) {
         let now = context.now
@@ -32,7 +32,8 @@ struct BalancerRelief: Sendable {
         let isOver = orderedAt.map { !(.zero..<delay + Self.moveTime).contains(now - $0) } ?? false
         if isOver || loads.allSatisfy({ nodes.contains($0.name) }) { self = BalancerRelief() }
         guard orderedAt == nil else { return }
-        nodes = Set(loads.filter { $0.count > max(limit, mean * Self.aboveMeanMin) }.map(\.name))
+        nodes = Set(
+            loads.filter { $0.count > max(limit($0.name), mean * Self.aboveMeanMin) }.map(\.name))
         guard !nodes.isEmpty, nodes.allSatisfy({ entry.isUnused($0, at: now) }) else { return }
         orderedAt = now
         for load in loads.sorted(by: { $0.name < $1.name }) where nodes.contains(load.name) {

@@ -48,14 +48,14 @@ enum MachineReturn {
             mode == .act ? "\(order), after it has rented what the policy then needs" : order)
     }
 
-    /// Drains and ends the returned machines of one tier while the policy's mode is `off`.
+    /// Drains and ends the returned machines of one tier, and that of a trial, while the policy's mode is `off`.
     static func advance(
         _ planner: Planner, _ roster: inout Roster, isUnused: (String) -> Bool = { _ in true },
         _ context: inout ScalerContext
     ) {
         let policy = planner.engine.policy
         guard policy.mode == .off, !context.settings.isDryRun, roster.inventory.isFresh(context),
-            roster.instances.contains(where: \.isReturned)
+            roster.instances.contains(where: \.isExempt)
         else { return }
         if obstacle(without: [], planner, roster) == nil {
             let returned = roster.ready.filter {
@@ -63,7 +63,7 @@ enum MachineReturn {
             }
             roster.drain(returned.count, among: returned, reason, policy, &context)
         }
-        roster.advanceActions(surplus: 0, where: \.isReturned, isUnused: isUnused, &context)
+        roster.advanceActions(surplus: 0, where: \.isExempt, isUnused: isUnused, &context)
     }
 
     private static func requireSeats(

@@ -70,7 +70,9 @@ package struct TrialReport: CallAnswer, Codable, Equatable {
         let isGivenUp = instance.phase != .launching && instance.trial != .passed
         var deletionFailure: String?
         if case .failed(let reason) = roster.actions[.terminate, instance.id]?.outcome {
-            deletionFailure = reason
+            let remedy = "; if it does not exist, run `hokmd forget \(instance.id)`"
+            deletionFailure =
+                reason + (roster.inventory.doubt(about: instance.id) == nil ? "" : remedy)
         }
         let wait =
             instance.phase == .lost

@@ -17,6 +17,8 @@ struct Inventory: Sendable {
     /// The instances in the last list whose names no scaler gave.
     private(set) var unnamed: [InstanceID] = []
     private var isListingNew = false
+    /// Whether the list is from a provisioner that has been replaced. The new one may not work at all.
+    var isOfFormerProvisioner = false
     private var lastRequest: UInt64 = 0
     private var lastRequestAt: Moment?
     /// When `lastRequest` was sent; nil if no answer is expected.
@@ -35,7 +37,7 @@ struct Inventory: Sendable {
     /// Whether the list is recent enough to act on. A slow list is old when it arrives, and the next one takes as
     /// long.
     func isFresh(_ context: ScalerContext) -> Bool {
-        guard let listing else { return false }
+        guard let listing, !isOfFormerProvisioner else { return false }
         let age = context.now - listing.requestedAt
         return age < context.settings.listStaleAfter + listing.duration * 2
     }
@@ -106,6 +108,7 @@ struct Inventory: Sendable {
             requestedAt: requestedAt, duration: duration,
             instances: Dictionary(own.map { ($0.id, $0) }, uniquingKeysWith: { one, _ in one }))
         isListingNew = true
+        isOfFormerProvisioner = false
     }
 
     mutating func fail(_ request: UInt64, reason: String, _ context: inout ScalerContext) {
@@ -125,7 +128,7 @@ struct Inventory: Sendable {
     mutating func consumeNewListing() -> Listing? {
         guard isListingNew, let listing else { return nil }
         isListingNew = false
-        everListed.formUnion(listing.instances.keys)
+        everListed.formUnion(listing.instances.values.filter { $0.doubt == nil }.map(\.id))
         return listing
     }
 

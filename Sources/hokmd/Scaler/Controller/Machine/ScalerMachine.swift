@@ -138,6 +138,11 @@ package struct ScalerMachine: Sendable {
         context.settings = settings ?? former
         // Never shorter than before: calls of the former provisioner may still be running.
         context.settings.outcomeWithin = max(context.settings.outcomeWithin, former.outcomeWithin)
+        if context.settings.scope != former.scope {
+            roster.inventory.isOfFormerProvisioner = true
+            balancers.roster.inventory.isOfFormerProvisioner = true
+            roster.inventory.request(&context)
+        }
         // The edit may be the repair, so no earlier failure delays a launch or stays in an alarm.
         if policy != selection.file {
             roster.backoff = LaunchBackoff(failedAt: now)

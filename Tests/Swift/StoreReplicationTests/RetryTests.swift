@@ -75,7 +75,7 @@ import Testing
     @Test func aSiteThatIsDownGetsOneRequestASecondAndTheBacklogWhenItIsBack() {
         let stage = Stage(entries: 200)
         stage.wait(60_000)
-        #expect(stage.requests.count <= Deliveries.inFlightMax + 60)
+        #expect(stage.requests.count <= RequestWindow.sizes.lowerBound + 60)
         #expect(stage.site.lastFailure != nil)
         (stage.requests, stage.outcome) = ([], .accepted)
         stage.wait(20_000)

@@ -13,7 +13,9 @@ public protocol DeliverySource {
 /// A new entry goes first, and has connections that the backlog can't take. So events that always
 /// fail delay no other one, even if they make the site seem down.
 package struct Deliveries {
-    private var inFlight: Set<String> = []
+    /// When each running request was sent.
+    private var inFlight: [String: ScheduleTime] = [:]
+    private var window = RequestWindow()
     /// The latest entries that have had no attempt. The schedule has them too.
     private var fresh: [String] = []
     /// The requests that have failed since the site last worked.
@@ -25,8 +27,6 @@ package struct Deliveries {
     /// When `start` must be called next.
     package private(set) var deadline: ScheduleTime?
 
-    package static let inFlightMax = 16
-    private static let backlogInFlightMax = 12
     private static let freshMax = 256
     /// After so many failures in a row the site is down, and gets one retry a second.
     private static let failuresMax = 8
@@ -46,15 +46,16 @@ package struct Deliveries {
     {
         deadline = pausedUntil > now ? pausedUntil : nil
         guard deadline == nil else { return [] }
-        var taken = inFlight
+        var taken = Set(inFlight.keys)
         var entries = [SiteEntry]()
-        while taken.count < Self.inFlightMax, let key = fresh.popLast() {
+        while taken.count < window.size, let key = fresh.popLast() {
             if let entry = try storage.entry(key), !entry.isDelivered, taken.insert(key).inserted {
                 entries.insert(entry, at: 0)
             }
         }
         let isDown = failures >= Self.failuresMax
-        let limit = isDown ? 1 : Self.backlogInFlightMax
+        let limit = isDown ? 1 : window.size * 3 / 4
+        defer { if taken.count >= limit { window.noteFull() } }
         guard taken.count < limit else { return entries }
         for (key, due) in try storage.schedule(limit: limit) where !taken.contains(key) {
             guard taken.count < limit else { break }
@@ -71,10 +72,10 @@ package struct Deliveries {
     }
 
     /// Call this when the entries from `start` are really sent.
-    package mutating func sent(_ key: String) {
-        invariant(!inFlight.contains(key), "an event has one request at a time")
-        invariant(inFlight.count < Self.inFlightMax, "the requests to the site are limited")
-        inFlight.insert(key)
+    package mutating func sent(_ key: String, now: ScheduleTime) {
+        invariant(inFlight[key] == nil, "an event has one request at a time")
+        invariant(inFlight.count < window.size, "the requests to the site are limited")
+        inFlight[key] = now
     }
 
     /// Ends a pause, and treats the site as working again.
@@ -85,10 +86,14 @@ package struct Deliveries {
 
     /// Records the end of a request.
     package mutating func finish(_ key: String, _ outcome: DeliveryOutcome, now: ScheduleTime) {
-        inFlight.remove(key)
+        let sentAt = inFlight.removeValue(forKey: key)
         switch outcome {
-        case .accepted, .refused: failures = 0
+        case .accepted:
+            failures = 0
+            if let sentAt { window.noteAnswer(after: now - sentAt) }
+        case .refused: failures = 0
         case .failed(_, let retryAfter):
+            window.noteFailure()
             failures += 1
             // A burst that meets an outage joins the backlog.
             if failures == Self.failuresMax {
@@ -100,5 +105,4 @@ package struct Deliveries {
         }
         lastFailure = outcome.failure
     }
-
 }

@@ -165,7 +165,7 @@ struct StoreMachine {
     {
         let source = CommittedEvents(contents: contents, finished: Set(outcomes.map(\.key)))
         let due = try deliveries.start(in: source, now: now)
-        for entry in due { deliveries.sent(entry.key) }
+        for entry in due { deliveries.sent(entry.key, now: now) }
         site.lastFailure = deliveries.lastFailure
         site.pausedSeconds =
             deliveries.pausedUntil > now

@@ -11,7 +11,7 @@ internal import URLs
 /// Posts signed events to the site, by the Standard Webhooks specification 1.0.0.
 package final class WebhookSender: Sendable {
     /// Further requests wait, and that counts against their time.
-    package static let requestsMax = Deliveries.inFlightMax
+    package static let requestsMax = RequestWindow.sizes.upperBound
     /// Only the status matters, but some sites answer with a whole page.
     private static let responseBytesMax = 1 << 20
 

@@ -93,9 +93,10 @@ import Testing
         let manager = try #require(stage.owner.server?.manager)
         var filter = RunningMatches.Filter(view: manager.map.number)
         filter.user = "other"
-        #expect(RunningMatches(filter, in: manager)?.matches.isEmpty == true)
+        var index = RunningMatches.Index()
+        #expect(RunningMatches(filter, in: manager, &index)?.matches.isEmpty == true)
         filter.user = "u3"
-        let id = try #require(RunningMatches(filter, in: manager)?.matches.first?.id)
+        let id = try #require(RunningMatches(filter, in: manager, &index)?.matches.first?.id)
         #expect(MatchRequest(id: id, .get, lineage: 1).room == stage.code)
         #expect(stage.ask(.get, id: id)?.json?["state"] == "playing")
         #expect(stage.ask(.cancel, id: id)?.json?["result"]?["reason"] == "cancelled")

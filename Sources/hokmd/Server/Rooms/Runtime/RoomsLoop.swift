@@ -29,6 +29,7 @@ final class RoomsLoop {
     private var drainWaiters: [EventLoopPromise<Bool>] = []
     /// The callers that wait for answers about matches, by ticket; nil after `stop`.
     private var matchWaiters: [UInt64: CheckedContinuation<MatchAnswer, Never>]? = [:]
+    private var openMatches = RunningMatches.Index()
     private var lastTicket: UInt64 = 0
     private var parked: EventLoopPromise<Void>?
     /// The counters when restored rooms were last logged.
@@ -174,7 +175,7 @@ final class RoomsLoop {
         if filter.erasesUser, let user = filter.user {
             run(.change { isErased = $0.erase(user) })
         }
-        return isErased ? RunningMatches(filter, in: server.manager) : nil
+        return isErased ? RunningMatches(filter, in: server.manager, &openMatches) : nil
     }
 
     func setWeightFactor(_ factor: UInt32) { server.reporter.weightFactor = factor }

@@ -64,7 +64,7 @@ import Testing
         let file = disk.open()
         try file.append([.room(1, bytes: 900)])
         try file.append([.room(1, bytes: 800), erasure])
-        let lengths = try file.read("SELECT length(value) FROM bases", []) { $0.integer(0) }
+        let lengths = try file.read("SELECT length(value) FROM rooms", []) { $0.integer(0) }
         #expect(lengths.count == 1 && lengths[0] < 900)
         #expect(try file.all.contains(.room(1, bytes: 800)))
     }

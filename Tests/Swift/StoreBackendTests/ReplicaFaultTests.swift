@@ -94,7 +94,7 @@ import Testing
     }
 
     @Test func `a newer format stays as it is`() throws {
-        try disk.edit("PRAGMA user_version = 4")
+        try disk.edit("PRAGMA user_version = 5")
         let before = try disk.bytes()
         #expect(throws: failure(.newer)) { try disk.open().resync([], at: .at(9)) }
         #expect(try disk.bytes() == before && disk.others.isEmpty)

@@ -19,6 +19,7 @@ import Testing
     @Test func `the golden file of format 1 is read and continued`() throws {
         let usage = try disk.open().usage()
         try disk.put(File.read(Checkout.fixtures + "/Formats/store-1.db", bytesMax: 1 << 20))
+        try disk.put([], CommitCounter.ending)
         let file = disk.open()
         #expect(try file.state() == DiskState(position: .at(2)))
         #expect(try file.all == StoreRow.sample)
@@ -38,6 +39,7 @@ import Testing
         let expected = try file.all
         file.close()
         try disk.put(File.read(path, bytesMax: 1 << 20))
+        try disk.put([], CommitCounter.ending)
         file = disk.open()
         #expect(try file.all == expected && rows.allSatisfy(expected.contains))
         let found = try file.events(
@@ -86,6 +88,22 @@ import Testing
         #expect(
             try keys(of: "u1").isEmpty && keys(of: "ref").isEmpty
                 && keys(of: "late") == ["z", "o0", "o10"])
+    }
+
+    @Test func `the pages of a user's results follow the changes between them`() throws {
+        let file = disk.open()
+        try file.append((1...6).map { result("r\($0)", at: $0, of: "ann") })
+        func page(after time: UInt64) throws -> [String] {
+            try file.events(
+                of: SiteEntry.hash(ofUser: "ann"), after: .init(time: time, key: "r\(time)"),
+                resultsOnly: true, limit: 2
+            ).map(\.entry.key)
+        }
+        #expect(try page(after: 0) == ["r1", "r2"])
+        try file.append([result("r3", at: 3, of: "bob"), .entry("r4", nil)])
+        #expect(try page(after: 2) == ["r5", "r6"])
+        try file.append([result("r7", at: 7, of: "ann")])
+        #expect(try page(after: 6) == ["r7"])
     }
 
     @Test func `revocations are read in the order of their time, and go with a resync`() throws {

@@ -77,7 +77,7 @@ import Testing
         throws
     {
         let storage = make(kind)
-        for _ in 1...6 { try storage.append([.room(1, bytes: 5_000)]) }
+        for code: UInt32 in 1...6 { try storage.append([.room(code, bytes: 5_000)]) }
         #expect(
             try (2...6).map { try storage.logged(after: $0) } == [
                 nil, [4, 5, 6], [5, 6], [6], nil,

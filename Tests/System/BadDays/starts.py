@@ -61,7 +61,7 @@ def test_a_start_with_a_wrong_setting_fails_and_the_next_has_all_rooms(world):
         ]:
         assert remedy in (line := node.refusal(settings)), line
     for change, undo, remedy in [
-        ("PRAGMA user_version = 4", "PRAGMA user_version = 3", "run that release"),
+        ("PRAGMA user_version = 5", "PRAGMA user_version = 3", "run that release"),
         ("ALTER TABLE rooms RENAME TO other", "ALTER TABLE other RENAME TO rooms", "undo that change"),
     ]:
         edit(node.state / "store.db", change)

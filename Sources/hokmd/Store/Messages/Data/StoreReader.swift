@@ -1,7 +1,7 @@
 internal import Platform
 
 /// A position in the sequence of events. It is valid on every replica.
-package struct EventPosition: Equatable, Sendable {
+package struct EventPosition: Comparable, Sendable {
     /// In seconds since 1970.
     package let time: UInt64
     package let key: String
@@ -10,6 +10,11 @@ package struct EventPosition: Equatable, Sendable {
     package init(time: UInt64, key: String = "") {
         self.time = time
         self.key = key
+    }
+
+    package static func < (one: Self, other: Self) -> Bool {
+        guard one.time == other.time else { return one.time < other.time }
+        return one.key.utf8.lexicographicallyPrecedes(other.key.utf8)
     }
 }
 

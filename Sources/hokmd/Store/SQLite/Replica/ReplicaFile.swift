@@ -156,7 +156,7 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
     package func batches(after: StorePosition, bytesMax: Int) throws(StoreFailure) -> [StoreBatch]?
     {
         try reading { tables throws(StoreProblem) in
-            try tables.batches(after: after, bytesMax: bytesMax)
+            try tables.log.batches(after: after, bytesMax: bytesMax)
         }
     }
 
@@ -172,10 +172,8 @@ package final class ReplicaFile: ReplicaStorage, StoreReader {
         try state().requireBase(of: batches)
         folder.draft = nil
         func apply(to tables: StoreTables) throws(StoreProblem) {
-            if !keepsLog { try tables.emptyLog() }
             for batch in batches {
-                for row in batch.rows { try tables.put(row) }
-                if keepsLog { try tables.log(batch, bytesMax: logBytesMax) }
+                try tables.log.apply(batch, isForOthers: keepsLog, bytesMax: logBytesMax)
                 tables.summary.state = DiskState(position: batch.position)
             }
         }

@@ -188,6 +188,8 @@ final class ReplicaFolder {
     func acceptCopy() { if isCopy { unlink(lockPath) } }
 
     func close() {
+        // If this fails, the log still has the moves.
+        if repair == nil, connection?.isInPlace == true { try? connection?.foldRooms() }
         // The open connection may be all that is left of the rows.
         if connection?.isInPlace == false { repair = Repair(problem: .removed) }
         if repair != nil { _ = try? connect() }

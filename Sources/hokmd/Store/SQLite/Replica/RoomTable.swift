@@ -1,27 +1,38 @@
-internal import ClusterModel
 internal import Core
 internal import StoreMessages
 
-/// Reads and writes the rooms of a `store.db`: the table `rooms`, and the table `bases` behind it.
-///
-/// An exact room is written with each move, which changes some tens of its bytes. So its row has only the
-/// difference to a *base*, an earlier record of that room. The row is useless without its base and the base without
-/// its row, so damage to either costs that one room, and never brings back an older state.
+/// Reads and writes the table `rooms` of a `store.db`. The `BatchLog` has the later moves of open rooms.
 struct RoomTable {
     let tables: StoreTables
 
-    /// A longer difference causes a new base, about once in a hand. Several rows of this size share a page.
-    private static let differenceBytesMax = 200
-
     func room(_ code: RoomID) throws(StoreProblem) -> SavedRoom? {
-        try tables.read("SELECT * FROM rooms WHERE id = ?", [.number(code.number)], room(in:)).first
+        if let open = try tables.log.openRoom(code) { return open }
+        return try tables.read(
+            "SELECT * FROM rooms WHERE id = ?", [.number(code.number)], room(in:)
+        ).first
     }
 
     func room(in row: Database.Row) throws(StoreProblem) -> SavedRoom {
         let stored = try RoomRow(plain: tables.unseal(row))
-        let base = stored.difference == nil ? nil : try base(of: row.integer(0))
-        guard let room = stored.room(over: base) else { throw .damaged }
+        let room =
+            switch stored.form {
+            case .whole: stored.saved
+            case .open: tables.openRooms[try RoomID(row: row)]?.latest
+            case .difference: stored.room(over: try base(of: row.integer(0)))
+            }
+        guard let room else { throw .damaged }
         return room
+    }
+
+    /// The rows of the open rooms.
+    func openBases() throws(StoreProblem) -> [(code: RoomID, base: SavedRoom, start: UInt64)] {
+        var bases: [(code: RoomID, base: SavedRoom, start: UInt64)] = []
+        _ = try tables.read("SELECT * FROM rooms") { row throws(StoreProblem) in
+            let stored = try RoomRow(plain: tables.unseal(row))
+            guard case .open(let start) = stored.form else { return }
+            bases.append((try RoomID(row: row), stored.saved, start))
+        }
+        return bases
     }
 
     private func base(of id: Int64) throws(StoreProblem) -> [UInt8]? {
@@ -32,113 +43,110 @@ struct RoomTable {
     }
 
     /// Writes or deletes a room, in the caller's transaction.
-    func put(_ room: SavedRoom?, at code: RoomID) throws(StoreProblem) {
+    ///
+    /// - Parameter start: the number of the batch, if this record becomes the base of an open room.
+    func put(_ room: SavedRoom?, at code: RoomID, openSince start: UInt64? = nil)
+        throws(StoreProblem)
+    {
         let id = Int64(code.number)
         let former: [Void] = try tables.read("SELECT 1 FROM rooms WHERE id = ?", [.integer(id)]) {
             _ in
         }
         tables.summary.usage.rooms += (room == nil ? 0 : 1) - former.count
-        if let room, room.isExact, room.record.count > Self.differenceBytesMax {
-            return try putDifference(of: room, id: id)
-        }
         try tables.run("DELETE FROM bases WHERE id = ?", [.integer(StoreSchema.basesStart + id)])
         guard let room else {
             return try tables.run("DELETE FROM rooms WHERE id = ?", [.integer(id)])
         }
-        try tables.seal(room.plainBytes, id: id, into: "rooms")
+        try tables.seal(RoomRow(room, openSince: start).plainBytes, id: id, into: "rooms")
     }
 
-    private func putDifference(of room: SavedRoom, id: Int64) throws(StoreProblem) {
-        let short = try base(of: id).map { RoomRow(room, against: $0, codec: tables.codec) }
-        if let short, short.saved.record.count <= Self.differenceBytesMax {
-            try tables.seal(short.plainBytes, id: id, into: "rooms")
-        } else {
-            try tables.seal(room.record, id: StoreSchema.basesStart + id, into: "bases")
-            let row = RoomRow(room, against: room.record, codec: tables.codec)
-            try tables.seal(row.plainBytes, id: id, into: "rooms")
-        }
-    }
-
-    /// Replaces each base by the present record of its room, in the caller's transaction.
-    func renewBases() throws(StoreProblem) {
+    /// Writes each room whole that release 0.6.0 has stored as a difference, in the caller's transaction.
+    func removeBases() throws(StoreProblem) {
         let codes = try tables.read(
             "SELECT id - ? FROM bases", [.integer(StoreSchema.basesStart)], RoomID.init(row:))
-        for code in codes {
-            let present = try room(code)
-            try put(nil, at: code)
-            try put(present, at: code)
-        }
+        for code in codes { try put(room(code), at: code) }
     }
 
     /// Passes the intact rooms of a damaged file to `keep`.
     ///
+    /// - Parameter end: the number of the file's latest batch.
     /// - Returns: the number of rooms that are lost.
     static func salvage(
-        _ old: Database, ciphers: [RecordCipher], keep: (StoreRow) throws(StoreProblem) -> Void
+        _ old: Database, end: UInt64, ciphers: [RecordCipher],
+        keep: (StoreRow) throws(StoreProblem) -> Void
     ) throws(StoreProblem) -> Int {
         func open(_ row: Database.Row) -> [UInt8]? {
             ciphers.compactMap { try? $0.open(row.bytes(1), row: row.integer(0)) }.first
         }
         var bases = [Int64: [UInt8]]()
+        var replay = LogReplay()
         var lost = 0
         try Salvage.read("bases", of: old) { row in
             if let base = open(row) { bases[row.integer(0) - StoreSchema.basesStart] = base }
         }
-        try Salvage.read("rooms", of: old) { row throws(StoreProblem) in
-            guard let bytes = open(row),
-                let room = try RoomRow(plain: bytes).room(over: bases[row.integer(0)])
-            else {
-                lost += 1
-                return
+        try Salvage.read("log", of: old) { row in
+            if let logged = try? open(row).map(LoggedBatch.init(plain:)) { replay.add(logged) }
+        }
+        func room(in row: Database.Row) throws(StoreProblem) -> SavedRoom? {
+            guard let stored = try open(row).map(RoomRow.init(plain:)) else { return nil }
+            guard case .open(let start) = stored.form else {
+                return stored.room(over: bases[row.integer(0)])
             }
-            try keep(.room(RoomID(row: row), room))
+            return replay.room(try RoomID(row: row), base: stored.saved, start: start, end: end)
+        }
+        try Salvage.read("rooms", of: old) { row throws(StoreProblem) in
+            if let room = try room(in: row) {
+                try keep(.room(RoomID(row: row), room))
+            } else {
+                lost += 1
+            }
         }
         return lost
     }
 }
 
-/// A value of the table `rooms`: a `SavedRoom`, which a `Difference` may follow.
+/// A value of the table `rooms`: a `SavedRoom`, and then its `Form`, which its length identifies.
 private struct RoomRow: WireValue {
-    struct Difference {
-        /// The `ShortHash` of the base.
-        let base: UInt64
-        let recordBytes: Int
+    enum Form {
+        /// No bytes.
+        case whole
+        /// 8 bytes: the number of the batch that has made it the base of an open room.
+        case open(start: UInt64)
+        /// More bytes, which only release 0.6.0 writes. The `record` is an LZ4 block, and its dictionary is the row of
+        /// the table `bases` that has this `ShortHash`.
+        case difference(base: UInt64, recordBytes: Int)
     }
 
-    /// With a difference, its `record` is an LZ4 block whose dictionary is the base.
-    private(set) var saved: SavedRoom
-    private(set) var difference: Difference?
+    let saved: SavedRoom
+    let form: Form
 
-    init(_ room: SavedRoom, against base: [UInt8], codec: CopyCodec) {
+    init(_ room: SavedRoom, openSince start: UInt64?) {
         saved = room
-        saved.record = codec.compress(room.record, against: base)
-        difference = Difference(base: ShortHash.number(of: base), recordBytes: room.record.count)
+        form = start.map(Form.open) ?? .whole
     }
 
     /// Nil if the row needs another base.
     func room(over base: [UInt8]?) -> SavedRoom? {
-        guard let difference else { return saved }
-        guard let base, ShortHash.number(of: base) == difference.base,
-            let record = CopyCodec.decompress(
-                saved.record, against: base, byteCount: difference.recordBytes)
-        else { return nil }
-        var room = saved
-        room.record = record
-        return room
+        guard case .difference(let hash, let recordBytes) = form else { return saved }
+        guard let base, ShortHash.number(of: base) == hash else { return nil }
+        return saved.expanded(over: base, to: recordBytes)
     }
 
     func write(to writer: inout WireWriter) {
         saved.write(to: &writer)
-        guard let difference else { return }
-        writer.fixed(difference.base)
-        writer.count(difference.recordBytes)
+        if case .open(let start) = form { writer.fixed(start) }
     }
 
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
         saved = try SavedRoom(from: &reader)
-        guard reader.remaining > 0 else { return }
-        difference = Difference(
-            base: try reader.fixed(), recordBytes: try reader.count(max: Int(Int32.max)))
+        form =
+            switch reader.remaining {
+            case 0: .whole
+            case 8: .open(start: try reader.fixed())
+            default:
+                .difference(
+                    base: try reader.fixed(), recordBytes: try reader.count(max: Int(Int32.max)))
+            }
     }
 }

@@ -36,7 +36,8 @@ final class StoreConnection {
             return nil
         }
         let database = try Database(path: files.path)
-        let format = try min(max(database.integer("PRAGMA user_version"), 1), StoreSchema.version)
+        let format = try min(
+            max(database.integer("PRAGMA user_version"), 1), StoreSchema.versionWithOpenRooms)
         try database.requireFormat(StoreSchema.applicationID, version: format)
         pageBytes = Int(try database.integer("PRAGMA page_size"))
         tables = StoreTables(database)
@@ -46,6 +47,7 @@ final class StoreConnection {
         guard let summary = summaries.first else { throw .damaged }
         guard summary.commit >= counter.stored else { throw .commitsMissing }
         tables.summary = summary
+        tables.hasUnreadMoves = format == StoreSchema.versionWithOpenRooms
         let wiped = try tables.read("SELECT value FROM summary WHERE id = 2") { $0.integer(0) }
         tables.isWiped = wiped == [Int64(clamping: summary.commit)]
         try database.beginWriting()
@@ -111,6 +113,7 @@ final class StoreConnection {
             try? tables.run("ROLLBACK")
             // A new cipher, since a copy of the former one would repeat its nonces.
             tables.summary = before
+            tables.openRooms.rollBack()
             tables.sealing = nil
             if let key { try tables.use(key) }
             // The next transaction can then reuse the space of the write-ahead log.
@@ -129,15 +132,21 @@ final class StoreConnection {
     {
         while tables.summary.logBytes > 0 {
             let rest = max(0, tables.summary.logBytes - writeAheadBytesMax / 2)
-            try transaction { tables throws(StoreProblem) in try tables.trimLog(to: rest) }
+            try transaction { tables throws(StoreProblem) in try tables.log.trim(to: rest) }
             try checkpoint()
         }
         try transaction { tables throws(StoreProblem) in
             try body(tables)
-            try tables.rooms.renewBases()
+            try tables.rooms.removeBases()
         }
         owesWipe = true
         try checkpoint()
+    }
+
+    /// Leaves a file of the format that release 0.6.0 opens, and in which damage costs only the rooms that it hits.
+    func foldRooms() throws(StoreProblem) {
+        guard tables.hasUnreadMoves || !tables.openRooms.isEmpty else { return }
+        try transaction { tables throws(StoreProblem) in try tables.log.foldRooms() }
     }
 
     /// Removes what release 0.4.0 has deleted from the file without overwriting it.

@@ -91,7 +91,8 @@ final class StoreDraft {
                 }
             }
             let ciphers = try (keys ?? []).map { key throws(StoreProblem) in try RecordCipher(key) }
-            let unreadableRooms = try RoomTable.salvage(old, ciphers: ciphers, keep: put)
+            let unreadableRooms = try RoomTable.salvage(
+                old, end: summary?.state.position?.number ?? .max, ciphers: ciphers, keep: put)
             if let keys, unreadableRooms > 0, tables.summary.usage.rooms == 0,
                 !keys.contains(where: { $0.id == summary?.keyID })
             {

@@ -1,7 +1,8 @@
 internal import Core
 internal import StoreMessages
 
-/// Format 3 of `store.db`. Format 2 lacks the table `bases`, and format 1 also `revocations` and `users`.
+/// The formats of `store.db`. A file has format 4 while a room is open in its `BatchLog`, and else format 3. Format 2
+/// lacks the table `bases`, and format 1 also `revocations` and `users`.
 ///
 /// Each `value` is a `WireValue` with a seal or a checksum, since SQLite has none. The other columns
 /// repeat parts of it for the indexes.
@@ -11,8 +12,8 @@ internal import StoreMessages
 /// | `summary` | the `Summary`; a second row has the latest commit after which the file was wiped | checksum |
 /// | `spare` | the same at the latest change of view or key, in case the other page is damaged | checksum |
 /// | `rooms` | a room of the `RoomTable`, under the number of its code | `RecordCipher` |
-/// | `bases` | an earlier record of an exact room, under `basesStart` plus that number | `RecordCipher` |
-/// | `log` | a `StoreBatch`, under `logStart` plus its number | `RecordCipher` |
+/// | `bases` | an earlier record of a room from release 0.6.0, under `basesStart` plus that number | `RecordCipher` |
+/// | `log` | a `LoggedBatch`, under `logStart` plus its number | `RecordCipher` |
 /// | `entries` | a `StoredEntry`; orders and pruned results have no `event` | checksum |
 /// | `revocations` | a `Revocation`, under its user | checksum |
 /// | `users` | none; it is the `UserIndex` of `entries` | |
@@ -22,6 +23,7 @@ enum StoreSchema {
     /// "HokS" in ASCII.
     static let applicationID: Int64 = 0x486F_6B53
     static let version: Int64 = 3
+    static let versionWithOpenRooms: Int64 = 4
     /// Above all codes. A seal covers the ID of its row, so a batch can't pass for a room.
     static let logStart: Int64 = 1 << 32
     static let basesStart: Int64 = 1 << 56
@@ -55,7 +57,7 @@ enum StoreSchema {
         """
 }
 
-/// The values that every commit changes, in one row. So a move writes only this row's page and its room's page.
+/// The values that every commit changes, in one row. So a move writes only this row's page and one of the log.
 struct Summary {
     /// The number for the `CommitCounter`.
     var commit: UInt64 = 0

@@ -14,6 +14,12 @@ final class StoreTables {
     var sealing: (key: Key, cipher: RecordCipher)?
     /// Whether every writer of the file has overwritten what it deleted. Release 0.4.0 does not.
     var isWiped = false
+    var openRooms = OpenRooms()
+    /// Whether the file has open rooms that `openRooms` still lacks.
+    var hasUnreadMoves = false
+    /// Whether the log may have whole batches, from which other replicas catch up.
+    var isLogForOthers = true
+    var userEvents = UserIndex.Recent()
     let codec = CopyCodec()
     private var statements: [String: Database.Statement] = [:]
 
@@ -23,6 +29,7 @@ final class StoreTables {
     init(_ database: Database) { self.database = database }
 
     var rooms: RoomTable { RoomTable(tables: self) }
+    var log: BatchLog { BatchLog(tables: self) }
     var hasRoomsKey: Bool { sealing != nil || summary.usage.rooms == 0 }
 
     func use(_ key: Key) throws(StoreProblem) {
@@ -86,24 +93,6 @@ final class StoreTables {
         return codes
     }
 
-    func batches(after position: StorePosition, bytesMax: Int) throws(StoreProblem) -> [StoreBatch]?
-    {
-        var batches = [StoreBatch]()
-        var last = position
-        var bytes = 0
-        repeat {
-            let id = StoreSchema.logStart + Int64(last.number) + 1
-            let found = try read("SELECT * FROM log WHERE id = ?", [.integer(id)], unseal).first
-            guard let batch = try found.map(StoreBatch.init(plain:)), batch.base == last else {
-                break
-            }
-            batches.append(batch)
-            last = batch.position
-            bytes = bytes + batch.byteCount
-        } while bytes < bytesMax
-        return batches.isEmpty ? nil : batches
-    }
-
     /// A damaged page can hide rows from a scan without an error. So the last step counts them.
     func rows(after start: StoreRow.Key?, bytesMax: Int) throws(StoreProblem) -> [StoreRow] {
         var page = [StoreRow]()
@@ -128,6 +117,7 @@ final class StoreTables {
     private func someRows(after key: StoreRow.Key?) throws(StoreProblem) -> [StoreRow] {
         let limit = Database.Value.number(Self.rowsPerQuery)
         func rooms(after id: Int64) throws(StoreProblem) -> [StoreRow] {
+            try log.loadOpenRooms()
             let rooms = try read(
                 "SELECT * FROM rooms WHERE id > ? ORDER BY id LIMIT ?", [.integer(id), limit]
             ) {
@@ -188,37 +178,11 @@ final class StoreTables {
         }
     }
 
-    /// Adds a batch to the log, and removes the earlier ones that no longer fit.
-    func log(_ batch: StoreBatch, bytesMax: Int) throws(StoreProblem) {
-        let id = StoreSchema.logStart + Int64(batch.position.number)
-        let added = try seal(batch.plainBytes, id: id, into: "log")
-        summary.logBytes += added
-        guard summary.logBytes > bytesMax else { return }
-        // With some more, most commits need not write the first pages of the log.
-        try trimLog(to: max(added, bytesMax - bytesMax / 64))
-    }
-
-    func trimLog(to bytes: Int) throws(StoreProblem) {
-        while summary.logBytes > bytes {
-            let oldest = try read("SELECT id, length(value) FROM log ORDER BY id LIMIT 1") {
-                (id: $0.integer(0), bytes: Int($0.integer(1)))
-            }
-            guard let oldest = oldest.first, oldest.bytes > 0 else { throw .damaged }
-            try run("DELETE FROM log WHERE id = ?", [.integer(oldest.id)])
-            summary.logBytes -= oldest.bytes
-        }
-    }
-
-    func emptyLog() throws(StoreProblem) {
-        if summary.logBytes > 0 { try run("DELETE FROM log") }
-        summary.logBytes = 0
-    }
-
     /// Seals all rooms and batches with another key. A file without rooms does not need the former.
     func reseal(with key: Key) throws(StoreProblem) {
         let former = sealing?.cipher
         guard hasRoomsKey else { throw .otherKey }
-        if former == nil { try emptyLog() }
+        if former == nil { try log.empty() }
         try use(key)
         for table in ["rooms", "bases", "log"] {
             for id in try read("SELECT id FROM \(table)", [], { $0.integer(0) }) {
@@ -237,7 +201,12 @@ final class StoreTables {
         try run("REPLACE INTO summary VALUES (1, ?)", [value])
         if isWiped { try run("REPLACE INTO summary VALUES (2, ?)", [.number(summary.commit)]) }
         if withSpare { try run("REPLACE INTO spare VALUES (1, ?)", [value]) }
+        if openRooms.changesFormat {
+            let format = openRooms.isEmpty ? StoreSchema.version : StoreSchema.versionWithOpenRooms
+            try database.execute("PRAGMA user_version = \(format)")
+        }
         try run("COMMIT")
+        openRooms.commit()
     }
 
     /// - Returns: the size with the seal.

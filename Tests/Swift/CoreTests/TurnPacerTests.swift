@@ -3,8 +3,11 @@ import Testing
 
 @Suite struct TurnPacerTests {
     /// The end of the pause after each turn, in milliseconds.
-    private func pauses(players: Int, cpu: Int = 0, after turns: [Int64]) -> [Int64?] {
+    private func pauses(players: Int, cpu: Int = 0, interval: Int = 5, after turns: [Int64])
+        -> [Int64?]
+    {
         var pacer = TurnPacer()
+        pacer.interval = .milliseconds(interval)
         pacer.cpuPermille = cpu
         pacer.players = players
         return turns.map {
@@ -20,15 +23,9 @@ import Testing
         #expect(pauses(players: 1_000, after: [100, 101, 106, 114]) == [nil, 105, 110, 115])
     }
 
-    @Test func `a gateway gathers for 12 ms, unless connections wait`() {
-        var pacer = TurnPacer()
-        pacer.tier = .gateway
-        pacer.players = 1_000
-        let start = Instant.origin + .seconds(1)
-        #expect(pacer.pause(at: start) == nil)
-        #expect(pacer.pause(at: start + .milliseconds(1)) == start + .milliseconds(12))
-        pacer.skipPause()
-        #expect(pacer.pause(at: start + .milliseconds(13)) == nil)
+    @Test func `a loop without an interval pauses only while it is short of CPU`() {
+        #expect(pauses(players: 50_000, cpu: 750, interval: 0, after: [100, 101]) == [nil, nil])
+        #expect(pauses(players: 1_000, cpu: 900, interval: 0, after: [100, 101]) == [nil, 110])
     }
 
     @Test(arguments: [(750, 105), (825, 110), (900, 115), (1_000, 115)])

@@ -171,6 +171,7 @@ import Testing
 
     @Test func `a budget is spent within its window and opens with the next`() {
         var budget = HandshakeBudget()
+        budget.window = .milliseconds(4)
         let start = Instant.origin
         var answers: [Bool] = []
         for milliseconds in [0, 1, 2, 3, 4] {

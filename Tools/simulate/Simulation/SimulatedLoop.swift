@@ -1,6 +1,7 @@
 internal import Core
 
 /// The pauses of a node's event loop under load. The events of links and players wait in the node's inbox meanwhile.
+/// They are longer than in the product, so that they also stand for long turns.
 struct SimulatedLoop {
     enum State {
         case waiting
@@ -19,7 +20,10 @@ struct SimulatedLoop {
     /// That of Linux.
     private static let quotaPeriod = Duration.milliseconds(100)
 
-    init() { pacer.players = TurnPacer.playersMin }
+    init() {
+        pacer.players = TurnPacer.playersMin
+        pacer.interval = .milliseconds(5)
+    }
 
     /// Returns the end of the pause after a turn, or nil for none. Each turn takes a twentieth of the
     /// quota beside the usual usage, and a loop that has used it up waits for the next period.

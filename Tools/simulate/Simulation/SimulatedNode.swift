@@ -107,7 +107,7 @@ package final class SimulatedNode {
         self.keyring = keyring
         self.founders = founders
         self.generator = generator
-        if !modes.contains(.server) { loop.pacer.tier = .gateway }
+        if !modes.contains(.server) { loop.pacer.interval = .milliseconds(12) }
     }
 
     /// Whether a scaler launched the node.

@@ -1,3 +1,4 @@
+import Core
 import Glibc
 import NIOCore
 import Platform
@@ -112,6 +113,30 @@ import Testing
         #expect(order.split(separator: nil).allSatisfy { $0.count <= 2 })
     }
 
+    @Test func `an entrance gathers its clients' messages, and serves its links meanwhile`()
+        async throws
+    {
+        let loop = SocketLoop()
+        defer { loop.shutdownGracefully { _ in } }
+        let clientReads = try await loop.submit {
+            loop.pacer.players = TurnPacer.playersMin
+            loop.pacer.interval = .seconds(3_600)
+            let done = loop.makePromise(of: Int.self)
+            let (client, link) = (
+                try Client(on: loop, microseconds: 0), try Client(on: loop, microseconds: 0)
+            )
+            loop.poller.serveInEveryTurn(link.socket.descriptor)
+            var reads = (client: 0, link: 0)
+            client.onRead = { reads.client += 1 }
+            link.onRead = {
+                reads.link += 1
+                if reads.link == 100 { done.succeed(reads.client) }
+            }
+            return done.futureResult
+        }.get().get()
+        #expect(clientReads <= 3)
+    }
+
     @Test func `the backlog of a link counts as delay, although the turns are short`() async throws
     {
         let loop = SocketLoop()
@@ -155,7 +180,7 @@ import Testing
         #expect(estimate.isNegligible)
     }
 
-    @Test(arguments: [(1, 4), (3, 8), (50, 20)])
+    @Test(arguments: [(4, 3), (6, 11), (50, 20)])
     func `handshakes get less of a delayed loop`(delay: Int, window: Int) {
         var budget = HandshakeBudget()
         budget.yield(to: .milliseconds(delay))

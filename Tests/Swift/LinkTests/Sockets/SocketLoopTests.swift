@@ -26,9 +26,12 @@ import Testing
         try await loop.shutdownGracefully()
     }
 
-    @Test func `a loop with many players gathers its timers`() async throws {
+    @Test func `a server that is short of CPU gathers its timers`() async throws {
         let loop = SocketLoop()
-        try await loop.submit { loop.pacer.players = TurnPacer.playersMin }.get()
+        try await loop.submit {
+            loop.pacer.players = TurnPacer.playersMin
+            loop.pacer.cpuPermille = 825
+        }.get()
         // After a pause, the next turn is due 5 ms later. A timer of 1 ms has to wait for it.
         var waits: [TimeAmount] = []
         for _ in 0..<20 {

@@ -42,7 +42,7 @@ public final class PlayerSessions: SessionSource, Flushable {
         self.moderation = moderation ?? Moderation(limits: loop.limits)
         self.loop = loop
         self.servers = servers
-        loop.eventLoop.pacer.tier = .gateway
+        loop.eventLoop.pacer.interval = TurnPacer.entranceInterval
         gateway = GatewayServer(
             sessions: SessionTable(
                 firstID: generator.next(), tokens: tokens, hold: hold, authenticator: authenticator)

@@ -25,7 +25,8 @@ package protocol DescriptorOwner: AnyObject {
 /// Waits for descriptors with level-triggered epoll and calls their owners. Used on its loop only.
 ///
 /// Clients' sockets get a limited time in each turn, so they cannot delay links, timers and output.
-/// epoll reports those that were left out again, and then a `FairShare` orders them.
+/// epoll reports those that were left out again, and then a `FairShare` orders them. All other descriptors are
+/// *urgent*. A second epoll instance has only these.
 package final class Poller {
     private struct Entry {
         let owner: any DescriptorOwner
@@ -38,12 +39,14 @@ package final class Poller {
     }
 
     private let epoll = hokmd_epoll_create()
+    private let urgentEpoll = hokmd_epoll_create()
+    /// Ends the time for which clients are held. Only `urgentEpoll` has it.
+    private let holdTimer = hokmd_timerfd()
+    private var holdsClients = false
     private let events = UnsafeMutablePointer<hokmd_epoll_event>.allocate(
         capacity: Int(HOKMD_EPOLL_EVENTS_MAX))
     /// Indexed by descriptor.
     private var entries: [Entry?] = []
-    /// The descriptors that are served in every turn.
-    private var urgent: Set<CInt> = []
     private var serial: UInt32 = 0
     /// The events of this turn whose owners take turns.
     private var waiting: [(tag: FairShare.Tag, event: hokmd_epoll_event)] = []
@@ -61,8 +64,15 @@ package final class Poller {
     /// their output still leaves in large batches.
     static let turnNanosecondsMax: Int64 = 2_000_000
 
+    /// No entry has this token, because serial numbers begin at 1.
+    private static let holdToken: UInt64 = 0
+
+    init() {
+        hokmd_epoll_add(urgentEpoll, holdTimer, Readiness.readable.rawValue, Self.holdToken)
+    }
+
     deinit {
-        Glibc.close(epoll)
+        for descriptor in [epoll, urgentEpoll, holdTimer] { Glibc.close(descriptor) }
         events.deallocate()
     }
 
@@ -80,21 +90,28 @@ package final class Poller {
         }
         while entries.count <= descriptor { entries.append(nil) }
         entries[Int(descriptor)] = Entry(
-            owner: owner, token: token, tag: takesTurns ? shares.par : nil, interest: interest)
-        if !takesTurns { urgent.insert(descriptor) }
+            owner: owner, token: token, tag: shares.par, interest: interest)
+        if !takesTurns { serveInEveryTurn(descriptor) }
     }
 
     package func serveInEveryTurn(_ descriptor: CInt) {
+        guard let entry = entries[Int(descriptor)],
+            hokmd_epoll_add(urgentEpoll, descriptor, entry.interest.rawValue, entry.token) == 0
+        else { return }
         entries[Int(descriptor)]?.tag = nil
-        urgent.insert(descriptor)
     }
 
-    func isServedInEveryTurn(_ descriptor: CInt) -> Bool { urgent.contains(descriptor) }
+    func isServedInEveryTurn(_ descriptor: CInt) -> Bool {
+        entries[Int(descriptor)].map { $0.tag == nil } ?? false
+    }
 
     func change(_ descriptor: CInt, to interest: Readiness) {
         guard let entry = entries[Int(descriptor)] else { return }
         entries[Int(descriptor)]?.interest = interest
         hokmd_epoll_change(epoll, descriptor, interest.rawValue, entry.token)
+        if entry.tag == nil {
+            hokmd_epoll_change(urgentEpoll, descriptor, interest.rawValue, entry.token)
+        }
     }
 
     /// Call this before the descriptor is closed: epoll goes on reporting a socket that another
@@ -102,40 +119,51 @@ package final class Poller {
     package func remove(_ descriptor: CInt) {
         guard entries.indices.contains(Int(descriptor)) else { return }
         hokmd_epoll_remove(epoll, descriptor)
-        urgent.remove(descriptor)
+        if isServedInEveryTurn(descriptor) { hokmd_epoll_remove(urgentEpoll, descriptor) }
         // The owner may be released only when the table is no longer being changed.
         withExtendedLifetime(entries[Int(descriptor)]) { entries[Int(descriptor)] = nil }
     }
 
+    /// Serves only the urgent descriptors until then.
+    func holdClients(until end: NIODeadline) {
+        holdsClients = hokmd_timerfd_set(holdTimer, end.uptimeNanoseconds) == 0
+    }
+
     /// Calls the owners of the descriptors that are ready.
-    func poll(waits: Bool) {
+    ///
+    /// - Returns: whether a client's socket was among them.
+    func poll(waits: Bool) -> Bool {
+        guard !holdsClients else {
+            serveUrgent(waits: waits)
+            return false
+        }
+        var hasClient = false
         let count = hokmd_epoll_wait(epoll, events, waits ? -1 : 0)
         for event in UnsafeBufferPointer(start: events, count: max(0, Int(count))) {
             guard let entry = entry(for: event) else { continue }
+            if entry.tag != nil { hasClient = true }
             if count > 1, isFair, let tag = entry.tag {
                 waiting.append((tag, event))
             } else {
                 entry.owner.handle(Readiness(rawValue: event.events))
             }
         }
-        if count == HOKMD_EPOLL_EVENTS_MAX { serveUrgent() }
+        // epoll reports ready descriptors in rotation. Behind thousands of clients, a link or a timer
+        // would wait for many turns.
+        if count == HOKMD_EPOLL_EVENTS_MAX { serveUrgent(waits: false) }
         isCrowded = !waiting.isEmpty && serveWaiting()
         isBehind = isCrowded || count == HOKMD_EPOLL_EVENTS_MAX
+        return hasClient
     }
 
-    /// epoll reports ready descriptors in rotation. Behind thousands of clients, a link or a timer
-    /// would wait for many turns, so these are asked directly.
-    private func serveUrgent() {
-        let asked = urgent.compactMap { entries[Int($0)] }
-        var requests = asked.map {
-            pollfd(
-                fd: CInt(truncatingIfNeeded: $0.token), events: Int16($0.interest.rawValue),
-                revents: 0)
-        }
-        guard Glibc.poll(&requests, nfds_t(asked.count), 0) > 0 else { return }
-        for (old, request) in zip(asked, requests) where request.revents != 0 {
-            let event = hokmd_epoll_event(events: UInt32(request.revents), token: old.token)
-            entry(for: event)?.owner.handle(Readiness(rawValue: event.events))
+    private func serveUrgent(waits: Bool) {
+        let count = hokmd_epoll_wait(urgentEpoll, events, waits ? -1 : 0)
+        for event in UnsafeBufferPointer(start: events, count: max(0, Int(count))) {
+            if event.token == Self.holdToken {
+                holdsClients = false
+            } else {
+                entry(for: event)?.owner.handle(Readiness(rawValue: event.events))
+            }
         }
     }
 

@@ -94,7 +94,6 @@ package final class SocketListener: DescriptorOwner {
                 other.value.updateGroup()
             }
         }
-        loop.pacer.skipPause()
     }
 
     /// Returns the other listener that should serve new connections, if there is one.

@@ -16,7 +16,7 @@ package protocol Flushable: AnyObject {
 ///
 /// A turn reads the sockets that are ready, runs timers and tasks, and writes what they produced.
 /// So a single message leaves at once, and the messages of a busy turn leave together. With many
-/// players, a `TurnPacer` makes the turns fewer and busier.
+/// players, a `TurnPacer` gathers their messages.
 ///
 /// NIO's futures and timers work on it. NIO's bootstraps do not.
 public final class SocketLoop: EventLoop, @unchecked Sendable {
@@ -49,11 +49,11 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
         hokmd_name_thread("hokmd-loop")
         thread.store(pthread_self(), ordering: .relaxed)
         while whenEnded.isEmpty {
-            poller.poll(waits: tasks.isEmpty)
+            let hasClient = poller.poll(waits: tasks.isEmpty)
             if timers.isDue { timers.run() }
             if !tasks.isEmpty { tasks.run() }
             flush()
-            if pacer.isActive { pauseUnlessBehind() }
+            if pacer.isActive, hasClient || !isEntrance { pauseUnlessBehind() }
             probe.countTurn()
         }
         repeat {
@@ -66,13 +66,20 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
         for callback in whenEnded { callback() }
     }
 
+    /// Whether players' messages enter the cluster here. Such a loop gathers only these, and serves its links at once.
+    private var isEntrance: Bool { pacer.interval > .zero }
+
     private func pauseUnlessBehind() {
         let now = now
         guard !poller.isBehind, !probe.hasBacklog, tasks.isEmpty, timers.wakesAt > now,
             let end = pacer.pause(at: Instant(nanoseconds: Int64(now.uptimeNanoseconds)))
         else { return }
         probe.pausedUntil = .uptimeNanoseconds(UInt64(end.nanoseconds))
-        hokmd_sleep_until(probe.pausedUntil.uptimeNanoseconds)
+        if isEntrance {
+            poller.holdClients(until: probe.pausedUntil)
+        } else {
+            hokmd_sleep_until(probe.pausedUntil.uptimeNanoseconds)
+        }
     }
 
     /// How long a message has lately waited for this loop.

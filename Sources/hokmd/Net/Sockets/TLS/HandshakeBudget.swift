@@ -9,7 +9,8 @@ public struct HandshakeBudget: Sendable {
     /// The time for handshakes in each window. A signature takes 0.7 ms with RSA-2048 and less than
     /// 0.1 ms with P-256.
     public var workMax = Duration.milliseconds(2)
-    public var window = Duration.milliseconds(4)
+    /// A loop without delay gives handshakes all but a fifth of its time.
+    public var window = Duration.microseconds(2_500)
 
     /// Lengthens the window while the loop is delayed.
     private var extra = Duration.zero
@@ -29,7 +30,9 @@ public struct HandshakeBudget: Sendable {
     /// Gives handshakes a smaller share of a loop with this delay, down to a tenth. So they can't
     /// overload it: refused clients return with new handshakes, and that would never end.
     mutating func yield(to delay: Duration) {
-        extra = delay <= workMax ? .zero : min(window * 4, (delay - workMax) * 4)
+        // The handshakes themselves delay the loop by up to `workMax`, and so does a full turn of players.
+        let excess = max(delay - workMax * 2, .zero)
+        extra = min(workMax * 10 - window, excess * 4)
     }
 
     public mutating func spend(_ duration: Duration) {

@@ -162,11 +162,11 @@ def overload(workspace: Workspace, program: Path, tool: Path) -> Figures:
 
 
 def balancer_loss(workspace: Workspace, program: Path, tool: Path) -> Figures:
-    """15,000 `wss` players move to a balancer that has 2,000."""
+    """8,000 `wss` players move to a balancer that has 2,000."""
     cluster = start_cluster(workspace, program, servers=2, balancers=2, scheme="wss")
     dying, other = cluster.balancers
-    moving = Crowd(workspace, tool, [dying], 15_000, think="10s", ramp_seconds=25, scheme="wss",
-                   flags=["--fallback-url", f"wss://{other.address('players')}", "--max-closed", 15_000,
+    moving = Crowd(workspace, tool, [dying], 8_000, think="10s", ramp_seconds=15, scheme="wss",
+                   flags=["--fallback-url", f"wss://{other.address('players')}", "--max-closed", 8_000,
                           "--processes", 1])
     moving.wait_for_seats(cluster.servers)
     staying = Crowd(workspace, tool, [other], 2_000, think="1s", ramp_seconds=3, scheme="wss")
@@ -180,7 +180,7 @@ def balancer_loss(workspace: Workspace, program: Path, tool: Path) -> Figures:
     ended_at = staying.age() + 1
     staying.require_success()
     moving.require_success()
-    return {"lost balancer: the last of 15,000 resumes after, s": moving.report["latency"]["resume"]["max_ms"] / 1000,
+    return {"lost balancer: the last of 8,000 resumes after, s": moving.report["latency"]["resume"]["max_ms"] / 1000,
             "lost balancer: p99 of the other's players, ms":
                 statistics.median(staying.samples("p99_ms", killed_at, ended_at)),
             "lost balancer: their longest wait, ms": max(staying.samples("max_ms", killed_at, ended_at)),

@@ -45,17 +45,18 @@ def start_proxy(name: str, wsecho: Path, workspace: Workspace, scheme: str) -> T
         return start_proxy_before(name, server, backend.getsockname()[1], workspace, scheme)
 
 
-def start_proxy_before(name: str, server: Process, port: int, workspace: Workspace, scheme: str) -> Target:
+def start_proxy_before(name: str, server: Process, port: int, workspace: Workspace, scheme: str,
+                       last_lines: str = "") -> Target:
     with listen() as plain, listen() as secure:
         ports = {"backend": port, "ws": plain.getsockname()[1], "wss": secure.getsockname()[1]}
     file, flags = {
         "haproxy": ("haproxy.cfg", ["-db", "-f"]),
         "nginx": ("nginx.conf", ["-e", "stderr", "-p", workspace.folder, "-c"]),
     }[name]
-    configuration = workspace.folder / file
+    configuration = workspace.folder / f"{ports[scheme]}-{file}"
     # One thread for each core, as hokmd has.
     configuration.write_text(string.Template((HERE / file).read_text()).substitute(
-        ports, certificate=workspace.certificate, threads=len(os.sched_getaffinity(0))))
+        ports, certificate=workspace.certificate, threads=len(os.sched_getaffinity(0))) + last_lines)
     return Target(scheme, ports[scheme], workspace.start(name, [find_program(name), *flags, configuration]), server)
 
 

@@ -13,16 +13,11 @@ COMMON_FLAGS := -c release --static-swift-stdlib --disable-local-rpath \
 	-Xswiftc -Xfrontend -Xswiftc -function-sections \
 	-Xlinker --no-export-dynamic -Xlinker --icf=safe -Xlinker --build-id=sha1 \
 	-Xlinker -z -Xlinker now -Xlinker -z -Xlinker relro
-# The name of the profile contains its checksum, so that a new profile causes a new build.
-PROFILE := $(CURDIR)/.build/profile-$(firstword $(shell cksum packaging/profile.proftext))
-BUILD_RELEASE = packaging/profile index $(PROFILE) && $(BUILD)
 # Release builds have a folder of their own, so that one can go on beside a debug build.
 OPTIMISED := .build/optimised
 PROGRAM := $(OPTIMISED)/release/hokmd
 SIMULATOR := $(OPTIMISED)/release/hokmd-simulate
-RELEASE_FLAGS := $(COMMON_FLAGS) --scratch-path $(OPTIMISED) \
-	-Xswiftc -Xfrontend -Xswiftc -ir-profile-use=$(PROFILE) \
-	-Xlinker --symbol-ordering-file=$(PROFILE).order -Xlinker --no-warn-symbol-ordering
+RELEASE_FLAGS := $(COMMON_FLAGS) --scratch-path $(OPTIMISED)
 RELEASE := $(RELEASE_FLAGS) --product hokmd
 SIMULATE := $(RELEASE_FLAGS) --product hokmd-simulate
 # More flags for `make run` and the benchmarks, as in: make run FLAGS='--players [::]:8080'
@@ -36,7 +31,7 @@ SIMULATE_SECONDS ?= 90
 # Random tests draw the same numbers in every run, unless you name another seed.
 export SEED ?= 1
 
-.PHONY: help run site debug simulate simulate-clusters simulate-campaign profile fuzz bench mutations release deb image check-package \
+.PHONY: help run site debug simulate simulate-clusters simulate-campaign fuzz bench mutations release deb image check-package \
 	lint check-api format clean dependencies package-dependencies check-dependencies image-dependencies \
 	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability bench-tokens bench-site budgets \
 	site-dependencies model-dependencies webkit-dependencies firefox-dependencies release-dependencies \
@@ -81,7 +76,7 @@ include Tests/steps.mk
 
 .PHONY: simulator
 simulator: dependencies
-	$(BUILD_RELEASE) $(SIMULATE)
+	$(BUILD) $(SIMULATE)
 
 # Every mode of the simulator: the fixed seeds, and then fresh ones. A failure stops no other mode.
 simulate: simulator
@@ -103,17 +98,6 @@ mutations: dependencies
 check-model: model-dependencies
 	chrt --idle 0 Tools/model/check $(FLAGS)
 
-# Records a new profile for release builds (docs/decisions/building.md).
-PROFILING := .build/profiling
-COUNTING := $(COMMON_FLAGS) --scratch-path $(PROFILING) -Xswiftc -Xfrontend -Xswiftc -ir-profile-generate \
-	-Xlinker --wrap=_exit -Xlinker $(CURDIR)/$(PROFILING)/profile-exit.o \
-	-Xlinker -u__llvm_profile_runtime -Xlinker $$(packaging/profile runtime)
-profile: bench-dependencies
-	mkdir -p $(PROFILING) && $(CC) -c -fPIC packaging/profile-exit.c -o $(PROFILING)/profile-exit.o
-	$(BUILD) $(COUNTING) --product hokmd-simulate
-	$(BUILD) $(COUNTING) --product hokmd
-	packaging/profile take $(PROFILING)/release
-
 # libFuzzer over every parser of bytes from outside: make fuzz SECONDS=60
 # The instrumented build has a folder of its own, since it would replace the objects of any other.
 FUZZ_CONFIGURATION ?= release
@@ -127,13 +111,13 @@ fuzz: dependencies
 	SECONDS_EACH=$(SECONDS) Tools/fuzz/run .build/fuzzers/$(FUZZ_CONFIGURATION)/hokmd-fuzz
 
 release: dependencies
-	$(BUILD_RELEASE) $(RELEASE)
+	$(BUILD) $(RELEASE)
 	@mkdir -p artifacts
 	strip -o artifacts/hokmd $(PROGRAM)
 	@ls -l artifacts/hokmd
 
 bench: dependencies
-	$(BUILD_RELEASE) $(RELEASE_FLAGS) --product hokmd-bench
+	$(BUILD) $(RELEASE_FLAGS) --product hokmd-bench
 	install -D -t artifacts $(OPTIMISED)/release/hokmd-bench
 
 # The balancer beside HAProxy and nginx. One row: make bench-peers FLAGS='--loads busy --schemes ws'
@@ -210,7 +194,7 @@ budgets: bench-dependencies release
 
 # artifacts/hokmd_VERSION_amd64.deb, and its debug symbols beside it.
 deb: dependencies
-	$(BUILD_RELEASE) $(RELEASE)
+	$(BUILD) $(RELEASE)
 	packaging/make-deb $(PROGRAM)
 
 # The container image hokmd:VERSION as a file for `docker load`, and its SBOM beside it.

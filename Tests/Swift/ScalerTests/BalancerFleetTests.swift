@@ -171,6 +171,22 @@ import Testing
         #expect(fixture.published.last == ["203.0.113.1", "203.0.113.3"])
     }
 
+    @Test func `a successor without a witness publishes no address that was found dead`() throws {
+        var first = try settled(Self.dns)
+        first.addBalancer("m3", at: "203.0.113.3")
+        first.health = ["203.0.113.2": .silent]
+        first.run(30)
+        var second = ScalerFixture(first.machine.policy, settings: first.machine.context.settings)
+        second.cluster = first.cluster
+        second.health = first.health
+        second.change("m1") { $0.machine = "own" }
+        second.cluster.ownMachine = "own"
+        second.kill("m3")
+        second.machine.restore(try #require(ScalerState(decoding: first.machine.state.encode())))
+        second.run(30)
+        #expect(Set(second.published) == [["203.0.113.1"]])
+    }
+
     @Test func `a balancer that the list has lost keeps its address in the DNS`() throws {
         var fixture = try settled("balancers: {min: 3, max: 3}", Self.dns)
         fixture.listedHosts["auto-b1"] = "203.0.113.9"

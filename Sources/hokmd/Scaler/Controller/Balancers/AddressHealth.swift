@@ -17,6 +17,9 @@ struct AddressHealth: Sendable {
     private var histories: [Address: History] = [:]
     /// The addresses of the balancers on the scaler's machine.
     private var local: Set<Address> = []
+    /// The hosts that were withdrawn, and have been silent since. The shared state has them, since a successor may lack
+    /// another machine to compare with.
+    var dead: Set<String> = []
     private var isChecking = false
     private var checkedAt: Moment?
 
@@ -39,7 +42,14 @@ struct AddressHealth: Sendable {
             checkedAt = context.now
             context.effects.append(.checkHealth(addresses.sorted { $0.host < $1.host }))
         }
-        return isComplete ? addresses.filter(isHealthy) : nil
+        guard isComplete else { return nil }
+        let healthy = addresses.filter(isHealthy)
+        // While an uplink fails, the first address to be withdrawn is not dead.
+        let reachesOthers = histories.contains { !local.contains($0) && $1.answer != .silent }
+        var silent = Set(addresses.filter(isSilent).map(\.host))
+        if !reachesOthers { silent.formIntersection(dead) }
+        if exchange(&dead, with: silent) != silent { context.mustShare = true }
+        return healthy
     }
 
     mutating func finish(_ answers: [Address: HealthCheck.Answer]) {
@@ -70,7 +80,9 @@ struct AddressHealth: Sendable {
         if passes(address) { return true }
         let family = family(of: address)
         if histories[address]?.answer == .notReady { return !family.contains(where: passes) }
-        let isCertain = histories[address]?.answer == .refused || local.contains(address)
+        let isCertain =
+            histories[address]?.answer == .refused || local.contains(address)
+            || dead.contains(address.host)
         let witnesses = family.filter { isCertain || !local.contains($0) }
         return !witnesses.contains(where: answers)
     }

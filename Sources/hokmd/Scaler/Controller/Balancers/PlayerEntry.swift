@@ -52,8 +52,8 @@ struct PlayerEntry: Sendable {
                 "The DNS entry lacks \($0). Give each a public address under dns.addresses."
             },
             text(unproven) {
-                "The scaler reaches only its own machine, so it keeps \($0) in the DNS. "
-                    + "Check its network, and these addresses."
+                "No balancer answers at \($0). In that family of addresses the scaler reaches only its own machine, "
+                    + "so it keeps them in the DNS. Check its network, and these addresses."
             },
         ].compactMap(\.self)
         return texts.isEmpty ? nil : texts.joined(separator: " ")

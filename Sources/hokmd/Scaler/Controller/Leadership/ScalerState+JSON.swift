@@ -22,6 +22,9 @@ extension ScalerState {
         if !capacity.isEmpty { extras.append(("capacity", .array(capacity.map(\.json)))) }
         if let json = backoff.json { extras.append(("backoff", json)) }
         if let shortSince { extras.append(("shortSince", shortSince.json)) }
+        if !deadHosts.isEmpty {
+            extras.append(("deadHosts", .array(deadHosts.sorted().map(JSONValue.string))))
+        }
         return extras + balancers.map { ("balancers", $0.json.adding($0.extras)) }
     }
 
@@ -72,6 +75,7 @@ extension ScalerState {
         clusterID = json["cluster"]?.string.flatMap { UInt64($0) }
         backoff = LaunchBackoff(json: json)
         shortSince = Moment(json: json["shortSince"])
+        deadHosts = Set(json["deadHosts"]?.array?.compactMap(\.string) ?? [])
         override = json["override"].flatMap(PolicyOverride.init(json:))
         if let record = json["rollouts"] { rollouts = RolloutRecord(json: record) }
         capacity = json["capacity"]?.array?.compactMap(CapacityMeasurement.init(json:)) ?? []

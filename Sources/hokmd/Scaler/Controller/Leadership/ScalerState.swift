@@ -20,6 +20,8 @@ package struct ScalerState: Equatable, Sendable {
     var backoff = LaunchBackoff()
     /// See `Shortage.since`.
     var shortSince: Moment?
+    /// See `AddressHealth.dead`.
+    var deadHosts: Set<String> = []
     var capacity: [CapacityMeasurement] = []
     var versions = VersionHistory()
     var override: PolicyOverride?

@@ -369,6 +369,7 @@ package struct ScalerMachine: Sendable {
             state.balancers = balancers.state(at: shared.at).map { [$0] } ?? []
             state.rollouts = rollouts.record
             state.override = selection.override
+            state.deadHosts = balancers.entry.health.dead
             return state
         }
         set {
@@ -378,6 +379,7 @@ package struct ScalerMachine: Sendable {
             rollouts.restore(newValue)
             for state in newValue.balancers { balancers.restore(state) }
             selection.override = newValue.override
+            balancers.entry.health.dead = newValue.deadHosts
             alarms.shortage = Shortage(since: newValue.shortSince)
         }
     }

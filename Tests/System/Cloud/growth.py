@@ -26,7 +26,9 @@ class Growth(Production):
             if name in self.cloud.machines:
                 machine = self.cloud.machines[name].result()
                 decided = min(filter(None, (logged_at(each, "hokmd", f"launch:{name} ") for each in self.fixed)))
-                booted, joined = (logged_at(machine, "cloud-final", text) for text in ("Starting", "has joined"))
+                booted = logged_at(machine, "cloud-final", "Starting")
+                # On Debian 13, the commands run in the unit cloud-init-main.
+                joined = logged_at(machine, "cloud-*", "has joined")
                 times.append((self.cloud.ordered[name] - decided, booted - self.cloud.ordered[name], joined - booted))
         call, boot, setup = (statistics.median(column) for column in zip(*times, strict=True))
         say(f"medians of {len(times)} launches: {call:.1f} s to the provider, {boot:.1f} s of boot, "

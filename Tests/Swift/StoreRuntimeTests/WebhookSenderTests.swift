@@ -57,14 +57,16 @@ import Testing
         }
     }
 
-    @Test func `sixteen requests run at a time, and the others wait`() async throws {
-        site.behave { $0 <= 16 ? .silence : .accept }
+    @Test func `the requests at a time are limited, and the others wait`() async throws {
+        let most = WebhookSender.requestsMax
+        site.behave { $0 <= most ? .silence : .accept }
         let sender = try sender()
-        async let outcomes = concurrently(0..<40, width: 40) { await sender.post("\($0)") }
-        try await until("16 requests", within: .minutes(5)) { site.posts.count >= 16 }
-        #expect(site.connectionsCount == 16 && site.posts.count == 16)
+        let count = most + 24
+        async let outcomes = concurrently(0..<count, width: count) { await sender.post("\($0)") }
+        try await until("\(most) requests", within: .minutes(5)) { site.posts.count >= most }
+        #expect(site.connectionsCount == most && site.posts.count == most)
         try await site.goDown()
-        #expect(try await outcomes.values.count { $0 != .accepted } >= 16)
+        #expect(try await outcomes.values.count { $0 != .accepted } >= most)
     }
 
     @Test func `a kept connection that ends without an answer is replaced once`() async throws {

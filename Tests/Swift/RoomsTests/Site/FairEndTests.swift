@@ -86,6 +86,19 @@ import Testing
         #expect(stage.room?.players.seat(of: stage.players[0].session) == Seat.all[0])
     }
 
+    @Test func `a sign of life takes no place from a session that has come after the question`() {
+        var contests = Contests(countMax: 8)
+        let (first, late, latest) = (SessionID(1), SessionID(2), SessionID(3))
+        let questions = [
+            contests.needsSign(of: late, with: .missing, against: first),
+            contests.needsSign(of: latest, with: .missing, against: first),
+            contests.needsSign(of: latest, with: .given, against: first),
+            contests.needsSign(of: late, with: .given, against: latest),
+            contests.needsSign(of: late, with: .given, against: latest),
+        ]
+        #expect(questions == [true, true, false, true, false])
+    }
+
     @Test func `a user who is offline returns without a confirmation`() {
         seatInPool(2, forfeits: true)
         stage.disconnect(0)

@@ -33,7 +33,6 @@ final class PageConnection: SocketOwner {
         let node: Int
         /// The `id` of the request for a place, and when it was sent, until it has a reply.
         var request: (id: Int, at: Instant)?
-        var hasAnsweredPing = false
         /// Whether a move from it was refused. The room may still give the place to that move.
         var isDoubted = false
     }
@@ -51,8 +50,6 @@ final class PageConnection: SocketOwner {
     private var pingAt = Instant.never
     private var sleep: (kind: Sleep, until: Instant, events: [() -> Void])?
     private var wokeAt = Instant.origin
-    /// Whether a socket was given up whose Pong may still be on its way.
-    private var mayBeDisplaced = false
     /// The Pings that were answered while the phone was awake.
     private(set) var pongs = 0
 
@@ -115,7 +112,6 @@ final class PageConnection: SocketOwner {
     /// - Parameter isNoticed: false if the gateway does not learn of that.
     func lose(isNoticed: Bool) {
         for lost in [socket.take(), move.take()?.socket].compactMap({ $0 }) {
-            if lost.hasAnsweredPing { mayBeDisplaced = true }
             if isNoticed {
                 site.close(lost.id)
             } else {
@@ -172,8 +168,6 @@ final class PageConnection: SocketOwner {
     func pinged(_ id: SocketID) {
         if sleep?.kind == .silent, postpones({ [unowned self] in pinged(id) }) { return }
         if sleep == nil { pongs += 1 }
-        if id == socket?.id { socket?.hasAnsweredPing = true }
-        if id == move?.socket.id { move?.socket.hasAnsweredPing = true }
         site.send(ControlFrame.ping, on: id)
     }
 
@@ -191,7 +185,6 @@ final class PageConnection: SocketOwner {
             self.socket?.request = nil
             site.pools?.answered(page.name, at: socket.node, askedAt: max(request.at, wokeAt))
         }
-        if message["type"] == "joined" { self.socket?.hasAnsweredPing = false }
         if let ticket = message["move_token"]?.string {
             if isPage, move == nil { move = open().map { ($0, ticket) } }
             return
@@ -232,9 +225,8 @@ final class PageConnection: SocketOwner {
             socket = nil
         } else if code == CloseCode.takenOver.rawValue, socket?.isDoubted == false {
             site.players.expect(
-                mayBeDisplaced && !site.hasOnlyCuts, .fairness,
+                false, .fairness,
                 "\(page.name) has one device, and another session has taken its place")
-            site.count("taken_over")
             page.end()
         } else {
             lose(isNoticed: true)

@@ -12,6 +12,8 @@ struct LobbyService {
     private let node: NodeID
     private var lobby = Lobby()
     private var matchmaker = Matchmaker()
+    /// All queued players may come from a balancer that has failed.
+    private var contests = Contests(countMax: 10_000)
     /// For the codes of the lobby's new rooms.
     private var generator: SplitMix64
     /// For the matchmaker. Its users must be unable to predict a draw from the earlier ones.
@@ -90,8 +92,10 @@ struct LobbyService {
             return lobby.abandon(frame.session, of: gateway, using: &generator)
         }
         guard isHere else { return [LobbyEffect(gateway, .moved(session))] }
-        let takesPlace = former != nil || user.map { matchmaker.has($0, besides: session) } == true
-        if takesPlace, confirmation == .missing {
+        let other = user.flatMap(matchmaker.session).flatMap { $0 == session ? nil : $0 }
+        if let holder = other ?? former,
+            contests.needsSign(of: session, with: confirmation, against: holder)
+        {
             return [LobbyEffect(gateway, .contested(session))]
         }
         // The former session may be on its way to a table. The client then moves with the seat's token.

@@ -178,10 +178,8 @@ struct Matchmaker {
     /// Whether the session waits.
     func has(_ session: SessionID) -> Bool { waiting[session] != nil }
 
-    /// Whether another session of the user waits.
-    func has(_ user: SignedUser, besides session: SessionID) -> Bool {
-        sessions[Array(user.id.utf8)].map { $0 != session } == true
-    }
+    /// The session with which the user waits.
+    func session(of user: SignedUser) -> SessionID? { sessions[Array(user.id.utf8)] }
 
     /// Handles a user who has taken or given up his assigned seat.
     mutating func arrived(_ session: SessionID) { assignments[session] = nil }

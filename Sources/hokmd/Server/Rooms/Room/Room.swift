@@ -23,6 +23,7 @@ struct Room {
     /// The users of a pool's match, as they were last reported to the lobby.
     private(set) var announcedUsers: [UInt64] = []
     private var invariants = RoomInvariants()
+    private var contests = Contests(countMax: 64)
 
     init(state: RoomState, bots: Bots, expiry: RoomExpiry, occupancy: Occupancy) {
         self.state = state
@@ -68,7 +69,10 @@ struct Room {
             }
         }
         let own = Arrivals.ownSeat(of: arrival, attach, in: state)
-        guard !Arrivals.isContested(arrival, attach, seat: own, in: state) else {
+        if let holder = Arrivals.holder(displacedBy: arrival, attach, seat: own, in: state),
+            contests.needsSign(
+                of: arrival.session, with: arrival.profile.confirmation, against: holder)
+        {
             return state.audience.put(.contested(arrival.session), to: arrival.gateway)
         }
         let hasNewDeadline = own.map { TurnTimes.excuseLostLink(of: $0, in: &state) } == true

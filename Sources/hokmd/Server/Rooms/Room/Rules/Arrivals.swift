@@ -39,14 +39,17 @@ enum Arrivals {
         }
     }
 
-    /// Whether a request that its client has not confirmed would take the place of another session.
-    static func isContested(
-        _ arrival: Arrival, _ attach: Attach, seat: Seat?, in room: borrowing RoomState
-    ) -> Bool {
-        guard arrival.profile.confirmation == .missing else { return false }
-        if case .replace(let former, _) = attach { return room.spectators[former] != nil }
-        guard let seat, room.players[seat]?.offlineSince == nil else { return false }
-        return room.players.seat(of: arrival.session) != seat
+    /// The other session whose place a request would take.
+    static func holder(
+        displacedBy arrival: Arrival, _ attach: Attach, seat: Seat?, in room: borrowing RoomState
+    ) -> SessionID? {
+        if case .replace(let former, _) = attach {
+            return room.spectators[former].map { _ in former }
+        }
+        guard let seat, room.players[seat]?.offlineSince == nil,
+            let session = room.players.places[seat.index].inputs?.session
+        else { return nil }
+        return session == arrival.session ? nil : session
     }
 
     private static func read(_ claim: SeatClaim, in room: borrowing RoomState) -> (

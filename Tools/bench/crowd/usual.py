@@ -15,17 +15,13 @@ from crowd.scenarios import Figures, processes
 from crowd.visitors import SEATS, SECONDS_PER_MOVE, Visitors, start_site
 from crowd.workload import written_bytes
 from peers.targets import HERE as PEERS
-from peers.targets import listen, start_proxy_before
+from peers.targets import start_proxy_before
+from support.nodes import free_port
 
 PLAYERS = 9_000
 # HAProxy needs two descriptors for each.
 PLAYERS_PER_BALANCER = 9_000
 SECONDS = 20
-
-
-def free_port() -> int:
-    with listen() as listener:
-        return listener.getsockname()[1]
 
 
 class UsualStack:

@@ -1,23 +1,22 @@
 # `make help` lists the usual targets, and the comments below explain the others.
 
 SOURCES := Package.swift Sources Tests Examples Tools
+# Release builds have a folder of their own, so that one can go on beside a debug build.
+OPTIMISED := .build/optimised
 # All release builds have the same flags, so that they can share a folder. docs/decisions/building.md
 # explains them: they make the build reproducible and let the linker drop unused code.
 BUILD_TMP := $(CURDIR)/.build/tmp
 BUILD = mkdir -p $(BUILD_TMP) && HOKMD_RELEASE=1 TMPDIR=$(BUILD_TMP) swift build
-COMMON_FLAGS := -c release --static-swift-stdlib --disable-local-rpath \
+RELEASE_FLAGS := -c release --static-swift-stdlib --disable-local-rpath \
 	-Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=. \
 	-Xcc -ffile-prefix-map=$(CURDIR)=. -Xcxx -ffile-prefix-map=$(CURDIR)=. \
 	-Xswiftc -Xfrontend -Xswiftc -no-clang-module-breadcrumbs \
 	-Xswiftc -Xfrontend -Xswiftc -disable-incremental-llvm-codegen -Xswiftc -use-ld=lld \
 	-Xswiftc -Xfrontend -Xswiftc -function-sections \
 	-Xlinker --no-export-dynamic -Xlinker --icf=safe -Xlinker --build-id=sha1 \
-	-Xlinker -z -Xlinker now -Xlinker -z -Xlinker relro
-# Release builds have a folder of their own, so that one can go on beside a debug build.
-OPTIMISED := .build/optimised
+	-Xlinker -z -Xlinker now -Xlinker -z -Xlinker relro --scratch-path $(OPTIMISED)
 PROGRAM := $(OPTIMISED)/release/hokmd
 SIMULATOR := $(OPTIMISED)/release/hokmd-simulate
-RELEASE_FLAGS := $(COMMON_FLAGS) --scratch-path $(OPTIMISED)
 RELEASE := $(RELEASE_FLAGS) --product hokmd
 SIMULATE := $(RELEASE_FLAGS) --product hokmd-simulate
 # More flags for `make run` and the benchmarks, as in: make run FLAGS='--players [::]:8080'

@@ -148,12 +148,20 @@ package struct SeedRun: FaultRun {
         {
             world.run(for: world.now.duration(to: end))
         }
-        if let text = world.remainingProblem { world.fail((.agreement, "no longer: \(text)")) }
+        lookAtRest("no longer")
         if let lossDetectionTime = world.externalClients?.lossDetectionTime {
             world.run(for: lossDetectionTime)
-            if let text = world.remainingProblem { world.fail((.agreement, "in the end: \(text)")) }
+            lookAtRest("in the end")
         }
         return max(first, second)
+    }
+
+    /// Fails if the cluster has a problem. Clients still open rooms, so a first copy may be on its way just now.
+    private mutating func lookAtRest(_ when: String) {
+        if world.disagreement == nil, world.remainingProblem != nil {
+            world.run(for: .milliseconds(250))
+        }
+        if let text = world.remainingProblem { world.fail((.agreement, "\(when): \(text)")) }
     }
 
     private mutating func agree() -> Duration? {

@@ -21,6 +21,27 @@ import Testing
         #expect(stage.seen["m1"] != nil)
     }
 
+    @Test(arguments: [1, 2])
+    func `only a busy store gathers urgent commands`(commands: Int) {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 3_000)
+        let primary = stage.node(stage.replicas[0].node)
+        for node in stage.nodes where node !== primary { node.asleepUntil = .never }
+        stage.holdsRequests = true
+        stage.choose([stage.replicas[0]], minimum: 1)
+        stage.run(for: 500)
+        var answers = 0
+        for number in 0..<commands {
+            stage.submit(.lookUp("m\(number)"), on: primary) { _ in answers += 1 }
+        }
+        while answers < commands { stage.run(for: 1) }
+        stage.submit(.lookUp("next"), on: primary) { _ in }
+        primary.machine.advance(to: stage.now)
+        let waits = primary.machine.popEffect() == nil
+        #expect(waits == (commands > 1))
+        if waits { #expect((stage.now + 6).hasReached(primary.machine.nextDeadline)) }
+    }
+
     @Test(arguments: [1, 2, 3])
     func `a commit needs two machines once three have caught up`(synced: Int) {
         let stage = StoreStage(seed: 1)

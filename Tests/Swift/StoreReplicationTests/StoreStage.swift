@@ -145,7 +145,7 @@ final class StoreStage {
         }
     }
 
-    private func submit(
+    func submit(
         _ command: StoreCommand, on node: Node, check: @escaping (StoreReply) -> Void
     ) {
         checks.append(check)

@@ -16,7 +16,7 @@ package final class PostgresStore: SharedStorage {
     private var needsReseal = true
     private let sizeMax: Int
 
-    /// More than `Deliveries` asks for, so that one read serves all its limits.
+    /// More than `Deliveries` asks for with its least window, so that one read serves its growing limits.
     private static let scheduleReadMin = 32
     /// About a batch.
     private static let roomsPerReseal = 200

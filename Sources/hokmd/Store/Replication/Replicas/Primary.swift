@@ -44,6 +44,9 @@ struct Primary {
 
     /// Under load this shares one `fsync` among the ends of many hands. Players don't notice it.
     private static let batchInterval = Duration.milliseconds(20)
+    /// A batch costs each replica a sync and some pages, however few moves it has. So urgent commands wait for this
+    /// time after a batch with several commands. In a quiet store they never wait.
+    private static let busyInterval = Duration.milliseconds(6)
     private static let commandsPerBatchMax = 512
     private static let retryAfter = Duration.milliseconds(500)
 
@@ -167,6 +170,7 @@ struct Primary {
         if isIdle, isServing, max(dueAt, notBefore) <= turn.now, !target.awaitsLearner {
             let requests = Array(queue.prefix(Self.commandsPerBatchMax))
             queue.removeFirst(requests.count)
+            if requests.count > 1, queue.isEmpty { notBefore = turn.now + Self.busyInterval }
             prepare(requests, turn.outcomes, after: target.batch?.position, in: &turn)
         }
     }

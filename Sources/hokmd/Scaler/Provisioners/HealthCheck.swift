@@ -37,7 +37,9 @@ package struct HealthCheck: Sendable {
         do {
             let response = try await client.response(
                 to: HTTPClient.Request("GET", "/readyz"), until: .now() + Self.timeMax)
-            if response.status == 503 { return .notReady }
+            // Another web server at an outdated address may answer 503 too, but not with our header.
+            let isOurs = response.header("Cache-Control") == "no-store"
+            if response.status == 503, isOurs { return .notReady }
             return response.status == 200 && response.text.hasPrefix("ready") ? .ready : .refused
         } catch {
             return error.isRefusal ? .refused : .silent

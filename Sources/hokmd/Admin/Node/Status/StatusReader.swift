@@ -165,7 +165,12 @@ struct StatusReader {
                 lastDecision: acting.decision.map { DecisionReport($0, at: .now) },
                 lastAction: acting.action.map { DecisionReport($0, at: .now) })
         }
-        return own?.summary(at: .now)
+        var summary = own?.summary(at: .now)
+        // A standby names the scaler whose turn it is. If that one acted, the servers would relay its reports.
+        if gossip.snapshot.participants.contains(where: { $0.modes.contains(.server) }) {
+            summary?.acting = nil
+        }
+        return summary
     }
 
     private var addresses: StatusReport.Addresses {

@@ -55,6 +55,40 @@ import Testing
         #expect(alarms(fixture).contains("No valid host"))
     }
 
+    @Test(arguments: [false, true])
+    func `a machine that appears after its launch was given up is deleted at once`(restarts: Bool)
+        throws
+    {
+        var fixture = try settled()
+        fixture.becomesReady = false
+        fixture.answer = .refused("bad gateway")
+        fixture.players = 60
+        while fixture.performed.isEmpty { fixture.turn() }
+        fixture.players = 0
+        fixture.answer = .accepted()
+        while fixture.machine.roster["auto-1"] != nil { fixture.turn() }
+        if restarts {
+            let state = try #require(ScalerState(decoding: fixture.machine.state.encode()))
+            fixture.machine = ScalerMachine(
+                fixture.machine.policy, settings: fixture.machine.context.settings, at: fixture.now)
+            fixture.machine.restore(state)
+        }
+        _ = fixture.takeActions()
+        fixture.provisioned["auto-1"] = fixture.now
+        fixture.run(12)
+        #expect(fixture.takeActions().contains("terminate:auto-1"))
+    }
+
+    @Test func `a scaler without a list says why it refuses a command`() throws {
+        var fixture = ScalerFixture(try testPolicy())
+        fixture.listFailure = "unauthorized"
+        fixture.run(10)
+        let refusal = #expect(throws: AdminRefusal.self) {
+            try fixture.machine.returnMachines(ReturnMachines())
+        }
+        #expect(refusal?.reason.hasSuffix("first list: unauthorized") == true)
+    }
+
     @Test func `an alarm names a machine that has never used its invitation`() throws {
         var fixture = try settled()
         fixture.becomesReady = false

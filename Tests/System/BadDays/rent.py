@@ -130,5 +130,8 @@ def test_a_machine_stays_named_while_its_former_provisioner_fails(world):
     wait("the scaler acts", lambda: acting(node))
     stays("the machine is listed", 5, lambda: machine.name in node.command("machines"))
     assert machine.name in node.alarm("scaler_foreign_instances") and not node.alarm("scaler_provisioner_silent")
+    for typo in ("a9", "auto-9"):
+        assert typo in node.command("forget", machine.name, typo, fails=True)
+    stays("a refused command forgets nothing", 3, lambda: machine.name in node.command("machines"))
     wait("it can be forgotten", lambda: node.command("forget", machine.name), tolerated=(AssertionError,))
     wait("the list is empty", lambda: "No machine" in node.command("machines"))

@@ -69,7 +69,7 @@ private struct PolicyDecoder {
             throw YAMLError(at: use.mark, "no policy \(quoted(use.name)); \(hint)")
         }
         try PolicyReferences(policies: policies).check()
-        let provisioner = try provisioner(root["provisioner"])
+        let provisioner = try ProvisionerChoice(in: root)
         // Programs that read YAML 1.1, such as Ansible, write `off` back as `false`.
         let isOff = try root["mode"]?.string().lowercased() == "false"
         return ScalingPolicy(
@@ -145,14 +145,17 @@ private struct PolicyDecoder {
         }
         return code
     }
+}
 
-    private func provisioner(_ node: YAMLNode?) throws(YAMLError) -> ProvisionerChoice {
-        guard let node else {
-            return ProvisionerChoice(type: .process, settings: nil, dns: root["dns"])
+extension ProvisionerChoice {
+    /// Reads the sections `provisioner` and `dns` of a policy file.
+    package init(in root: YAMLNode) throws(YAMLError) {
+        guard let node = root["provisioner"] else {
+            self.init(type: .process, settings: nil, dns: root["dns"])
+            return
         }
         _ = try node.mapping()
-        return ProvisionerChoice(
-            type: try node.required("type").choice(), settings: node, dns: root["dns"])
+        self.init(type: try node.required("type").choice(), settings: node, dns: root["dns"])
     }
 }
 

@@ -54,37 +54,39 @@ package struct Forget: RoutedCall, NodeCall {
 
     func answer(on node: AdminNode) async throws -> ActionReport {
         let snapshot = node.gossip.snapshot
-        let machines = await forgetMachines(on: node)
-        let ids: [NodeID]
-        do { ids = try node.ids(names) } catch {
-            // A machine may never have been a member.
-            guard let machines else { throw error }
-            return machines
-        }
+        let list = NameList([names]).names
+        // A rented machine may never have been a member.
+        let strangers = list.filter { LaunchedNode.isName($0) && (try? node.ids($0)) == nil }
+        let members = list.filter { !strangers.contains($0) }.joined(separator: ",")
+        let ids = members.isEmpty && !strangers.isEmpty ? [] : try node.ids(members)
         for member in snapshot.present where ids.contains(member.id) {
             throw AdminRefusal.conflict(
                 member.name == node.name
                     ? "\(member.name) is this node, and alive"
                     : "\(member.name) is \(member.status): drain it, or stop it")
         }
+        try await forgetMachines(list.filter(LaunchedNode.isName), strangers: strangers, on: node)
         for id in ids { node.gossip.forget(id) }
         // The operator may stop the next node at once.
         await node.gossip.wait(within: .seconds(5)) { snapshot in
             !snapshot.seesMajority || !ids.contains { snapshot.view?.voters.contains($0) == true }
         }
-        return ActionReport(
-            ids.map { "\(snapshot.name(of: $0)) is forgotten" }.joined(separator: "; "))
+        let forgotten = ids.map(snapshot.name(of:)) + strangers
+        return ActionReport(forgotten.map { "\($0) is forgotten" }.joined(separator: "; "))
     }
 
-    /// Ends the scaler's wait for a former provisioner that fails. Nil if it awaits none of these nodes.
-    private func forgetMachines(on node: AdminNode) async -> ActionReport? {
-        let list = NameList([names])
-        guard list.names.contains(where: LaunchedNode.isName) else { return nil }
-        return try? await node.commandScaler(
-            ReturnMachines {
-                $0.names = list.field
-                $0.areGone = true
-            })
+    /// Ends the scaler's wait for a former provisioner that fails. Members can be forgotten without a scaler.
+    private func forgetMachines(_ machines: [String], strangers: [String], on node: AdminNode)
+        async throws
+    {
+        guard !machines.isEmpty else { return }
+        let call = ForgetMachines {
+            $0.names = machines.joined(separator: ",")
+            $0.strangerNames = strangers.joined(separator: ",")
+        }
+        do { _ = try await node.commandScaler(call) } catch {
+            guard strangers.isEmpty else { throw error }
+        }
     }
 }
 

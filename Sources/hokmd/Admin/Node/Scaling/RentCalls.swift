@@ -5,7 +5,7 @@ package import Scaler
 extension NodeCalls {
     static let rent: [any NodeCall.Type] = [
         GetMachines.self, GiveBack.self, ReturnMachines.self, GetTrial.self, StartTrial.self,
-        CancelTrial.self, ChangeTrial.self,
+        CancelTrial.self, ChangeTrial.self, ForgetMachines.self,
     ]
 }
 
@@ -49,6 +49,12 @@ package struct GiveBack: RoutedCall, NodeCall {
 extension ReturnMachines: NodeCall {
     func answer(on node: AdminNode) async throws -> ActionReport {
         try await node.scaler().returnMachines(self)
+    }
+}
+
+extension ForgetMachines: NodeCall {
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        try await node.scaler().forgetMachines(self)
     }
 }
 

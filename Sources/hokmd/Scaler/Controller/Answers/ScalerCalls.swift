@@ -50,19 +50,41 @@ package struct ChangeRollout: AdminCall {
 package struct ReturnMachines: AdminCall {
     package typealias Answer = ActionReport
     package static let topic: UInt8? = 37
-    package static var fields: [CallField<Self>] {
-        [.init("names", \.names), .init("gone", \.areGone)]
-    }
+    package static var fields: [CallField<Self>] { [.init("names", \.names)] }
     package var target: CallTarget { .actingScaler }
 
     /// Separated by commas; nil for all machines.
     package var names: String?
-    /// Whether the operator has deleted the machines by hand, because their former provisioner fails.
-    package var areGone = false
 
     package init() {}
 
-    var ids: [InstanceID]? { names?.split(separator: ",").map { InstanceID(String($0)) } }
+    var ids: [InstanceID]? { names.map(InstanceID.list) }
+}
+
+/// Ends the wait for machines that an operator has deleted by hand, because their former provisioner fails.
+package struct ForgetMachines: AdminCall {
+    package typealias Answer = ActionReport
+    package static let topic: UInt8? = 39
+    package static var fields: [CallField<Self>] {
+        [.init("names", \.names), .init("strangers", \.strangerNames)]
+    }
+    package var target: CallTarget { .actingScaler }
+
+    /// Separated by commas.
+    package var names = ""
+    /// Those of them that were never members. The call is refused unless the scaler awaits each.
+    package var strangerNames = ""
+
+    package init() {}
+
+    var ids: [InstanceID] { InstanceID.list(names) }
+    var strangers: [InstanceID] { InstanceID.list(strangerNames) }
+}
+
+extension InstanceID {
+    fileprivate static func list(_ names: String) -> [InstanceID] {
+        names.split(separator: ",").map { InstanceID(String($0)) }
+    }
 }
 
 /// Starts or cancels a `MachineTrial`, for an operator.

@@ -36,8 +36,7 @@ struct Roster: Sendable {
     private var replacements: [String] = []
     /// The weight that was last sent to each node; 1 if none was sent.
     private var weights: [InstanceID: UInt32] = [:]
-    /// The machine of the latest trial, if the provisioner has never listed it. It may still appear.
-    private var unseenTrial: InstanceID?
+    var abandoned = AbandonedLaunches()
 
     init(at now: Moment) { inventory = Inventory(at: now) }
 
@@ -106,7 +105,9 @@ struct Roster: Sendable {
     mutating func remove(_ id: InstanceID, _ context: inout ScalerContext) {
         enter(id, .stopping, "gone", &context)
         weights[id] = nil
-        if trial?.id == id, !inventory.everListed.contains(id) { unseenTrial = id }
+        if let instance = self[id.name], !inventory.everListed.contains(id) {
+            abandoned.add(instance)
+        }
         inventory.everListed.remove(id)
         instances.removeAll { $0.id == id }
     }
@@ -213,16 +214,17 @@ struct Roster: Sendable {
         }
     }
 
-    /// Stops waiting for the former provisioner of these machines, and returns those that were waiting.
-    mutating func forget(_ ids: [InstanceID], _ context: inout ScalerContext) -> [InstanceID] {
-        let waiting = ids.filter {
-            inventory.doubt(about: $0) != nil && members[$0.name]?.state.isPresent != true
-        }
-        for (index, instance) in instances.enumerated() where waiting.contains(instance.id) {
+    /// Whether only the failure of its former provisioner keeps this machine in the roster.
+    func awaits(_ id: InstanceID) -> Bool {
+        inventory.doubt(about: id) != nil && members[id.name]?.state.isPresent != true
+    }
+
+    /// Stops waiting for the former provisioner of these machines.
+    mutating func forget(_ ids: [InstanceID], _ context: inout ScalerContext) {
+        for (index, instance) in instances.enumerated() where ids.contains(instance.id) {
             instances[index].scope = nil
             context.mustShare = true
         }
-        return waiting
     }
 
     mutating func retire(where isRemoved: (Instance) -> Bool) {
@@ -254,11 +256,8 @@ struct Roster: Sendable {
             for listed in found.sorted(by: { $0.id < $1.id }) where isOwn(listed, context) {
                 var instance = orphan(listed, policy, at: context.now)
                 rollouts.classify(&instance)
-                if listed.id == unseenTrial {
-                    instance.trial = .cancelled
-                    instance.isRetired = true
-                    instance.wasInView = false
-                }
+                abandoned.recognize(
+                    &instance, isMember: members[listed.id.name] != nil, at: context.now)
                 insert(instance, &context)
                 context.counters[.orphans] += 1
                 if members[listed.id.name]?.state == .ready, !instance.isRetired { adopted += 1 }
@@ -518,6 +517,7 @@ struct Roster: Sendable {
         serial = state.serial
         versions = state.versions
         backoff = state.backoff
+        abandoned = state.abandoned
     }
 
     /// Marks all launched instances as having served. They may have become ready while this scaler

@@ -21,6 +21,7 @@ extension ScalerState {
         if rollouts != RolloutRecord() { extras.append(("rollouts", rollouts.json)) }
         if !capacity.isEmpty { extras.append(("capacity", .array(capacity.map(\.json)))) }
         if let json = backoff.json { extras.append(("backoff", json)) }
+        if let json = abandoned.json { extras.append(("abandoned", json)) }
         if let shortSince { extras.append(("shortSince", shortSince.json)) }
         if !deadHosts.isEmpty {
             extras.append(("deadHosts", .array(deadHosts.sorted().map(JSONValue.string))))
@@ -74,6 +75,7 @@ extension ScalerState {
         self.serial = serial
         clusterID = json["cluster"]?.string.flatMap { UInt64($0) }
         backoff = LaunchBackoff(json: json)
+        abandoned = AbandonedLaunches(json: json["abandoned"])
         shortSince = Moment(json: json["shortSince"])
         deadHosts = Set(json["deadHosts"]?.array?.compactMap(\.string) ?? [])
         override = json["override"].flatMap(PolicyOverride.init(json:))

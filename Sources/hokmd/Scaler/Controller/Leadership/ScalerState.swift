@@ -18,6 +18,7 @@ package struct ScalerState: Equatable, Sendable {
     /// The times from launch to ready of the last starts, the newest last.
     package internal(set) var starts: [Duration] = []
     var backoff = LaunchBackoff()
+    var abandoned = AbandonedLaunches()
     /// See `Shortage.since`.
     var shortSince: Moment?
     /// See `AddressHealth.dead`.
@@ -33,6 +34,7 @@ package struct ScalerState: Equatable, Sendable {
         instances = roster.instances
         serial = roster.serial
         backoff = roster.backoff
+        abandoned = roster.abandoned
         versions = roster.versions
         starts = planner.starts
         capacity = planner.sizer.learner.measurements

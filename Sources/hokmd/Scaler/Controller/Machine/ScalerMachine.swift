@@ -30,8 +30,6 @@ package struct ScalerMachine: Sendable {
     /// The state as it was last shared or received.
     private var shared: ScalerState
 
-    private static let notActing = AdminRefusal.unavailable("this scaler is not the acting one")
-
     package init(
         _ policy: ScalingPolicy, settings: ScalerSettings = ScalerSettings(), at now: Moment
     ) {
@@ -210,7 +208,7 @@ package struct ScalerMachine: Sendable {
 
     /// See `PolicySelection.select`.
     mutating func switchPolicy(_ command: SelectPolicy) throws(AdminRefusal) -> ActionReport {
-        guard isActing else { throw Self.notActing }
+        try requireActing()
         return try selection.select(command, &context)
     }
 
@@ -220,12 +218,12 @@ package struct ScalerMachine: Sendable {
     package mutating func changeRollout(_ command: ChangeRollout, refusal: (String) -> String?)
         throws(AdminRefusal) -> ActionReport
     {
-        guard isActing else { throw Self.notActing }
+        try requireActing()
         return try commands.carryOut(command, refusal: refusal, &rollouts, goal, &roster, &context)
     }
 
     mutating func changeTrial(_ command: ChangeTrial) throws(AdminRefusal) -> ActionReport {
-        guard isActing else { throw Self.notActing }
+        try requireActing()
         return command.cancels
             ? MachineTrial.cancel(&roster, &context)
             : try MachineTrial.start(reconciler, &roster, &context)
@@ -234,17 +232,32 @@ package struct ScalerMachine: Sendable {
     package mutating func returnMachines(_ command: ReturnMachines) throws(AdminRefusal)
         -> ActionReport
     {
-        guard isActing else { throw Self.notActing }
-        if command.areGone {
-            let ids = command.ids ?? []
-            let forgotten = roster.forget(ids, &context) + balancers.roster.forget(ids, &context)
-            guard !forgotten.isEmpty else { throw .conflict("no such machine is awaited") }
-            return ActionReport(forgotten.map { "\($0) is forgotten" }.joined(separator: "; "))
-        }
+        try requireActing()
         let ids = try MachineReturn.machines(of: command, in: self)
         roster.markReturned(ids, &context)
         balancers.roster.markReturned(ids, &context)
         return MachineReturn.report(of: ids, mode: policy.mode)
+    }
+
+    /// Stops waiting for the machines of a former provisioner: for all that are named, or for none.
+    mutating func forgetMachines(_ command: ForgetMachines) throws(AdminRefusal) -> ActionReport {
+        try requireActing()
+        let awaited = command.ids.filter { roster.awaits($0) || balancers.roster.awaits($0) }
+        if let unknown = command.strangers.first(where: { !awaited.contains($0) }) {
+            throw .noMember(unknown.name)
+        }
+        roster.forget(awaited, &context)
+        balancers.roster.forget(awaited, &context)
+        return ActionReport(awaited.map { "\($0) is forgotten" }.joined(separator: "; "))
+    }
+
+    private func requireActing() throws(AdminRefusal) {
+        guard !isActing else { return }
+        guard leadership.role != .watching, roster.inventory.listing == nil else {
+            throw .unavailable("this scaler is not the acting one")
+        }
+        let cause = roster.inventory.failure ?? "it has not answered yet"
+        throw .unavailable("the scaler waits for its provisioner's first list: \(cause)")
     }
 
     // MARK: Steps

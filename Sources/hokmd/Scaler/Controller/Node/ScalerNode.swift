@@ -147,6 +147,10 @@ package struct ScalerNode {
         try machine.returnMachines(command)
     }
 
+    mutating func forgetMachines(_ command: ForgetMachines) throws(AdminRefusal) -> ActionReport {
+        try machine.forgetMachines(command)
+    }
+
     mutating func redeem(_ ticket: LaunchTicket) -> Bool { machine.redeem(ticket) }
 
     /// Keeps the remaining time of the policy's waits when the clock has jumped back. The machine

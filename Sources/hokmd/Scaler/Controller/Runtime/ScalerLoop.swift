@@ -118,6 +118,7 @@ final class ScalerLoop {
             log.warning("policy edit has no effect yet", metadata: ["reason": "\(reason)"])
         }
         isOutdated = new.isOutdated
+        append("provisioner") { try UsedProvisioners(store: $0).add(new.policy) }
         handle(.configured(new))
         if new.policy != former {
             recorder.policyChanged(in: node.machine, by: new.author ?? options.identity.name)

@@ -53,8 +53,12 @@ package final class ScalerService: Sendable {
         for fault in loaded?.faults ?? [] {
             log.warning("history damaged", metadata: ["reason": "\(fault)"])
         }
+        var options = options
+        options.formerPlans += try await disk.runIfActive {
+            store.map { UsedProvisioners(store: $0).plans } ?? []
+        }
         let latest = StatusBox()
-        return try await loop.submit {
+        return try await loop.submit { [options] in
             let node = try ScalerNode(
                 ScalerNode.Configuration(
                     id: gossip.snapshot.own.id, cluster: options.identity.cluster,
@@ -116,6 +120,10 @@ package final class ScalerService: Sendable {
 
     package func returnMachines(_ command: ReturnMachines) async throws -> ActionReport {
         try await onLoop { try $0.command { try $0.returnMachines(command) } }
+    }
+
+    package func forgetMachines(_ command: ForgetMachines) async throws -> ActionReport {
+        try await onLoop { try $0.command { try $0.forgetMachines(command) } }
     }
 
     package func machines() async throws -> MachinesReport {

@@ -100,6 +100,23 @@ import Testing
         #expect(fixture.takeActions() == ["drain:auto-b1", "terminate:auto-b1"])
     }
 
+    @Test func `the last balancer that answers stays, and so does the alarm`() throws {
+        var fixture = try settled(Self.section, Self.dns)
+        fixture.connections = ["m1": 50, "m2": 50]
+        fixture.run(5)
+        fixture.health = ["203.0.113.1": .refused, "203.0.113.2": .refused]
+        fixture.run(15)
+        _ = fixture.takeActions()
+        fixture.connections = [:]
+        fixture.run(200)
+        #expect(fixture.takeActions() == [])
+        #expect(fixture.published.last == ["198.18.0.1"])
+        #expect(fixture.machine.report.alarms == [.scalerDNSFails])
+        fixture.health = [:]
+        fixture.run(60)
+        #expect(fixture.takeActions() == ["drain:auto-b1", "terminate:auto-b1"])
+    }
+
     @Test func `a balancer that an operator has drained is deleted only after the time to live`()
         throws
     {

@@ -79,6 +79,29 @@ import Testing
         #expect(fixture.takeActions().contains("terminate:auto-1"))
     }
 
+    @Test(arguments: [false, true])
+    func `no name is launched with two provisioners`(restarts: Bool) throws {
+        var fixture = try settled()
+        var settings = fixture.machine.context.settings
+        fixture.machine.context.settings.scope = ProvisionerScope(text: "first")
+        fixture.answer = .unfinished("took too long")
+        fixture.players = 60
+        while fixture.performed.isEmpty { fixture.turn() }
+        _ = fixture.takeActions()
+        fixture.answer = .accepted()
+        settings.scope = ProvisionerScope(text: "second")
+        if restarts {
+            let state = fixture.machine.state
+            fixture.machine = ScalerMachine(
+                fixture.machine.policy, settings: settings, at: fixture.now)
+            fixture.machine.restore(state)
+        } else {
+            fixture.machine.reload(fixture.machine.policy, settings: settings)
+        }
+        fixture.run(40)
+        #expect(fixture.takeActions().filter { $0.hasPrefix("launch") } == ["launch:auto-2"])
+    }
+
     @Test func `a scaler without a list says why it refuses a command`() throws {
         var fixture = ScalerFixture(try testPolicy())
         fixture.listFailure = "unauthorized"
@@ -123,6 +146,8 @@ import Testing
         fixture.players = players
         fixture.run(120)
         #expect(alarms(fixture).contains("no longer lists \(name)"))
+        #expect(fixture.machines.map(\.name).contains(name))
+        #expect(fixture.machine.report.rented.map(\.name).contains(name))
     }
 
     @Test func `a standby reports a dead token`() throws {

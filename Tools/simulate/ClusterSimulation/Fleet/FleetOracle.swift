@@ -70,7 +70,7 @@ final class FleetOracle {
                 && now - $0.launchedAt < .seconds(400)
                 || $0.instance > 1 && $0.state != .ready && $0.since == now
         }
-        if hasEnded { lastFailure = seconds.count }
+        if hasEnded { lastFailure = max(lastFailure ?? 0, seconds.count) }
     }
 
     /// Whether each of the last `count` seconds has the property.
@@ -247,7 +247,7 @@ final class FleetOracle {
         guard action.id.kind == .launch, answer != .accepted(),
             answer != .refused(FaultyCloud.soldOut)
         else { return }
-        lastFailure = seconds.count + (answer == nil ? 600 : 0)
+        lastFailure = max(lastFailure ?? 0, seconds.count + (answer == nil ? 600 : 0))
         if answer == nil { hung.insert(action.id.subject) } else { lastRefusal = seconds.count }
     }
 

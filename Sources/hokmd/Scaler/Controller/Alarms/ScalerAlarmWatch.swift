@@ -53,12 +53,13 @@ struct ScalerAlarmWatch: Sendable {
             ) { "\($0) \($1)" }
             let foreign = roster.inventory.unnamed + roster.foreign + balancers.roster.foreign
             let rented = roster.rented(context) + balancers.roster.rented(context)
+            let unlisted = roster.unlisted(context) + balancers.unlisted(context)
             let left = LeftBehind(
                 rented: rented, policy: goal.policy,
                 rollouts: rollouts, context: context)
             causes[.scalerForeignInstances] = Self.joined(
                 left.unattended,
-                Self.text(ofUnlisted: roster.unlisted(context) + balancers.unlisted(context)),
+                unlisted.isEmpty ? nil : Self.text(ofUnlisted: unlisted),
                 Self.text(ofForeign: foreign))
             causes[.scalerBadRelease] = Self.joined(
                 Self.badReleases(roster.versions, rollouts.latest, at: now),
@@ -163,8 +164,7 @@ struct ScalerAlarmWatch: Sendable {
         causes[.scalerPlayersCollapsed] = policy.mode == .act ? outage : nil
     }
 
-    private static func text(ofUnlisted instances: [InstanceID]) -> String? {
-        guard !instances.isEmpty else { return nil }
+    static func text(ofUnlisted instances: [InstanceID]) -> String {
         let shown = Quantities.listed(instances.map(\.name), atMost: 10)
         return
             "The provisioner no longer lists \(shown), so the scaler can't delete them. "

@@ -8,7 +8,7 @@ package struct MachinesReport: CallAnswer, Codable {
     package struct Machine: Codable, Equatable, Sendable {
         package var name: String
         package var mode: String
-        /// An `Instance.Phase`.
+        /// An `Instance.Phase`, or `unlisted`.
         package var state: String
         /// Whether an operator has given it back.
         package var returned: Bool
@@ -27,13 +27,23 @@ package struct MachinesReport: CallAnswer, Codable {
     package var local: Bool
 
     init(_ scaler: ScalerMachine) {
-        machines = scaler.machines.map { Machine($0, in: scaler) }
+        machines =
+            scaler.machines.map { Machine($0, in: scaler) }
+            + scaler.unlisted.map { Machine(unlisted: $0, in: scaler) }
         currency = scaler.policy.cost?.currency
         local = scaler.context.settings.hasPrivateList && scaler.rented.isEmpty
     }
 }
 
 extension MachinesReport.Machine {
+    /// The scaler no longer has its age.
+    fileprivate init(unlisted id: InstanceID, in scaler: ScalerMachine) {
+        let member = scaler.roster.members[id.name] ?? scaler.balancers.roster.members[id.name]
+        self.init(
+            name: id.name, mode: id.mode, state: "unlisted", returned: false, ageSeconds: 0,
+            release: member?.version, addresses: [member?.address?.host].compactMap(\.self))
+    }
+
     fileprivate init(_ instance: Instance, in scaler: ScalerMachine) {
         let name = instance.id.name
         let age = max(scaler.now - (instance.rentedAt ?? instance.launchedAt), .zero)

@@ -101,14 +101,19 @@ struct PlayerEntry: Sendable {
         }
         kept = roster.instances.filter { !$0.isPlanned && $0.hasJoined }.map(\.id.name)
             .filter { absentSince[$0] == nil }
-        let ready = balancers.filter { $0.state == .ready && !withheld.contains($0.name) }
-            .map {
-                (name: $0.name, isLocal: $0.machine == machine, addresses: addresses(of: $0, plan))
-            }
-        unreachable = ready.filter(\.addresses.isEmpty).map(\.name).sorted()
-        let local = Set(ready.filter(\.isLocal).flatMap(\.addresses))
-        guard let healthy = health.update(Set(ready.flatMap(\.addresses)), local: local, &context)
+        let all = balancers.filter { $0.state == .ready }.map {
+            (name: $0.name, isLocal: $0.machine == machine, addresses: addresses(of: $0, plan))
+        }
+        let staying = all.filter { !withheld.contains($0.name) }
+        unreachable = staying.filter(\.addresses.isEmpty).map(\.name).sorted()
+        let local = Set(all.filter(\.isLocal).flatMap(\.addresses))
+        guard let healthy = health.update(Set(all.flatMap(\.addresses)), local: local, &context)
         else { return }
+        // No balancer leaves the DNS while the others have only dead addresses of a family.
+        let families = Dictionary(grouping: staying.flatMap(\.addresses), by: \.isIPv4).values
+        let suffices = families.allSatisfy { $0.contains(where: healthy.contains) }
+        let ready = suffices ? staying : all
+        let withheld = withheld.subtracting(ready.map(\.name))
         func described(where isIncluded: (Address) -> Bool) -> [String] {
             ready.flatMap { node in
                 node.addresses.filter(isIncluded).map { "\($0.host) of \(node.name)" }
@@ -116,7 +121,7 @@ struct PlayerEntry: Sendable {
         }
         silent = described(where: health.isSilent)
         unproven = described(where: health.isUnproven)
-        let hosts = Set(healthy.map(\.host)).sorted()
+        let hosts = Set(ready.flatMap(\.addresses).filter(healthy.contains).map(\.host)).sorted()
         let isCurrent = published?.hosts == hosts
         absentSince = withheld.reduce(into: [:]) { times, node in
             times[node] = absentSince[node].map { min($0, now) } ?? (isCurrent ? now : nil)

@@ -26,6 +26,8 @@ enum MachineReturn {
         }
         let all = scaler.instances.map(\.id)
         let named = command.ids
+        let unlisted = scaler.unlisted.filter { named?.contains($0) ?? true }
+        guard unlisted.isEmpty else { throw .conflict(ScalerAlarmWatch.text(ofUnlisted: unlisted)) }
         if let unknown = named?.first(where: { !all.contains($0) }) {
             throw AdminRefusal(.notFound, "\(unknown) is no rented machine; see hokmd machines")
         }

@@ -485,10 +485,15 @@ struct Roster: Sendable {
         let id = ScalerAction.ID(.launch, instance.id.name)
         // If an earlier scaler launched the instance and it exists, the launch is not repeated.
         let exists = instance.hasJoined || inventory.lists(instance.id)
-        if actions[id] != nil || !exists {
+        // Another provisioner would rent a second machine of this name, which would hide the first.
+        let isOfFormer = instance.scope != nil && instance.scope != context.settings.scope
+        if isOfFormer, !exists, case .backingOff = actions[id]?.stage {
+            return enter(instance.id, .stopping, "its provisioner was replaced", &context)
+        }
+        if actions[id] != nil || !exists && !isOfFormer {
             actions.advance(
                 id, version: instance.release ?? instance.version, reason: instance.reason,
-                maySend: isWanted, evidence, &context)
+                maySend: isWanted && !isOfFormer, evidence, &context)
         }
         // The time for a start begins with the last attempt that may have created the server.
         let isSentNow = actions[id]?.stage == .performing(since: context.now)

@@ -52,6 +52,13 @@ package struct ScalerMachine: Sendable {
     /// The same without those of a copy's original.
     var machines: [Instance] { context.settings.isCopy ? [] : instances }
     var rented: [Instance] { roster.rented(context) + balancers.roster.rented(context) }
+    /// The running machines that the provisioner's list has lost, and that have no entry any more.
+    var unlisted: [InstanceID] {
+        guard !context.settings.isCopy else { return [] }
+        return (roster.unlisted(context) + balancers.unlisted(context)).filter { id in
+            !instances.contains { $0.id == id }
+        }
+    }
     /// The wanted number of launched balancers; nil before the first decision.
     package var balancersTarget: Int? { balancers.planner.target }
     var servers: Goal.Count { goal.count(roster) }
@@ -71,7 +78,7 @@ package struct ScalerMachine: Sendable {
         ScalerReport(
             isActing: isActing, acting: leadership.activeName(in: cluster), mode: policy.mode,
             target: planner.target, instances: roster.lines,
-            rented: rented.map(\.id),
+            rented: rented.map(\.id) + unlisted,
             invited: isActing ? instances.compactMap(\.ticket) : [],
             decisions: planner.decisions.recorded,
             raisedAlarms: alarms.raised, counters: context.counters,

@@ -39,6 +39,20 @@ import Testing
         #expect(stage.isShown)
     }
 
+    @Test func `a session that a restored room lacks is refused only if another has its seat`()
+        throws
+    {
+        let node = stage.add()
+        _ = play()
+        stage.restart(node)
+        stage.resume(0)
+        for player in 0..<2 {
+            stage.players[player].session = SessionID(UInt64(900 + player))
+            try stage.rejoin(player, on: Seat.all[player])
+        }
+        #expect(stage.players.prefix(2).map(\.refusal) == [.badToken, nil])
+    }
+
     @Test func `the hand is dealt anew when both holders crash, and only once`() {
         let (first, second) = (stage.add(), stage.add())
         let before = play()

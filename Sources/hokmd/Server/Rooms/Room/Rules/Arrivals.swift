@@ -236,9 +236,7 @@ enum Arrivals {
         {
             return room.audience.put(.close(session, .restart), to: gateway)
         }
-        if seat == nil, room.site?.pool != nil, case .seat(let former) = rejoin.viewer,
-            room.players[former] == nil
-        {
+        if seat == nil, case .seat(let former) = rejoin.viewer, isUnclaimed(former, in: room) {
             // No other session has the seat, so the client must not stay away. It learns the rest when it returns.
             room.audience.markChanged()
             return room.audience.put(.close(session, .restart), to: gateway)
@@ -264,6 +262,14 @@ enum Arrivals {
         guard let seat else { return }
         room.setOnline(true, seat)
         Orders.rejoined(in: &room)
+    }
+
+    /// Whether a session may lack this seat although no other one has taken it. A store that has lost its latest
+    /// commits restores the seat with an earlier session, which never returns.
+    private static func isUnclaimed(_ seat: Seat, in room: borrowing RoomState) -> Bool {
+        guard room.players[seat] != nil else { return room.site?.pool != nil }
+        return room.restoration.wasRestored
+            && !room.audience.connections.contains { $0.seat == seat }
     }
 
     // MARK: Answers

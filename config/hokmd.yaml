@@ -306,6 +306,10 @@
 # --embed-origin ORIGIN, HOKMD_EMBED_ORIGIN
 # embed-origin: [ORIGIN]
 
+# An origin from which the page may load the pictures of users.
+# --picture-origin ORIGIN, HOKMD_PICTURE_ORIGIN
+# picture-origin: [ORIGIN]
+
 # The path below which the player port serves everything.
 # --base-path PATH, HOKMD_BASE_PATH
 # base-path: /

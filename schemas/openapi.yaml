@@ -28,7 +28,9 @@ paths:
       operationId: orderMatch
       tags: [matches]
       summary: Orders a match.
-      description: Repeat the request after a 503 or a timeout. An ID opens only one room, even across a failover.
+      description: >-
+        Repeat the request after a 503 or a timeout. An ID opens only one room, even across a failover, and stays used
+        after its result is deleted. A server accepts at most as many unfinished orders as its `capacity`.
       parameters:
         - name: id
           in: path
@@ -86,6 +88,21 @@ paths:
                 minItems: 1
                 items:
                   oneOf: [{$ref: "#/components/schemas/RecordHeader"}, {$ref: "#/components/schemas/RecordedHand"}]
+        "409": {$ref: "#/components/responses/Refusal", description: The match has not ended.}
+        default: {$ref: "#/components/responses/Refusal"}
+  /v1/matches/{id}/replay:
+    get:
+      operationId: getReplayKey
+      tags: [matches]
+      summary: Returns the key with which the game's page shows an ended match to any person, at `#replay=KEY`.
+      parameters:
+        - $ref: "#/components/parameters/MatchID"
+      responses:
+        "200":
+          description: The key. Each request returns another one, and all stay valid.
+          content:
+            application/json:
+              schema: {type: object, required: [replay], properties: {replay: {type: string}}}
         "409": {$ref: "#/components/responses/Refusal", description: The match has not ended.}
         default: {$ref: "#/components/responses/Refusal"}
   /v1/entries/{id}:
@@ -164,6 +181,16 @@ paths:
                   answered_by: {$ref: "#/components/schemas/AnsweredBy"}
         default: {$ref: "#/components/responses/Refusal"}
 
+  /v1/users/mute:
+    post:
+      operationId: muteUser
+      tags: [users]
+      summary: Silences a user at all tables, and with all earlier tokens. Later tokens need the claim `muted`.
+      description: A token without `iat` counts as an earlier one.
+      requestBody: {$ref: "#/components/requestBodies/User"}
+      responses:
+        "200": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Refusal"}
   /v1/users/remove:
     post:
       operationId: removeUser
@@ -923,7 +950,10 @@ webhooks:
   match.ended:
     post:
       operationId: matchEnded
-      summary: A match has ended. Each match has exactly one result.
+      summary: A match has ended. Each match has exactly one result, also the test match of a rollout.
+      description: >-
+        The `webhook-id` of an order's result depends only on the cluster's name and the order's ID and body. So it stays
+        the same even if all disks are lost and the site repeats the order.
       security: []
       parameters:
         - $ref: "#/components/parameters/WebhookID"
@@ -958,6 +988,9 @@ webhooks:
     post:
       operationId: playerReported
       summary: A player was reported. It needs `webhook-events`.
+      description: >-
+        It is sent once for each pair of reporter and reported person. A room sends at most 64, and ignores the reports
+        of spectators once it has sent 16.
       security: []
       parameters:
         - $ref: "#/components/parameters/WebhookID"
@@ -1095,6 +1128,52 @@ components:
         Retry-After: {description: The earliest time for the next attempt., schema: {type: string}}
 
   schemas:
+    UserToken:
+      description: The claims of the JWT, of up to 8 KiB, that a site signs for a user. Other claims are ignored.
+      type: object
+      required: [sub, exp]
+      properties:
+        sub: {type: [string, integer], description: "The user's ID, of at most 128 bytes."}
+        exp: {type: number, description: The end of the token's validity. The clocks of site and balancer may differ by a minute.}
+        nbf: {type: number, description: The start of its validity.}
+        iat: {type: number, description: "When the token was signed, or when its entry was paid."}
+        iss: {type: string, description: "It must match `auth-issuer`, if that is set."}
+        aud:
+          description: It must match `auth-audience`. A token that has it is refused without that option.
+          type: [string, array]
+          items: {type: string}
+        name:
+          description: >-
+            Shown instead of the name that the client sends. It is cut to 24 characters, and becomes `Player NNN` if the
+            word filter refuses it.
+          type: string
+        picture: {type: string, description: "A URL of up to 512 bytes at a `picture-origin`. Any other is not shown."}
+        label: {type: [string, integer], description: "Up to 12 characters, such as a rating. A longer one is not shown."}
+        muted: {type: boolean, default: false, description: The user can send neither chat nor reactions.}
+        hokm: {$ref: "#/components/schemas/PoolClaim"}
+    PoolClaim:
+      description: >-
+        What `quick` forms a table by. It also takes `options`, `on_absence`, `time_bank`, `time_limit`, `title`,
+        `stake`, `hints`, `chat` and `watchers` as an order has them, but `watchers` is true by default.
+      type: object
+      properties:
+        pool: {type: string, description: Users meet only users of the same pool.}
+        entry: {type: string, pattern: "^[A-Za-z0-9_.:-]{1,64}$", description: "The ID of a payment, for exactly one match."}
+        rating: {type: number, description: A user without one fits every table.}
+        max_rating_difference:
+          description: The largest difference at a table, however long its users wait. A party counts with its mean.
+          type: number
+        party:
+          description: The first of two users with it waits up to 15 s for the second, and is then matched alone.
+          type: string
+        avoid:
+          description: >-
+            Users who never share a pool's table with this one, even in one party. It is enough that one of two users
+            lists the other. Orders and tables that users open themselves ignore it.
+          type: array
+          maxItems: 100
+          items: {type: [string, integer]}
+        bots: {type: boolean, default: true, description: Whether bots take the remaining seats after 10 s.}
     Order:
       type: object
       required: [seats]
@@ -1134,10 +1213,19 @@ components:
           minimum: 5
           maximum: 1800
           pattern: "^([0-9]{1,9}(\\.[0-9]{1,9})?(us|ms|s|m|h|d))+$|^[0-9]{1,9}(\\.[0-9]{1,9})?$"
+        time_limit:
+          description: >-
+            The time that the teams share equally for their turns, from 10s to 4h. It needs a `turn_seconds` above 0. The
+            match ends with the first hand after which one team leads and every other team has used its share.
+          type: [string, number, "null"]
+          minimum: 10
+          maximum: 14400
+          pattern: "^([0-9]{1,9}(\\.[0-9]{1,9})?(us|ms|s|m|h|d))+$|^[0-9]{1,9}(\\.[0-9]{1,9})?$"
+        title: {type: [string, integer, "null"], minLength: 1, maxLength: 48, description: What the match is about.}
         stake: {type: [string, integer, "null"], minLength: 1, maxLength: 24, description: What the page shows as the stake.}
-        hints: {type: [boolean, "null"], default: true}
+        hints: {type: [boolean, "null"], default: true, description: Whether the page gives hints at this table.}
         chat: {type: [boolean, "null"], default: true, description: "Without it, players have only the ready-made reactions."}
-        watchers: {type: [boolean, "null"], default: false}
+        watchers: {type: [boolean, "null"], default: false, description: Whether spectators can watch.}
         ref: {$ref: "#/components/schemas/Ref"}
     UserSeat:
       type: object
@@ -1165,6 +1253,7 @@ components:
         ref: {$ref: "#/components/schemas/Ref"}
         pool: {$ref: "#/components/schemas/Pool", description: Present only until the match ends.}
         seats: {type: array, items: {$ref: "#/components/schemas/Seat"}, description: Present only until the match ends.}
+        score: {type: array, items: {type: integer}, description: For each team. Present only until the match ends.}
         result: {oneOf: [{$ref: "#/components/schemas/Result"}, {type: "null"}]}
     Result:
       type: object
@@ -1174,9 +1263,18 @@ components:
         room: {type: string}
         ref: {$ref: "#/components/schemas/Ref"}
         pool: {$ref: "#/components/schemas/Pool"}
-        reason: {enum: [completed, conceded, forfeit, no_show, abandoned, cancelled, lost]}
-        winner: {type: [integer, "null"], description: A team.}
-        score: {type: array, items: {type: integer}, description: "For each team; all 0 for `lost`."}
+        reason:
+          description: "`lost` means that the room is gone from all servers and disks. It is reported after about ten minutes."
+          enum: [completed, conceded, time_limit, forfeit, no_show, abandoned, cancelled, lost]
+        winner:
+          description: >-
+            A team. If a match ends as `forfeit` and two teams have not forfeited, the one with more points wins. At equal
+            points there is no winner.
+          type: [integer, "null"]
+        score:
+          description: The points that each team has won in the hands. A concession adds none. All are 0 for `lost`.
+          type: array
+          items: {type: integer}
         ended_at: {type: [string, "null"], format: date-time, description: "Null for `lost`."}
         seats: {type: array, items: {$ref: "#/components/schemas/Seat"}}
         hands: {type: array, items: {$ref: "#/components/schemas/Hand"}}
@@ -1254,7 +1352,7 @@ components:
         name: {type: [string, "null"]}
         entry: {type: [string, "null"], description: The entry with which the user has paid for a pool's match.}
         bot: {type: boolean}
-        bot_moves: {type: integer}
+        bot_moves: {type: integer, description: The moves that a bot made on this seat.}
         absent: {type: boolean}
         forfeited: {type: boolean, description: "Whether this user has forfeited or caused the `no_show`. Of three players, the other two may have completed the match."}
         replaced_by:
@@ -1341,6 +1439,7 @@ components:
             user: {type: [string, "null"]}
             name: {type: [string, "null"]}
         match: {type: [string, "null"], description: Null before the match.}
+        reason: {enum: [name, chat, cheating, stalling, other, null], description: Null if the client has stated none.}
         chat:
           description: The players' last 20 lines in this hand and the one before, also of players who have left.
           type: array

@@ -449,7 +449,7 @@ Machines:
         properties:
           name: {type: string}
           mode: {enum: [server, balancer]}
-          state: {enum: [launching, ready, lost, draining, stopping]}
+          state: {enum: [launching, ready, lost, draining, stopping, unlisted]}
           returned: {type: boolean, description: Whether an operator has given it back.}
           age_seconds: {type: integer}
           release: {type: [string, "null"]}

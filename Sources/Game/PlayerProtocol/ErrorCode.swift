@@ -36,6 +36,7 @@ public enum ErrorCode: String, Error, CaseIterable, Sendable {
     case unavailable
     case notAllowed = "not_allowed"
     case badEntry = "bad_entry"
+    case muted
 
     /// The `message` of the `error`: the reason in English.
     public var text: String {
@@ -67,6 +68,7 @@ public enum ErrorCode: String, Error, CaseIterable, Sendable {
         case .mustFollowSuit: "you have a card of the suit led and must play one"
         case .notAllowed: "the rules of this table do not allow this"
         case .badEntry: "the token's entry is used, withdrawn or expired"
+        case .muted: "the site has muted you"
         case .badCard: "a card is a rank (2-9, T, J, Q, K, A) and a suit (S, H, D, C)"
         case .badSuit: "a suit is S, H, D or C"
         case .matchOver: "the match is over"

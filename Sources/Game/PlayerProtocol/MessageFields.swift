@@ -95,6 +95,7 @@ struct MessageFields {
         case .join, .quick, .watch, .remove: try readPlace(&scanner)
         case .report:
             try readPlace(&scanner)
+            if scanner.key(is: "reason") { text = try scanner.string() }
             if scanner.key(is: "person") { person = try scanner.int(in: 0 ... .max) }
             fallthrough
         case .admit:
@@ -257,9 +258,24 @@ struct MessageFields {
     }
 
     private func report() throws(ClientMessageError) -> RoomRequest {
-        if seat == nil, let ticket { return .reportSpectator(ticket: ticket) }
-        if seat == nil, let person { return .reportPerson(number: UInt64(person)) }
-        return .report(try required(namedSeat, "seat"))
+        let target: Complaint.Target =
+            if seat == nil, let ticket {
+                .spectator(ticket: ticket)
+            } else if seat == nil, let person { .person(number: UInt64(person)) } else {
+                .seat(try required(namedSeat, "seat"))
+            }
+        if let text {
+            guard let reason = Complaint.Reason(rawValue: text) else {
+                let names = Complaint.Reason.allCases.map(\.rawValue).joined(separator: ", ")
+                throw .wrong("reason", "must be one of \(names)")
+            }
+            return .complain(Complaint(about: target, reason: reason))
+        }
+        return switch target {
+        case .seat(let seat): .report(seat)
+        case .spectator(let ticket): .reportSpectator(ticket: ticket)
+        case .person(let number): .reportPerson(number: number)
+        }
     }
 
     private func order() throws(ClientMessageError) -> SeatOrder {

@@ -1,6 +1,6 @@
 internal import Core
 
-/// The users whom their site has removed, each with the time up to which the user's tokens are refused.
+/// The users whom their site has removed or muted, each with the time up to which that covers the user's tokens.
 package struct Revocations: Equatable, Sendable {
     /// Seconds since 1970, by the users' digests.
     private var times: [UInt64: UInt64] = [:]
@@ -18,6 +18,11 @@ package struct Revocations: Equatable, Sendable {
         ShortHash.number(of: Array(id.utf8)) >> 5
     }
 
+    /// Stands for the user's right to chat, which a site revokes by a mute. A user's ID is UTF-8, so none has this digest.
+    package static func chatDigest(of id: String) -> UInt64 {
+        ShortHash.number(of: [0xFF] + id.utf8) >> 5
+    }
+
     /// - Returns: whether more tokens are refused now.
     @discardableResult
     package mutating func add(_ digest: UInt64, until time: UInt64) -> Bool {
@@ -29,6 +34,10 @@ package struct Revocations: Equatable, Sendable {
     /// A token that does not state when it was issued may be an earlier one.
     package func refuses(_ digest: UInt64, issuedAt: UInt64?) -> Bool {
         times[digest].map { (issuedAt ?? 0) <= $0 } ?? false
+    }
+
+    package func mutes(_ id: String, issuedAt: UInt64?) -> Bool {
+        !isEmpty && refuses(Self.chatDigest(of: id), issuedAt: issuedAt)
     }
 
     package func refuses(_ user: SignedUser) -> Bool {

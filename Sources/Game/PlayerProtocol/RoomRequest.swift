@@ -30,6 +30,8 @@ public enum RoomRequest: Equatable, Sendable {
     case reportPerson(number: UInt64)
     /// A text for the other players' clients at a friends' table.
     case share(String)
+    /// Takes the place of the other reports if the client states a reason.
+    case complain(Complaint)
     /// From a gateway of a later release. The room refuses it, and the link stays up.
     case unknown(tag: UInt8, fields: [UInt8])
 
@@ -44,7 +46,7 @@ extension RoomRequest {
     enum Tag: UInt8 {
         case sit, arrange, remove, options, start, again, back, replay, report, silent
         case admit, concede, claim, drawPartners, strength, reportSpectator, heard, reportPerson
-        case share
+        case share, complain
 
         /// The oldest requests are sent without their length.
         var hasLength: Bool { rawValue > Self.silent.rawValue }
@@ -81,6 +83,7 @@ extension RoomRequest {
         case .reportSpectator(let ticket): write(.reportSpectator) { $0.count(ticket) }
         case .reportPerson(let number): write(.reportPerson) { $0.varint(number) }
         case .share(let text): write(.share) { $0.text(text) }
+        case .complain(let complaint): write(.complain, complaint.encode)
         case .unknown(let tag, let fields):
             writer.byte(tag)
             writer.bytes(fields)
@@ -132,6 +135,7 @@ extension RoomRequest {
         case .reportSpectator:
             return .reportSpectator(ticket: try reader.count(max: ticketRange.upperBound))
         case .reportPerson: return .reportPerson(number: try reader.varint())
+        case .complain: return .complain(try Complaint(from: &reader))
         case .share: return .share(try reader.text(maxBytes: sharedBytesMax))
         }
     }

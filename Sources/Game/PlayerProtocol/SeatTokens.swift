@@ -23,6 +23,7 @@ public final class SeatTokens: Sendable {
     private static let tokenBytes = nonceBytes + claimBytes + tagBytes
     private static let seatContext = Array("hokmd seat v1".utf8)
     private static let moveContext = Array("hokmd move v1".utf8)
+    private static let replayContext = Array("hokmd replay v1".utf8)
 
     /// - Parameter keys: 32 bytes each. The first one encrypts new tokens, the others decrypt older
     ///   ones.
@@ -67,6 +68,10 @@ public final class SeatTokens: Sendable {
     package func seal(move bytes: [UInt8]) -> String { seal(bytes, context: Self.moveContext) }
 
     package func open(move token: String) -> [UInt8]? { open(token, context: Self.moveContext) }
+
+    func seal(replay bytes: [UInt8]) -> String { seal(bytes, context: Self.replayContext) }
+
+    func open(replay key: String) -> [UInt8]? { open(key, context: Self.replayContext) }
 
     private func seal(_ plain: [UInt8], context: [UInt8]) -> String {
         var nonce = [UInt8](repeating: 0, count: Self.nonceBytes)

@@ -7,6 +7,8 @@ package struct TableTerms: Encodable {
     package var match: String?
     package var pool: String?
     package var stake: String?
+    package var title: String?
+    package var timeLimitMs: Int64?
     package var onAbsence = "bot"
     package var timeBankMs: Int64?
     /// Whether bots take the seats of users who do not come.
@@ -50,6 +52,8 @@ package struct ShownResult: Encodable {
     private let final: Bool
     /// The seat that the receiver has had, if the receiver has none now.
     package var seat: Int?
+    /// A sealed `ReplayKey`; nil if the match has not begun.
+    package var replay: String?
 
     package init(match: String, winner: Team?, score: [Int], forfeits: [Forfeiter], isFinal: Bool) {
         self.match = match
@@ -92,6 +96,19 @@ extension ServerMessage {
             writer.endArray()
             writer.member("banks_ms", encoding: banks.map(\.left))
             writer.member("forfeits", encoding: forfeits)
+        }
+    }
+
+    /// - Parameter secondsLeft: of each team's share of the time limit.
+    package static func timeLimit(secondsLeft: [Int64]) -> [UInt8] {
+        message("time_limit", re: nil) { $0.member("left_s", encoding: secondsLeft) }
+    }
+
+    /// Tells a waiting user for how many more users the pool waits.
+    package static func queued(position: Int, missing: Int) -> [UInt8] {
+        message("queued", re: nil) { writer in
+            writer.number("position", position)
+            writer.number("missing", missing)
         }
     }
 

@@ -19,6 +19,22 @@ public struct SignedUser: Hashable, Sendable {
         var poolSettings = PoolSettings()
         var avoided: [UInt64] = []
         var entry: PoolEntry?
+        var traits = UserTraits()
+    }
+
+    /// The end of the binary form, which release 0.6.0 can't read.
+    private struct Tagged: TaggedStruct {
+        var terms: SiteTerms?
+        var traits = UserTraits()
+
+        static let fields: [WireField<Self>] = [
+            .init(1, \.terms, bytesMax: 1_024), .init(2, \.traits, bytesMax: 1_024),
+        ]
+    }
+
+    private var tagged: Tagged {
+        let terms = poolSettings.terms
+        return Tagged(terms: terms == terms.untagged ? nil : terms, traits: traits)
     }
 
     private var box: Box?
@@ -41,6 +57,19 @@ public struct SignedUser: Hashable, Sendable {
     package var entry: PoolEntry? {
         get { rare.entry }
         set { rare.entry = newValue }
+    }
+
+    package var traits: UserTraits {
+        get { rare.traits }
+        set { rare.traits = newValue }
+    }
+
+    /// The user as a server of release 0.6.0 can read it.
+    package var untagged: SignedUser {
+        var user = self
+        user.poolSettings.terms = poolSettings.terms.untagged
+        user.traits = UserTraits()
+        return user
     }
 
     /// The digests of the users whom `quick` keeps from this user's table. Rooms don't need them, so
@@ -70,10 +99,11 @@ public struct SignedUser: Hashable, Sendable {
     /// Writes the user in the binary form that nodes exchange.
     public func encode(into writer: inout WireWriter) {
         let hasSettings = poolSettings != PoolSettings()
-        let hasTerms = poolSettings.terms != SiteTerms()
+        let hasTerms = poolSettings.terms.untagged != SiteTerms()
+        let tagged = tagged
         writer.flags([
             pool != nil, party != nil, rating != nil, issuedAt != nil, hasSettings, hasTerms,
-            entry != nil,
+            entry != nil, tagged != Tagged(),
         ])
         writer.text(id)
         if let pool { writer.text(pool) }
@@ -81,13 +111,14 @@ public struct SignedUser: Hashable, Sendable {
         if let rating { writer.fixed(Int64(rating)) }
         if let issuedAt { writer.varint(issuedAt) }
         if hasSettings { poolSettings.encode(into: &writer) }
-        if hasTerms { poolSettings.terms.encode(into: &writer) }
+        if hasTerms { poolSettings.terms.writeUntagged(to: &writer) }
         entry?.encode(into: &writer)
+        if tagged != Tagged() { tagged.write(to: &writer) }
     }
 
     /// Reads what ``encode(into:)`` wrote.
     public init(from reader: inout WireReader) throws(WireError) {
-        let flags = try reader.flags(count: 7)
+        let flags = try reader.flags(count: 8)
         id = try reader.text(maxBytes: Self.textBytesMax)
         guard !id.isEmpty else { throw .badValue }
         if flags[0] { pool = try reader.text(maxBytes: Self.textBytesMax) }
@@ -95,11 +126,16 @@ public struct SignedUser: Hashable, Sendable {
         if flags[2] { rating = Int(try reader.fixed(Int64.self)) }
         if flags[3] { issuedAt = UInt64(try reader.count(max: .max >> 1)) }
         if flags[4] { poolSettings = try PoolSettings(from: &reader) }
-        if flags[5] { poolSettings.terms = try SiteTerms(from: &reader) }
+        if flags[5] { poolSettings.terms = try SiteTerms(untagged: &reader) }
         if flags[6] { entry = try PoolEntry(from: &reader) }
-        guard flags[4] == (poolSettings != PoolSettings()),
-            flags[5] == (poolSettings.terms != SiteTerms())
-        else { throw .badValue }
+        guard flags[5] == (poolSettings.terms != SiteTerms()) else { throw .badValue }
+        if flags[7] {
+            let tagged = try Tagged(from: &reader)
+            poolSettings.terms = tagged.terms ?? poolSettings.terms
+            traits = tagged.traits
+        } else if flags[4] != (poolSettings != PoolSettings()) {
+            throw .badValue
+        }
     }
 
     package func encodeAvoided(into writer: inout WireWriter) {

@@ -2,7 +2,7 @@ package import Core
 internal import Game
 
 /// The terms that a site may set alike in an order and in a user's token.
-package struct SiteTerms: Hashable, Sendable {
+package struct SiteTerms: Hashable, TaggedStruct {
     /// For how long a match waits for each user who may forfeit; nil for the default.
     package var timeBank: Duration?
     /// What the page shows as the stake.
@@ -10,7 +10,18 @@ package struct SiteTerms: Hashable, Sendable {
     package var allowsHints = true
     /// Without it, players can send only the page's ready-made reactions.
     package var allowsChat = true
+    /// What the match is about, such as a round of a cup.
+    package var title: String?
+    /// The time that the teams share for their turns.
+    package var timeLimit: Duration?
 
+    package static let fields: [WireField<Self>] = [
+        .init(1, \.timeBank), .init(2, \.stake, bytesMax: 128), .init(3, \.allowsHints),
+        .init(4, \.allowsChat), .init(5, \.title, bytesMax: 256), .init(6, \.timeLimit),
+    ]
+
+    package static let titleLengthMax = 48
+    package static let timeLimitRange = Duration.seconds(10)...Duration.seconds(14_400)
     package static let timeBankRange = Duration.seconds(5)...Duration.seconds(1_800)
     /// The reactions of the page. Any other `emote` is free text.
     package static let emotes = [
@@ -19,13 +30,32 @@ package struct SiteTerms: Hashable, Sendable {
 
     package init() {}
 
-    package func encode(into writer: inout WireWriter) {
+    package var isValid: Bool {
+        timeBank.map(Self.timeBankRange.contains) != false
+            && timeLimit.map(Self.timeLimitRange.contains) != false
+    }
+}
+
+// The untagged form, which is all that release 0.6.0 reads.
+extension SiteTerms {
+    /// The terms that this form has.
+    package var untagged: Self {
+        var terms = Self()
+        terms.timeBank = timeBank
+        terms.stake = stake
+        terms.allowsHints = allowsHints
+        terms.allowsChat = allowsChat
+        return terms
+    }
+
+    package func writeUntagged(to writer: inout WireWriter) {
         writer.flags([timeBank != nil, stake != nil, allowsHints, allowsChat])
         if let timeBank { writer.count(Int(timeBank.wholeMilliseconds)) }
         if let stake { writer.text(stake) }
     }
 
-    package init(from reader: inout WireReader) throws(WireError) {
+    package init(untagged reader: inout WireReader) throws(WireError) {
+        self.init()
         let flags = try reader.flags(count: 4)
         if flags[0] {
             let longest = Int(Self.timeBankRange.upperBound.wholeMilliseconds)

@@ -64,12 +64,13 @@ package struct SpectatorList: Equatable, Sendable {
 
 extension ServerMessage {
     /// - Parameter numbers: for each seat; `nil` without a player.
-    package static func people(_ numbers: [UInt64?]) -> [UInt8] {
+    package static func people(_ numbers: [UInt64?], badges: [Badge?] = []) -> [UInt8] {
         message("people", re: nil) { writer in
             writer.key("seats")
             writer.beginArray()
             for number in numbers { if let number { writer.int(number) } else { writer.null() } }
             writer.endArray()
+            if badges.contains(where: { $0 != nil }) { writer.member("badges", encoding: badges) }
         }
     }
 }

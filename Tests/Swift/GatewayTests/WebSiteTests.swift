@@ -23,7 +23,7 @@ import Testing
         switch routes.answer(head) {
         case .respond(let response), .refuse(let response, _), .upgrade(_, let response):
             return response
-        case .challenge: return HTTPResponse(.notFound, text: "no challenge")
+        case .challenge, .replay: return HTTPResponse(.notFound, text: "no file")
         }
     }
 

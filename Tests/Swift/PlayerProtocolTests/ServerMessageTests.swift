@@ -40,7 +40,7 @@ import Testing
             card_not_in_hand stale must_follow_suit bad_card bad_suit match_over not_started \
             rate_limited overloaded unavailable not_allowed not_the_host seats_locked \
             removed no_replay name_refused text_refused too_many_rooms too_many_tries \
-            not_supported bad_entry
+            not_supported bad_entry muted
             """
         #expect(
             Set(ErrorCode.allCases.map(\.rawValue))

@@ -30,7 +30,19 @@ import Testing
         ).map(\.frame)
     }
 
+    /// Leaves the counts of missing users out.
     private mutating func run(for time: Duration) -> [RoomFrame] {
+        allFrames(within: time).filter { if case .missing = $0 { false } else { true } }
+    }
+
+    @Test mutating func `a waiting user learns how many users are missing, once for each change`() {
+        seek(1)
+        #expect(allFrames(within: .seconds(2)) == [.missing(SessionID(1), count: 1)])
+        seek(2)
+        #expect(allFrames(within: .seconds(2)) == [1, 2].map { .missing(SessionID($0), count: 0) })
+    }
+
+    private mutating func allFrames(within time: Duration) -> [RoomFrame] {
         let end = now + time
         var frames: [RoomFrame] = []
         while now < end {

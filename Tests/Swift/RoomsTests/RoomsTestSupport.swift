@@ -225,7 +225,7 @@ final class Stage {
             people[index(session, gateway)].received.append(.refused(code))
         case .codeTaken(let session):
             people[index(session, gateway)].received.append(.codeTaken)
-        case .queued, .matched, .assigned, .drawn, .entryUsed, .echoed:
+        case .queued, .matched, .assigned, .drawn, .entryUsed, .missing, .echoed:
             Issue.record("rooms have no queue and no echo")
         case .contested: Issue.record("each request counts as confirmed")
         case .moved, .lost, .paused: Issue.record("one server has all rooms, and no partner")

@@ -72,14 +72,14 @@ class Site:
 def orders_lists_and_cancels(site: Site, models: ModuleType) -> None:
     name = "league:7.a"
     order = models.Order([models.UserSeat("u2"), models.BotSeat(models.BotSeatBot.EASY)], ref={"stake": 50},
-                         options=models.OrderOptionsType0(target=3))
+                         options=models.OrderOptionsType0(target=3), title="Cup, round 1", time_limit="20m")
     room = site.call("orderMatch", name, body=order, status=201).room
     assert site.call("orderMatch", name, body=order).room == site.call("getRoom", room).room == room
     story = site.call("getRoom", name, timeline=True)
     assert story.room == room and story.timeline.events[0].text == "The room opened."
     assert site.call("getInterruptions", at=datetime.now(UTC)).rooms == []
     running = site.call("listMatches", state=models.ListMatchesState.RUNNING)
-    assert [(match.id, match.ref) for match in running.matches] == [(name, {"stake": 50})]
+    assert [(match.id, match.ref, match.score) for match in running.matches] == [(name, {"stake": 50}, [0, 0])]
     assert site.call("cancelMatch", name).result.reason == "cancelled"
     ended = site.call("listMatches", since=datetime.now(UTC) - timedelta(hours=1), user="u2")
     assert [match.id for match in ended.matches] == [name]
@@ -96,6 +96,7 @@ async def reads_a_played_match(site: Site, models: ModuleType, node: SiteNode) -
         await player.play()
     assert site.call("getMatch", "played").result.hands
     assert [type(part) for part in site.call("getMatchRecord", "played")] == [models.RecordHeader, models.RecordedHand]
+    assert site.call("getReplayKey", "played").replay
 
 
 async def has_a_player_reported(node: SiteNode) -> None:
@@ -103,7 +104,7 @@ async def has_a_player_reported(node: SiteNode) -> None:
         room = (await host.ask("create", name="Host", options={"hosted": True}))["room"]
         await guest.expect("joined", "join", room=room, name="Guest")
         await host.expect("ok", "say", text="Salaam")
-        await guest.expect("ok", "report", seat=0)
+        await guest.expect("ok", "report", seat=0, reason="chat")
 
 
 def reads_each_report(site: Site, models: ModuleType) -> None:
@@ -130,6 +131,7 @@ def takes_each_action(site: Site, models: ModuleType) -> None:
     act("testWebhook")
     act("resendWebhooks", id="played")
     act("giveUpWebhooks", before=datetime(2020, 1, 1, tzinfo=UTC))
+    act("muteUser", user=7)
     act("removeUser", user=7)
     act("eraseUser", user="unknown")
     act("switchPolicy", policy="buffer")

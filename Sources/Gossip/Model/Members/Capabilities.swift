@@ -14,8 +14,9 @@ public struct Capabilities: OptionSet, Sendable {
     public static let required = Self(rawValue: 0b11_1111_0000)
     /// The node follows the configuration that the view names, and keeps it in the views that it passes on.
     public static let configuration = Self(rawValue: 1 << 10)
-    /// The server reads the `Confirmation` of a request, and asks for signs of life.
-    public static let signsOfLife = Self(rawValue: 1 << 11)
+    /// The node reads what this release has added for sites: the `Confirmation` of a request and the frames of a draw,
+    /// the tagged fields of users and terms, and mutes.
+    public static let siteExtensions = Self(rawValue: 1 << 11)
     /// The capabilities of this program.
-    public static let ours: Self = [.required, .configuration, .signsOfLife]
+    public static let ours: Self = [.required, .configuration, .siteExtensions]
 }

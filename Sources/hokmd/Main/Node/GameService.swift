@@ -212,7 +212,8 @@ struct GameService: Service {
             settings: settings, gossip: gossip, keyring: keyring, tokens: tokens, reports: reports,
             instruments: instruments, journal: journal, certificates: certificates,
             revocations: revocations,
-            challenges: ACMEChallenges(queries), rooms: rooms?.service, inheritance: inheritance,
+            challenges: ACMEChallenges(queries), replays: ReplayDesk(queries),
+            rooms: rooms?.service, inheritance: inheritance,
             log: log)
     }
 }

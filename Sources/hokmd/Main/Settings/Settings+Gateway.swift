@@ -50,7 +50,7 @@ extension Settings {
     var webSite: WebSite {
         WebSite(
             basePath: site.basePath.prefix, embedOrigins: site.embedOrigins.map(\.text),
-            requiresToken: site.auth == .required)
+            pictureOrigins: site.pictureOrigins.map(\.text), requiresToken: site.auth == .required)
     }
 
     /// How long a stop takes to close the players' sockets if they can't move. In mode `all` a node must then

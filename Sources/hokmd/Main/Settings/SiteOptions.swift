@@ -13,6 +13,7 @@ struct SiteOptions: Sendable {
     var authIssuer: ClaimText?
     var authAudience: ClaimText?
     var embedOrigins: [Origin] = []
+    var pictureOrigins: [Origin] = []
     var basePath = BasePathSetting()
     var brandFolder: FolderPath?
     var webhookURL: URLSetting?
@@ -56,6 +57,10 @@ extension Settings {
         Setting(
             "embed-origin", list: \.site.embedOrigins, absent: "none", scope: .cluster(.players),
             "An origin whose pages may show the game in a frame."),
+        Setting(
+            "picture-origin", list: \.site.pictureOrigins, absent: "none",
+            scope: .cluster(.players),
+            "An origin from which the page may load the pictures of users."),
         Setting(
             "base-path", \.site.basePath, scope: .cluster(.players),
             "The path below which the player port serves everything."),

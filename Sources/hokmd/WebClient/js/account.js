@@ -3,16 +3,18 @@
 
 import { t } from "./i18n.js";
 import { readPlace, roomInAddress } from "./links.js";
+import { openRecord } from "./replays.js";
 import { isFramed, site } from "./site.js";
 import { hasStake } from "./stakes.js";
+import { isInMatch } from "./state.js";
 import { keepToken, savedToken } from "./storage.js";
 
-/** @typedef {{token?: unknown, room?: unknown, language?: unknown, seat?: ?string}} SignIn */
+/** @typedef {{token?: unknown, room?: unknown, language?: unknown, seat?: ?string, replay?: unknown}} SignIn */
 /** @typedef {{id: string, name: string, pool: ?object}} User `pool` is the claim `hokm`. */
 
 // How long the parent has to replace an expired token, in milliseconds.
 const RENEWAL_WITHIN = 10_000;
-const NAME_MOST = 24;
+const NAME_MOST = 24, NOTE_MOST = 200;
 
 /**
  * Reads a token without checking it. The page only shows the name and the pool's terms, and keeps users'
@@ -43,6 +45,9 @@ function takeFragment(url) {
   return { token: fields.get("auth"), room: fields.get("room"), language: fields.get("language") };
 }
 
+/** @param {string} url */
+const replayIn = (url) => new URLSearchParams(new URL(url).hash.slice(1)).get("replay");
+
 /** A new visit in the same tab may be that of another person, so only a reload keeps the token. */
 function isReload() {
   const [visit] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
@@ -63,6 +68,9 @@ export class Account {
   #isRenewed = false;
   /** @type {?string} The match whose end was posted last. */
   #ended = null;
+  /** @type {?string} The match whose start was posted last. */
+  #started = null;
+  #isQueued = false;
 
   /** @param {import("./app.js").App} app */
   constructor(app) { this.#app = app; }
@@ -70,16 +78,23 @@ export class Account {
   /** Starts the page for the user that the address names, or as a guest until the parent names one. */
   start() {
     addEventListener("message", ({ source, origin, data }) => {
-      if (isFramed && source === parent && isAllowed(origin) && data?.type === "auth") this.#signIn(data);
+      if (!isFramed || source !== parent || !isAllowed(origin)) return;
+      if (data?.type === "note") this.#takeNote(data);
+      if (data?.type !== "auth") return;
+      this.#signIn(data);
+      this.#showReplay(data.replay);
     });
     addEventListener("hashchange", ({ newURL }) => {
       const fields = takeFragment(newURL);
       if (typeof fields?.seat === "string") this.#app.seatLink.follow(fields.seat);
       else if (fields) this.#signIn(fields);
+      this.#showReplay(replayIn(newURL));
     });
+    const replay = replayIn(location.href);
     const fields = takeFragment(location.href);
     this.#signIn(fields ?? { token: !isFramed && isReload() ? savedToken() : null }, true);
     if (typeof fields?.seat === "string") this.#app.seatLink.follow(fields.seat);
+    this.#showReplay(replay);
     this.post("ready");
   }
 
@@ -117,6 +132,7 @@ export class Account {
   /** @param {{screen: string, state: import("../sdk/hokm.js").State, status: import("../sdk/hokm.js").Status}} model */
   update({ screen, state, status }) {
     if (status.kind === "open") this.#isRenewed = false;
+    this.#postProgress(screen, state);
     const { room, terms, seat, score, match, matchNumber, ending, outcome } = state;
     const isOver = match && state.phase === "over";
     const key = `${room} ${matchNumber} ${outcome?.seat}`;
@@ -128,6 +144,34 @@ export class Account {
       reason: ending ?? (isOver ? (state.notes.conceded ? "conceded" : "completed") : null),
       winner: (ending ? outcome?.winner : match?.winner) ?? null,
     });
+  }
+
+  /**
+   * Tells the site from when closing the page may cost a stake.
+   * @param {string} screen
+   * @param {import("../sdk/hokm.js").State} state
+   */
+  #postProgress(screen, state) {
+    const { room, terms, seat, matchNumber } = state;
+    const isQueued = screen === "queue" || (this.#isQueued && screen === "table" && state.phase === "waiting");
+    const isPlaying = isInMatch({ screen, state });
+    if (isQueued !== this.#isQueued && !isPlaying) this.post(isQueued ? "queued" : "dequeued");
+    this.#isQueued = isQueued;
+    const key = `${room} ${matchNumber}`;
+    if (!isPlaying || key === this.#started) return;
+    this.#started = key;
+    this.post("started", { room, match: terms?.match ?? null, seat });
+  }
+
+  /** @param {{text?: unknown, match?: unknown}} fields */
+  #takeNote({ text, match }) {
+    const { terms } = /** @type {import("../sdk/hokm.js").State} */ (this.#app.model.state);
+    if (typeof text === "string") this.#app.set({ note: { match: match ?? terms?.match, text: [...text].slice(0, NOTE_MOST).join("") } });
+  }
+
+  /** @param {unknown} key */
+  #showReplay(key) {
+    if (typeof key === "string" && key) openRecord(this.#app, key);
   }
 
   /** @param {SignIn} fields */

@@ -16,9 +16,9 @@ import { Recorder } from "./recorder.js";
 import { Refusals } from "./refusals.js";
 import { SeatLink } from "./seatlink.js";
 import { Sharing } from "./sharing.js";
-import { base } from "./site.js";
+import { base, isLocal, siteAddress } from "./site.js";
 import { sound } from "./sound.js";
-import { isEnding, mayForfeit } from "./stakes.js";
+import { isArranged, isEnding, mayForfeit } from "./stakes.js";
 import { canPlay, changesBy, earlyCard, isInMatch, isTurnNear, panelIn, remembered } from "./state.js";
 import * as storage from "./storage.js";
 import { ownTables } from "./tablelist.js";
@@ -27,9 +27,6 @@ import { reportVisit } from "./visit.js";
 const TOAST_LASTS = 3500;
 // How long to wait for the reply to `leave`. A paused room replies only when it continues.
 const LEAVE_LASTS = 3000;
-
-// A device without a network still reaches a server that runs on it.
-const isLocal = () => ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
 
 const stateOf = ({ room, seat, kept }) => ({ ...initial, ...kept, room, seat });
 
@@ -58,8 +55,8 @@ export class App {
     this.model = {
       screen: "lobby", state: initial, settings: storage.savedSettings(), status: { kind: "idle" },
       invitation: null, kept: null, busy: false, panel: null, toast: null, result: null, refusal: null, early: null,
-      pending: null, unread: 0, shown: 0, quick: false, online: navigator.onLine || isLocal(),
-      name: storage.savedName(), subject: null, wantsSeat: false, user: null, quality: "good", tables: [],
+      pending: null, unread: 0, shown: 0, quick: false, online: navigator.onLine || isLocal,
+      name: storage.savedName(), subject: null, wantsSeat: false, user: null, quality: "good", tables: [], note: null,
     };
     this.#pacer = new Pacer({
       show: (item) => this.#show(item), speed: () => this.model.settings.speed,
@@ -213,10 +210,11 @@ export class App {
     });
   }
 
-  /// Returns to the lobby because the player is done with the table, and tells the site.
-  exit() {
+  /// Leaves a table that the player is done with, and tells the site. From a site's match, the way leads back there.
+  exit(isToSite = isArranged(this.model.state)) {
     this.account.post("leave", { room: this.model.state.room });
     this.home();
+    if (isToSite && siteAddress) location.assign(siteAddress);
   }
 
   // MARK: At a table
@@ -303,10 +301,7 @@ export class App {
     } else if (frame.type === "shared") {
       this.#sharing.receive(frame.text);
     } else if (isEnding(frame)) {
-      this.#pacer.push(frame, now);
-      this.#refusals.showLoss("ended");
-      this.#disconnect();
-      storage.forgetSeat(this.token);
+      this.#end(frame, now);
     } else if (frame.type === "notice" && (frame.code === "removed" || frame.code === "auth_revoked")) {
       storage.forgetSeat(this.token);
       this.home();
@@ -331,7 +326,25 @@ export class App {
     }
   }
 
-  #show({ event, frame, version, at }) {
+  #end(frame, now) {
+    const show = () => {
+      this.#showFrame(frame, now);
+      this.#refusals.showLoss("ended");
+      this.#disconnect();
+      storage.forgetSeat(this.token);
+    };
+    if (frame.code === "time_limit") {
+      // The hand that has decided the match is shown to its end, and the next deal is not.
+      this.#way = null;
+      this.#connection?.close();
+      return this.#pacer.stopAfter("hand", show);
+    }
+    this.#pacer.finish();
+    show();
+  }
+
+  #show({ event, frame, version, at, then }) {
+    if (then) return then();
     const before = this.model.state;
     if (version !== undefined) {
       this.set({ state: { ...before, version } });

@@ -3,6 +3,7 @@
 import { canRemind } from "./call.js";
 import { t } from "./i18n.js";
 import { placeFields, share } from "./links.js";
+import { isArranged } from "./stakes.js";
 import { hasStandIn, isHosted, openSeats } from "./state.js";
 import { keepMuted, savedMuted } from "./storage.js";
 
@@ -155,7 +156,7 @@ export class Company {
     const state = this.#state;
     // The news of a stand-in may still be among the missed events. A pool's table learns that its deal has come.
     if (!state.spectator && (isResume || state.terms?.pool) && !document.hidden) this.#app.send({ type: "back" });
-    const asks = state.spectator && !this.#isQueuedByLobby && (state.seatRequest || this.#app.model.wantsSeat);
+    const asks = state.spectator && !isArranged(state) && !this.#isQueuedByLobby && (state.seatRequest || this.#app.model.wantsSeat);
     this.#isQueuedByLobby = false;
     if (asks) this.sit(openSeats(state).find((seat) => seat === state.seatRequest?.seat));
   }
@@ -169,7 +170,7 @@ export class Company {
     this.#app.keep();
   }
 
-  /// `target` has a player's `seat` or a watcher's `ticket`.
+  /// `target` has the `reason`, and a `person`, a player's `seat` or a watcher's `ticket`.
   async report(target) {
     if (await this.#app.ask({ type: "report", ...target })) this.#app.toast(t("reported"), "good");
   }

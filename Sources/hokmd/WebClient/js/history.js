@@ -31,12 +31,13 @@ export class TabHistory {
   constructor(onBack) {
     onCarriedChange = () => this.#settle();
     addEventListener("popstate", () => {
-      // A new fragment causes this event too.
-      const isByPlayer = !this.#isGoingBack && !location.hash;
+      // A new fragment causes this event too. Only its entry has no state yet.
+      const isByPlayer = !this.#isGoingBack && history.state !== null;
       this.#isGoingBack = false;
       if (isByPlayer && currentDepth() < this.#depth) onBack();
       this.#settle();
     });
+    this.#settle();
   }
 
   setAddress(address) {
@@ -53,7 +54,7 @@ export class TabHistory {
 
   #settle() {
     if (this.#isGoingBack) return;
-    const entry = carriedItems ? { ...history.state, items: carriedItems } : history.state;
+    const entry = { depth: 0, ...history.state, ...(carriedItems && { items: carriedItems }) };
     // Browsers limit how often a page may change its history.
     const isMoved = this.#address !== null && this.#address !== location.pathname + location.search + location.hash;
     if (isMoved || JSON.stringify(entry) !== JSON.stringify(history.state)) history.replaceState(entry, "", this.#address);

@@ -2,6 +2,7 @@
 
 import { announcer } from "./announce.js";
 import { App } from "./app.js";
+import { Attention } from "./attention.js";
 import { ScreenLock } from "./awake.js";
 import { TurnCall } from "./call.js";
 import { h } from "./dom.js";
@@ -29,6 +30,7 @@ const call = new TurnCall(app.announce);
 const tableNews = new TableNews(app);
 const screenLock = new ScreenLock();
 const taps = new Taps();
+const attention = new Attention(app);
 
 function render(model) {
   const { settings } = model;
@@ -46,6 +48,7 @@ function render(model) {
   taps.update(model);
   call.update(shown);
   tableNews.update(model);
+  attention.update();
   app.company.update(model);
   app.account.update(model);
   app.recorder.update(model);

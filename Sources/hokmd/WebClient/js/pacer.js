@@ -34,7 +34,7 @@ export class Pacer {
   // When the page must have shown all that waits.
   #due = 0;
 
-  /// Calls `show(item)` with `{ event, at }`, `{ version }` or `{ frame, at }`, in the order of
+  /// Calls `show(item)` with `{ event, at }`, `{ version }`, `{ frame, at }` or `{ then }`, in the order of
   /// arrival.
   constructor({ show, speed, hidden = () => document.hidden }) {
     this.show = show;
@@ -55,6 +55,17 @@ export class Pacer {
       if (frame.resumed) this.#resumedAt = at;
       this.#queue.push({ frame, at });
     }
+    if (this.#timer === null) this.#run();
+  }
+
+  /**
+   * Drops what waits behind the last event of this type, and calls `then` in its place.
+   * @param {string} type
+   * @param {() => void} then
+   */
+  stopAfter(type, then) {
+    this.#queue.length = this.#queue.map(({ event }) => event?.type).lastIndexOf(type) + 1;
+    this.#queue.push({ then });
     if (this.#timer === null) this.#run();
   }
 

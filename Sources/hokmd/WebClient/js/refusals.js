@@ -136,6 +136,8 @@ export class Refusals {
     if (way.isPaid && place) return this.showGone(place);
     // A user's match may be running, and the next socket may reach another balancer.
     if (frame.code === "unavailable" && app.model.user && first?.type === "join") return this.#parts.connect({ ...way, isReturning: true });
+    // An order does not name this user, who may still watch.
+    if (frame.code === "not_allowed" && first?.type === "join" && place) return app.watch(place);
     if (frame.code === "room_full" && first?.type === "join") return app.watch(place, { wantsSeat: true });
     const next = nextTry(frame.code, way);
     if (next) return this.#parts.connect(next);

@@ -7,6 +7,7 @@
  * @property {string} [logo]
  * @property {string} [cardBack]
  * @property {string} [invitation] a link with `{room}` in place of the room code, or `{table}` in place of a table's link
+ * @property {string} [home] the address of the site
  * @property {Record<string, string>} [en] replaced texts
  * @property {Record<string, string>} [fa]
  */
@@ -18,3 +19,11 @@ export const site = JSON.parse(document.querySelector("meta[name=hokm]")?.getAtt
 export const base = new URL(".", location.href).pathname;
 
 export const isFramed = parent !== window;
+
+/** A device without a network still reaches a server that runs on it. */
+export const isLocal = ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
+
+const referrer = /^https?:/.test(document.referrer) ? new URL("/", document.referrer).href : null;
+
+/** Where a user without a frame gets back to the site; null if that is unknown. */
+export const siteAddress = isFramed ? null : site.home ?? (referrer === location.origin + base ? null : referrer);

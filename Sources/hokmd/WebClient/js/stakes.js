@@ -4,7 +4,7 @@
 /** @typedef {{terms?: State["terms"]}} Origin */
 
 // The last two are for a user who returns without a seat.
-const ENDINGS = ["forfeit", "no_show", "abandoned", "cancelled", "completed", "conceded"];
+const ENDINGS = ["forfeit", "no_show", "abandoned", "cancelled", "time_limit", "completed", "conceded"];
 
 /**
  * Whether the frame ends a site's match for its receiver.

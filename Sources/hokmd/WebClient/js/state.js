@@ -30,7 +30,7 @@ export const initial = Object.freeze({
   phase: null, seats: [null, null, null, null], target: 7, ...newMatch(4),
   chat: [], said: [null, null, null, null], muted: [], paused: null, notice: null, queued: null,
   latecomers: { waiting: [], seated: [] }, ordered: null, terms: null, ending: null, outcome: null,
-  people: [], visitors: [],
+  people: [], badges: [], visitors: [], missing: null, timeLeft: [],
   spectators: { count: 0, named: [], chat: false }, botsAt: null, joinBy: null, seatRequest: null,
   forfeits: [], banks: [], forfeiters: [],
 });
@@ -57,14 +57,15 @@ export function reduce(state, frame, now) {
       const cards = frame.seat === null ? [] : state.cards;
       return { ...state, seat: frame.seat, spectator: frame.seat === null, queued: null, seatRequest: null, cards };
     }
-    case "queued": return { ...state, queued: frame.position };
+    case "queued": return { ...state, queued: frame.position, missing: frame.missing ?? null };
     case "latecomers": return { ...state, latecomers: { waiting: frame.waiting, seated: frame.seated } };
     case "countdown": return { ...state, botsAt: clock(frame.bots_ms, now).endsAt, joinBy: clock(frame.join_ms, now).endsAt };
     case "forfeit": {
       const forfeits = frame.seats.map(({ seat, in_ms }) => ({ seat, at: now + in_ms }));
       return { ...state, forfeits, banks: frame.banks_ms ?? [], forfeiters: frame.forfeits ?? [] };
     }
-    case "people": return { ...state, people: frame.seats };
+    case "people": return { ...state, people: frame.seats, badges: frame.badges ?? [] };
+    case "time_limit": return { ...state, timeLeft: frame.left_s };
     case "spectators": {
       const gone = state.visitors.filter(({ person }) => !frame.named.some((one) => one.person === person));
       const visitors = [...frame.named, ...gone].slice(0, VISITORS_KEPT);
@@ -112,10 +113,10 @@ function joined(state, frame, now) {
   const table = frame.state;
   const matchNumber = table.match;
   // What the page knows of this room and of this match, and the new state does not contain.
-  const { chat, muted, latecomers, people, visitors } = state.room === frame.room ? state : initial;
+  const { chat, muted, latecomers, people, badges, visitors } = state.room === frame.room ? state : initial;
   const known = state.room === frame.room && state.matchNumber === matchNumber ? state : initial;
   const next = {
-    ...initial, ...here, version: frame.version, matchNumber, chat, muted, latecomers, people, visitors,
+    ...initial, ...here, version: frame.version, matchNumber, chat, muted, latecomers, people, badges, visitors,
     phase: table.phase, seats: table.seats, target: table.target, score: table.score,
     hand: table.hand, hakem: table.hakem, trump: table.trump ?? table.no_trump ?? null, cards: table.cards ?? [],
     counts: table.counts, trick: table.trick ?? [], tricks: table.tricks,
@@ -197,8 +198,10 @@ const EVENTS = {
   ready: (state, { seats, starts_ms }, now) => ({ ...state, ready: seats, startsAt: clock(starts_ms, now).endsAt }),
 
   rematch: (state, { match }) => ({
-    ...state, ...newMatch(state.seats.length), phase: "waiting", matchNumber: match, forfeits: [], forfeiters: [],
-    terms: state.terms && { ...state.terms, match: null, pool: null, stake: null, on_absence: "bot", time_bank_ms: null, bots: true },
+    ...state, ...newMatch(state.seats.length), phase: "waiting", matchNumber: match, forfeits: [], forfeiters: [], timeLeft: [],
+    terms: state.terms && {
+      ...state.terms, match: null, pool: null, stake: null, title: null, on_absence: "bot", time_bank_ms: null, time_limit_ms: null, bots: true,
+    },
   }),
 
   paused: (state, { paused, deadline_ms }, now) => ({

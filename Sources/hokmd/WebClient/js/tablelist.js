@@ -12,6 +12,7 @@ import { keepReplays, keepTables, savedReplays, savedTables } from "./storage.js
  * @property {number} winner
  * @property {number[]} score
  * @property {(?{name: string, bot: boolean})[]} seats
+ * @property {?boolean} [isShared] whether only another player's browser has told of it
  */
 /**
  * @typedef {object} OwnTable
@@ -35,7 +36,7 @@ const REPLAYS_MOST = 1_000_000;
 export const timeShape = integerShape(0, 8.64e15);
 export const matchShape = objectShape({
   id: textShape, at: timeShape, winner: integerShape(0, 2), score: listShape(integerShape(0, 99), 2, 3),
-  seats: listShape(optionalShape(objectShape({ name: textShape, bot: flagShape })), 2, 4),
+  seats: listShape(optionalShape(objectShape({ name: textShape, bot: flagShape })), 2, 4), isShared: optionalShape(flagShape),
 });
 export const tableShape = objectShape({
   link: shapeIf(isTableLink), name: optionalShape(textShape), people: listShape(textShape, 0, PEOPLE_MOST),
@@ -80,8 +81,8 @@ function store(tables, added = []) {
   if (isOfLaterRelease()) return false;
   const list = latestFirst(tables);
   while (list.length > TABLES_MOST) {
-    // A table at which no match was played goes first, unless it is the latest.
-    const unused = list.map(({ matches }) => matches.length).lastIndexOf(0);
+    // A table at which the browser has seen no match goes first, unless it is the latest.
+    const unused = list.map(({ matches }) => matches.some(({ isShared }) => !isShared)).lastIndexOf(false);
     list.splice(unused > 0 ? unused : -1, 1);
   }
   const stored = ownReplays(), known = [...stored, ...added];
@@ -112,12 +113,17 @@ export function changeTable(link, change, replays) {
 export const forgetTable = (link) => store(ownTables().filter((table) => table.link !== link));
 
 /**
- * Returns the matches of both lists, each once.
+ * Returns the matches of both lists, each once. Shared matches get only the room that the others leave.
  * @param {PastMatch[]} kept
  * @param {PastMatch[]} added
  */
-export const mergedMatches = (kept, added) =>
-  latestFirst([...kept, ...added].filter(({ id }, i, all) => all.findIndex((one) => one.id === id) === i)).slice(0, MATCHES_MOST);
+export function mergedMatches(kept, added) {
+  const all = [...kept, ...added];
+  const [seen, shared] = [all.filter(({ isShared }) => !isShared), all.filter(({ isShared }) => isShared)];
+  const unique = [...seen, ...shared].filter(({ id }, i, list) => list.findIndex((one) => one.id === id) === i);
+  const ranked = [seen, shared].flatMap((kind) => latestFirst(unique.filter((match) => kind.includes(match))));
+  return latestFirst(ranked.slice(0, MATCHES_MOST));
+}
 
 /**
  * Adds the tables of another device. Of a table that both have, the later visit decides the name and the options.

@@ -1,7 +1,7 @@
 // The words for the terms of a site's table, and for the ways in which its match ends.
 
 import { nameOf, winnerText } from "./announce.js";
-import { counted, isolate, t } from "./i18n.js";
+import { counted, digits, isolate, t } from "./i18n.js";
 import { hasStake, mayForfeit } from "./stakes.js";
 import { hasPartners, isMine } from "./state.js";
 
@@ -15,6 +15,19 @@ export function timeText(milliseconds) {
   const n = Math.max(1, Math.ceil(milliseconds / 1000));
   return n <= 120 ? t("seconds", { n }) : counted("minutes", Math.ceil(n / 60));
 }
+
+/** @param {number} seconds */
+export const clockText = (seconds) => `${digits(Math.floor(seconds / 60))}:${digits(Math.floor(seconds % 60 / 10))}${digits(seconds % 10)}`;
+
+/** @param {?{title?: unknown}} [terms] those of a table, or the claim `hokm` */
+export const titleText = (terms) => (terms?.title ? `\u2068${terms.title}\u2069` : "");
+
+/**
+ * @param {State} state
+ * @param {string} key
+ */
+export const limitText = ({ terms, score }, key) =>
+  (terms?.time_limit_ms ? t(key, { time: timeText(terms.time_limit_ms), share: timeText(terms.time_limit_ms / score.length) }) : "");
 
 /** @param {?{stake?: unknown}} [terms] those of a table, or the claim `hokm` */
 export const stakeText = (terms) => (terms?.stake ? t("stake", { stake: isolate(terms.stake) }) : "");
@@ -50,10 +63,10 @@ export function leaveQuestion(state) {
 
 /**
  * Returns the line below "Play now" for a user whose token names a pool. The server checks the claim.
- * @param {{options?: {target?: unknown}, on_absence?: unknown, stake?: unknown}} claim
+ * @param {{options?: {target?: unknown}, on_absence?: unknown, stake?: unknown, title?: unknown}} claim
  */
 export const poolText = (claim) =>
-  [stakeText(claim), t("terms.target", { n: Number(claim.options?.target ?? 7) }), claim.on_absence === "forfeit" && t("terms.forfeit")]
+  [titleText(claim), stakeText(claim), t("terms.target", { n: Number(claim.options?.target ?? 7) }), claim.on_absence === "forfeit" && t("terms.forfeit")]
     .filter(Boolean).join(t("separator"));
 
 /**
@@ -73,6 +86,7 @@ export function endingTexts(state) {
   const winner = outcome?.winner ?? null;
   if (!outcome || (winner === null && outcome.forfeits.length === 0)) return [t(`ended.${ending}`), [t(`ended.${ending}.about`)]];
   const lines = outcome.forfeits.map((one) => forfeitText(state, one));
+  if (ending === "time_limit") lines.push(t("ended.time_limit"));
   if (winner === null) lines.push(t(outcome.final ? "ended.no.winner" : "ended.others.play"));
   if (outcome.forfeits.some((one) => one.seat === seat)) return [t("ended.forfeit.own"), lines];
   if (winner === null) return [t(`ended.${ending}`), lines];

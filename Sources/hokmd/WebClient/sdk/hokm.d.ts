@@ -4,16 +4,22 @@ export type Suit = "S" | "H" | "D" | "C";
 /** A rank (`23456789TJQKA`) and a suit, as in `"TD"`. */
 export type Card = string;
 /** Why a site's match has ended. The last two are only for a user who returns without a seat. */
-export type Ending = "forfeit" | "no_show" | "abandoned" | "cancelled" | "completed" | "conceded";
+export type Ending = "forfeit" | "no_show" | "abandoned" | "cancelled" | "time_limit" | "completed" | "conceded";
 /** `name` is null for a user who never came. */
 export interface Forfeiter { seat: number; name: string | null; cause: "left" | "time" | "no_show" }
 /** `final` is false if two other players play on. `seat` is the former seat of a user who has none now. */
-export interface Outcome { match: string; winner: number | null; score: number[]; forfeits: Forfeiter[]; final: boolean; seat: number | null }
-/** The terms of a table that a site or its matchmaker has arranged. A rematch has no `match`, `pool` and `stake`. */
+export interface Outcome {
+  match: string; winner: number | null; score: number[]; forfeits: Forfeiter[]; final: boolean; seat: number | null;
+  /** The key for `/v1/replays/KEY`; null if the match has not begun. */
+  replay: string | null;
+}
+/** The terms of a table that a site or its matchmaker has arranged. A rematch has no `match`, `pool`, `stake`, `title` and time limit. */
 export interface Terms {
   match: string | null;
   pool: string | null;
   stake: string | null;
+  title: string | null;
+  time_limit_ms: number | null;
   on_absence: "bot" | "forfeit";
   time_bank_ms: number | null;
   bots: boolean;
@@ -126,6 +132,12 @@ export interface State {
   readonly spectators: { count: number; named: readonly { ticket: number; name: string; picture: number; person: number }[]; chat: boolean };
   /** By seat, a number that identifies the player at any table and under any name. It is empty until the room has had a second person. */
   readonly people: readonly (number | null)[];
+  /** By seat, the picture's URL and the label from the user's token. */
+  readonly badges: readonly ({ picture: string | null; label: string | null } | null)[];
+  /** By team, the seconds that were left of its share of the time limit after the latest move. */
+  readonly timeLeft: readonly number[];
+  /** In a pool's queue, how many more users a table needs, or null. */
+  readonly missing: number | null;
   /** When bots take the free seats, on the clock of `Date.now()`, or null. */
   readonly botsAt: number | null;
   /** When a site's match is called off unless all its users are there, on the same clock, or null. */

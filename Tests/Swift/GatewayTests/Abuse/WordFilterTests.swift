@@ -39,6 +39,28 @@ import Testing
         #expect(filter.refuses(text, in: .chat) && filter.refuses(text, in: .names))
     }
 
+    @Test(arguments: [" ", "\u{200C}", ""], [" ", "\u{200C}", ""])
+    func `a space, a half-space and none are the same in a Persian entry`(
+        listed: String, typed: String
+    ) throws {
+        let list = ["بی_ادب", "پدر_سگ_صفت", "بد_دهن*", "!خیلی_بی_ادب"].joined(separator: "\n")
+        let filter = try WordFilter(list: list.replacing("_", with: listed))
+        func refuses(_ text: String) -> Bool {
+            filter.refuses(text.replacing("_", with: typed), in: .chat)
+        }
+        #expect(filter.count == 4)
+        #expect(["ای بی_ادب!", "پدر_سگ_صفت", "پدر سگ_صفت", "تو بد_دهن هستی"].allSatisfy(refuses))
+        #expect(!["بی_ادبیات", "خوبی ادب", "پدر_سگ", "خیلی_بی_ادب"].contains(where: refuses))
+    }
+
+    @Test func `the names in a shared text are checked, and its hashes are not`() {
+        let refused = [#"{"seats":[{"name":"idiot"}]}"#, #"["\u0069diot"]"#, "idiot", #"["\u0069"#]
+        #expect(refused.allSatisfy { filter.refuses(shared: $0) })
+        let wide = try? WordFilter(list: "*ass*")
+        #expect(wide?.refuses(shared: #"{"id":"0123456789a550123456789abcdef"}"#) == false)
+        #expect(wide?.refuses(shared: #"{"id":"0123a55"}"#) == true)
+    }
+
     @Test(arguments: [
         "ᵃˢˢ", "ᴵᴰᴵᴼᵀ", "ᵢdᵢₒₜ", "ℎℯℓℓ", "ⅰⅾⅰot", "ⅬOSER", "idioⓣ", "crªp", "cra㎰", "⒜⒮⒮", "🄐🄢🄢",
         "🅐🅢🅢", "🄰🅂🅂", "𝚨𝐒𝐒", "ａ＄＄", "¹d¹⁰t", "ass™", "lo①ser", "\u{FEA7}\u{1EE13}",

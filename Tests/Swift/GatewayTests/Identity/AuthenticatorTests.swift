@@ -157,6 +157,44 @@ import Testing
         #expect(refusal?.cause == .notYetValid)
     }
 
+    @Test(arguments: [
+        ("https://cdn.example/a/b.png?c", true), ("HTTPS://CDN.example:443/a", true),
+        ("https://cdn.example.evil.test/a", false), ("https://cdn.example@evil.test/a", false),
+        ("https://evil.test\\\\@cdn.example/a", false), ("http://cdn.example/a", false),
+        ("//cdn.example/a", false), ("data:image/png,a", false),
+    ])
+    func `a picture counts only at an allowed origin`(url: String, isShown: Bool) throws {
+        let token = TokenFixture.signed(#"{"sub":"u","exp":2e9,"picture":"\#(url)"}"#)
+        let allowing = Authenticator(
+            mode: .required, keys: authenticator.keys, pictureOrigins: ["https://cdn.example"])
+        let user = try allowing.verify(token, unixSeconds: TokenFixture.now).user
+        #expect((user.traits.picture != nil) == isShown)
+        #expect(
+            try authenticator.verify(token, unixSeconds: TokenFixture.now).user == user.untagged)
+    }
+
+    @Test func `a label that can't be shown keeps no user out, and a wrong mute does`() throws {
+        #expect(try user(#"{"sub":"u","exp":2e9,"label":1480}"#).traits.label == "1480")
+        #expect(
+            try user(#"{"sub":"u","exp":2e9,"label":"much too long for it"}"#).traits.label == nil)
+        #expect(throws: RefusedToken.self) { try user(#"{"sub":"u","exp":2e9,"muted":"yes"}"#) }
+    }
+
+    @Test func `a user's newer fields travel, and the previous release gets none`() throws {
+        let user = try user(
+            #"{"sub":"u","exp":2e9,"muted":true,"hokm":{"title":"Cup","stake":"5","time_limit":"9m"}}"#
+        )
+        for sent in [user, Confirmation.unsupported.readable(user)] {
+            var writer = WireWriter()
+            sent.encode(into: &writer)
+            let bytes = writer.bytes
+            var reader = WireReader(bytes.span.bytes)
+            let received = try SignedUser(from: &reader)
+            #expect(received == sent && received.poolSettings.terms.stake == "5")
+            #expect((bytes[0] & 0x80 != 0) == (sent == user))
+        }
+    }
+
     @Test func `avoided users are named as in sub`() throws {
         let user = try user(#"{"sub":"u","exp":2e9,"hokm":{"avoid":["a",42]}}"#)
         #expect(user.avoided == ["a", "42"].map(Revocations.digest))

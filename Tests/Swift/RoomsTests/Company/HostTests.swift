@@ -23,6 +23,33 @@ import Testing
         for request in requests { #expect(stage.ask(stage[0], request) == "seats_locked") }
     }
 
+    @Test func `the role passes on from a host who does nothing, until a player acts`() {
+        let stage = TableStage(players: 4)
+        stage.send(stage[0], .leave)
+        #expect(stage.position.hostSeat == east)
+        stage.wait(59_000)
+        stage.send(stage[1], .say("I can't start"))
+        stage.wait(1_000)
+        #expect(stage.position.hostSeat == north)
+        for _ in 0..<3 {
+            stage.wait(50_000)
+            stage.ask(stage[2], .back)
+        }
+        #expect(stage.position.hostSeat == north)
+        stage.wait(600_000)
+        #expect(stage.position.hostSeat == west)
+        #expect(stage.ask(stage[2], .start) == "ok" && stage.position.isRunning)
+    }
+
+    @Test func `a creator who has waited for long can still start`() {
+        let stage = TableStage(players: 2)
+        stage.wait(30_000)
+        stage.ask(stage[1], .back)
+        stage.wait(31_000)
+        #expect(stage.position.hostSeat == east)
+        #expect(stage.ask(stage[0], .start) == "ok" && stage.position.hostSeat == south)
+    }
+
     @Test func `a full table without a host starts by itself`() {
         let stage = TableStage(players: 4) { $0.isHosted = false }
         #expect(stage.position.isRunning && stage.position.hostSeat == nil)

@@ -52,6 +52,7 @@ private enum LaterPart: RecordPart {
         stage.room.state.restoration.informed = 5
         stage.room.state.duty = .save
         stage.room.state.site?.terms.allowsHints = false
+        stage.room.state.site?.terms.title = "Cup"
         stage.room.state.openedBy = TableLink("ABC2340123456789AB")
         stage.room.state.timeUsages[Seat.all[1]] = .init(key: 7, lapses: 2, lag: 300)
         for part in later.all where part.tag != Subscribers.tag {
@@ -60,6 +61,25 @@ private enum LaterPart: RecordPart {
         let parts = RecordParts(format: format, all: later.all.reversed())
         let read = try room(stage.room.record(at: stage.now, parts: parts))
         #expect(read.record(at: stage.now) == stage.room.record(at: stage.now))
+    }
+
+    @Test func `the tagged parts are read as they were first written`() throws {
+        func read(_ part: any RecordPart.Type, _ bytes: [UInt8], into room: inout RoomState) throws
+        {
+            var reader = WireReader(bytes.span.bytes)
+            try part.decode(from: &reader, into: &room)
+        }
+        var room = TableStage(players: 1).room.state
+        _ = room.register(SignedUser(id: "u1"))
+        let terms: [UInt8] = [1, 13, 1, 11, 5, 3, 1, 1, 67, 6, 4, 1, 224, 212, 3]
+        let traits: [UInt8] = [2, 10, 1, 8, 2, 3, 1, 1, 55, 3, 1, 1]
+        try read(TaggedSiteRecord.self, [32] + terms + traits + [3, 3, 2, 5, 0], into: &room)
+        try read(HostWatch.self, [11, 1, 2, 1, 7, 2, 1, 0, 3, 2, 1, 9], into: &room)
+        let site = try #require(room.site)
+        #expect(site.terms.title == "C" && site.terms.timeLimit == .seconds(60))
+        #expect(site.users[0].traits.label == "7" && site.users[0].traits.isMuted)
+        #expect(site.shares.spent == [.milliseconds(5), .zero])
+        #expect(room.hostWatch.quiet?.key == 7 && room.hostWatch.idle == [9])
     }
 
     @Test func `tags are unique, and the parts of release 0_3_0 come first`() {

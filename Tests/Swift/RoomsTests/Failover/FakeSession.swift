@@ -185,7 +185,8 @@ extension ClusterStage {
             sessions[id]?.isClosed = true
         case .close(let id, _):
             sessions[id]?.isClosed = true
-        case .codeTaken, .queued, .matched, .assigned, .echoed, .contested, .drawn, .entryUsed:
+        case .codeTaken, .queued, .matched, .assigned, .echoed, .missing, .contested, .drawn,
+            .entryUsed:
             oracle.expect(false, "nobody asked for a new room: \(frame)")
         }
     }

@@ -1,14 +1,16 @@
 internal import AdminRoutes
 internal import Calls
 internal import Core
+internal import Gossip
 internal import JSON
+internal import Keys
 internal import PlayerProtocol
 internal import RoomMessages
 
 extension NodeCalls {
     static let matches: [any NodeCall.Type] = [
         GetMatch.self, OrderMatch.self, CancelMatch.self, GetMatchRecord.self, AskMatchOwner.self,
-        ListMatches.self, GetRunningMatches.self, WithdrawEntry.self,
+        GetReplayKey.self, ListMatches.self, GetRunningMatches.self, WithdrawEntry.self,
     ]
 }
 
@@ -69,6 +71,13 @@ struct OrderMatch: MatchCall {
     mutating func readDocument(_ body: [UInt8]) throws(AdminRefusal) {
         action = .order(try MatchOrder(json: body))
     }
+
+    func answer(on node: AdminNode) async throws -> CallReply {
+        if case .order(let order) = action, order.terms != order.terms.untagged {
+            try node.queries.requireSiteExtensions(for: "an order's title and time_limit need")
+        }
+        return try reply(to: await node.queries.answer(action, aboutMatch: id))
+    }
 }
 
 struct CancelMatch: MatchCall {
@@ -87,25 +96,26 @@ struct GetMatchRecord: MatchCall {
     let action = MatchRequest.Action.get
 
     func shown(_ match: [UInt8]) throws(AdminRefusal) -> [UInt8] {
-        var text: [UInt8] = []
-        if var scanner = try? JSONScanner(match.span.bytes, depthMax: MatchRecord.depthMax),
-            scanner.descend(to: "result")
-        {
-            text = scanner.compactText()
+        let ended = try EndedMatch(match, id: id)
+        return ended.record.file(result: ended.text)
+    }
+}
+
+/// Returns the key with which the game's page shows the record of a match.
+struct GetReplayKey: MatchCall {
+    static let route = AdminRoute.report("/v1/matches/{id}/replay", access: .site)
+
+    var id = ""
+    let action = MatchRequest.Action.get
+
+    func answer(on node: AdminNode) async throws -> CallReply {
+        let match = try reply(to: await node.queries.answer(action, aboutMatch: id))
+        _ = try EndedMatch(match.body, id: id)
+        guard let tokens = try await node.gossip.keyring().seatTokens else {
+            throw AdminRefusal.unavailable("this node has no locked memory left")
         }
-        // Before the end, it would show the cards of all players.
-        guard let result = try? JSONValue.parse(text, depthMax: MatchRecord.depthMax),
-            !result.isNull
-        else { throw .conflict("the match has no result yet") }
-        let record: MatchRecord?
-        do { record = try MatchRecord(of: result) } catch {
-            throw .conflict("match \(id): \(error)")
-        }
-        guard let record else {
-            throw AdminRefusal(
-                .notFound, "the match has no record: it was lost, or played on release 0.3.0")
-        }
-        return record.file(result: text)
+        let answer: JSONValue = ["replay": .string(ReplayKey(match: id).sealed(by: tokens))]
+        return CallReply(answer.bytes)
     }
 }
 

@@ -43,7 +43,7 @@ extension MatchOrder {
             try body["join_within"].time(in: Self.joinWithinRange, "1s to 24h") ?? joinWithin
         onAbsence = try body["on_absence"].choice() ?? onAbsence
         allowsWatchers = try body["watchers"].flag() ?? false
-        terms = try body.terms()
+        terms = try body.terms(with: options)
     }
 
     private static func seats(_ field: SiteField) throws(SiteField.Fault) -> [Place] {

@@ -53,6 +53,16 @@ extension NodeQueries {
         return await router.answer(MatchRequest(id: id, action, lineage: view.lineage))
     }
 
+    /// Throws while a server of the previous release would ignore what a site asks for.
+    ///
+    /// - Parameter subject: the start of the refusal's sentence, with its verb.
+    func requireSiteExtensions(for subject: String) throws(AdminRefusal) {
+        let older = gossip.snapshot.participants.first {
+            $0.modes.contains(.server) && !$0.metadata.capabilities.contains(.siteExtensions)
+        }
+        if let older { throw .unavailable("\(subject) this release on \(older.name) too") }
+    }
+
     private func askOwner(_ request: MatchRequest, within time: Duration) async -> MatchAnswer {
         let snapshot = gossip.snapshot
         let key = PlacementKey(code: request.room.number)

@@ -13,15 +13,29 @@ struct UserActions {
     /// It leaves time for the answer.
     private static let erasingTimeMax = Duration.seconds(15)
 
-    /// A token's `iat` is a time of the site's clock. So the removal also covers the time by which that
-    /// clock may be ahead, unless the balancers' tokens show that it is not (docs/decisions/game.md#removed-users).
     func remove(_ user: String) async throws(AdminRefusal) -> String {
+        try await revokeTokens(
+            Revocations.digest(of: user), "the user is removed, and earlier tokens are refused")
+    }
+
+    func mute(_ user: String) async throws(AdminRefusal) -> String {
+        try queries.requireSiteExtensions(for: "a mute needs")
+        return try await revokeTokens(
+            Revocations.chatDigest(of: user), "the user is muted with all earlier tokens")
+    }
+
+    /// A token's `iat` is a time of the site's clock. So the revocation also covers the time by which that
+    /// clock may be ahead, unless the balancers' tokens show that it is not (docs/decisions/game.md#removed-users).
+    ///
+    /// - Parameter done: the start of the report.
+    private func revokeTokens(_ digest: UInt64, _ done: String) async throws(AdminRefusal) -> String
+    {
         let now = UInt64(clamping: SystemClock.seconds)
-        var outcome = try await revoke(user, until: now)
+        var outcome = try await revoke(digest, until: now)
         let end = outcome.latestIssue ?? now + SiteClock.leewaySeconds
-        var text = "the user is removed, and earlier tokens are refused"
+        var text = done
         if end > now {
-            outcome = try await revoke(user, until: end)
+            outcome = try await revoke(digest, until: end)
             text +=
                 ", also with an iat up to \(end - now) s from now, since the site's clock may be ahead"
         }
@@ -31,10 +45,10 @@ struct UserActions {
     }
 
     /// Stores a revocation, and sends it to all nodes.
-    private func revoke(_ user: String, until time: UInt64) async throws(AdminRefusal)
+    private func revoke(_ digest: UInt64, until time: UInt64) async throws(AdminRefusal)
         -> (latestIssue: UInt64?, silent: [String])
     {
-        let revocation = Revocation(user: Revocations.digest(of: user), time: time)
+        let revocation = Revocation(user: digest, time: time)
         _ = try await queries.ask(StoreRevocation(revocation))
         let nodes = queries.gossip.snapshot.participants.filter { $0.modes != [.scaler] }
         let answers = await queries.askAll(

@@ -9,7 +9,7 @@ internal import StoreRuntime
 extension NodeCalls {
     static let users: [any NodeCall.Type] = [
         RemoveUser.self, StoreRevocation.self, ListRevocations.self, AnnounceRevocation.self,
-        EraseUser.self, EraseEvents.self,
+        EraseUser.self, EraseEvents.self, MuteUser.self,
     ]
 }
 
@@ -38,6 +38,23 @@ package struct RemoveUser: RoutedCall, NodeCall {
 
     func answer(on node: AdminNode) async throws -> ActionReport {
         ActionReport(try await UserActions(queries: node.queries).remove(user))
+    }
+}
+
+/// Silences a user at all tables, and with all earlier tokens.
+package struct MuteUser: RoutedCall, NodeCall {
+    package static let route = AdminRoute(
+        .post, "/v1/users/mute", access: .site, action: "users mute")
+    package static var fields: [CallField<Self>] {
+        [.user(\.user).required.audited(.hashedSubject)]
+    }
+
+    package var user = ""
+
+    package init() {}
+
+    func answer(on node: AdminNode) async throws -> ActionReport {
+        ActionReport(try await UserActions(queries: node.queries).mute(user))
     }
 }
 

@@ -76,8 +76,12 @@ struct SessionMonitor {
             guard moderation.filter.refuses(text, in: .chat) else { return nil }
             report(.word, .chatRefused, now: now)
             return .textRefused
+        case .input(.table(.share(let text))):
+            guard moderation.filter.refuses(shared: text) else { return nil }
+            report(.word, .chatRefused, now: now)
+            return .textRefused
         case .input(.table(.report)), .input(.table(.reportSpectator)),
-            .input(.table(.reportPerson)):
+            .input(.table(.reportPerson)), .input(.table(.complain)):
             guard case .inRoom = phase else { return .notJoined }
             guard withQuotas({ $0.reports.take($1, now: now) }) ?? true else {
                 report(.reports, .rateLimited, now: now)
@@ -100,8 +104,7 @@ struct SessionMonitor {
             for event in events { counters.count(event) }
         // These have no text for the word filter and no quota. They are listed, so that a new
         // message cannot pass unchecked.
-        // The page shows only names from a `share`, and those have passed the filter at their table.
-        case .ping, .input(.table(.share)), .input(.bots), .input(.trump), .input(.play),
+        case .ping, .input(.bots), .input(.trump), .input(.play),
             .input(.house),
             .input(.table(.sit(_, nil, _))), .input(.table(.arrange)), .input(.table(.remove)),
             .input(.table(.options)), .input(.table(.start)), .input(.table(.again)),

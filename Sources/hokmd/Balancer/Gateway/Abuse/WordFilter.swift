@@ -35,7 +35,19 @@ public struct WordFilter: Sendable {
     /// A filter that accepts everything.
     public init() {}
 
+    /// The most Persian words that are read as one.
+    private static let joinedWordsMax = 5
+
+    /// An entry of several words also matches without its spaces.
     mutating func add(_ entry: Entry) {
+        var joined = entry
+        joined.runs = LetterRun.joining(entry.runs[...])
+        insert(entry)
+        if joined.runs.count != entry.runs.count { insert(joined) }
+        count += 1
+    }
+
+    private mutating func insert(_ entry: Entry) {
         var node = 0
         for run in entry.runs {
             let edge = Edge(node: node, scalar: run.scalar)
@@ -43,7 +55,6 @@ public struct WordFilter: Sendable {
             children[edge] = node
         }
         entries[node, default: []].append(entry)
-        count += 1
     }
 
     public func refuses(_ text: String, in scope: Scope) -> Bool {
@@ -60,25 +71,51 @@ public struct WordFilter: Sendable {
     private func refuses(_ runs: [LetterRun], _ scope: Scope) -> Bool {
         var exceptedThrough = -1
         for start in runs.indices {
-            var node = 0
             var refusedThrough = -1
-            for end in start..<runs.count {
-                guard let child = children[Edge(node: node, scalar: runs[end].scalar)] else {
-                    break
-                }
-                node = child
-                for entry in entries[node] ?? []
-                where entry.scopes.contains(scope) && entry.matches(runs[start...end]) {
-                    if entry.isException {
-                        exceptedThrough = max(exceptedThrough, end)
-                    } else {
-                        refusedThrough = end
-                    }
+            func note(_ entry: Entry, through end: Int) {
+                guard entry.scopes.contains(scope) else { return }
+                if entry.isException {
+                    exceptedThrough = max(exceptedThrough, end)
+                } else {
+                    refusedThrough = max(refusedThrough, end)
                 }
             }
+            forEachMatch(atStartOf: runs[start...], note)
+            forEachJoinedMatch(atStartOf: runs[start...], note)
             if refusedThrough > exceptedThrough { return true }
         }
         return false
+    }
+
+    /// - Parameter found: gets each entry with the index of its last run.
+    private func forEachMatch(atStartOf runs: ArraySlice<LetterRun>, _ found: (Entry, Int) -> Void)
+    {
+        var node = 0
+        for end in runs.indices {
+            guard let child = children[Edge(node: node, scalar: runs[end].scalar)] else { return }
+            node = child
+            for entry in entries[node] ?? [] where entry.matches(runs[...end]) { found(entry, end) }
+        }
+    }
+
+    /// Persian joins the parts of a word by a space, a half-space or nothing. So whole words in a row count as one, but
+    /// only for an entry that spells all of them: two ordinary words often contain a third.
+    private func forEachJoinedMatch(
+        atStartOf runs: ArraySlice<LetterRun>, _ found: (Entry, Int) -> Void
+    ) {
+        guard runs.first?.isSpace == true else { return }
+        let ends = runs.dropFirst().prefix { $0.isSpace || $0.isPersian }.indices.filter {
+            runs[$0].isSpace
+        }
+        for end in ends.prefix(Self.joinedWordsMax).dropFirst() {
+            let word = LetterRun.joining(runs[...end])
+            // An entry with a `*` lacks the space at that end.
+            for spelling in [word[...], word.dropFirst()] {
+                forEachMatch(atStartOf: spelling) { entry, last in
+                    if last >= word.count - 2 { found(entry, end) }
+                }
+            }
+        }
     }
 }
 
@@ -102,6 +139,23 @@ struct LetterRun {
             runs.append(LetterRun(scalar: " "))
         }
         return runs
+    }
+
+    var isSpace: Bool { scalar == " " }
+    var isPersian: Bool { (0x600...0x6FF).contains(scalar.value) }
+
+    /// Returns the runs without the spaces between their words.
+    static func joining(_ runs: ArraySlice<LetterRun>) -> [LetterRun] {
+        var joined: [LetterRun] = []
+        for (index, run) in zip(runs.indices, runs) {
+            if run.isSpace, index != runs.startIndex, index != runs.endIndex - 1 { continue }
+            if joined.last?.scalar == run.scalar, run.scalar.properties.isAlphabetic {
+                joined[joined.count - 1].count += run.count
+            } else {
+                joined.append(run)
+            }
+        }
+        return joined
     }
 
     /// Whether this run is a listed one, or that one stretched. A doubled Latin letter makes another

@@ -203,7 +203,8 @@ extension HTTPHandler {
 
     private func answer(_ head: HTTPRequestHead, last: Bool = false) {
         switch routes.answer(head, isFromProxy: client.isProxy, isSecured: isSecured) {
-        case .challenge(let token): answer(challenge: token)
+        case .challenge(let token): answerLater { await $0.response(toChallenge: token) }
+        case .replay(let request): answerLater { await $0.replays(request).response }
         case .respond(var response):
             if overhead.isExhausted { log(.pipelining) }
             // The decoder stops after a request with an `Upgrade` header, such as an offer of
@@ -238,12 +239,10 @@ extension HTTPHandler {
         }
     }
 
-    private func answer(challenge token: String) {
+    private func answerLater(_ find: @escaping @Sendable (Routes) async -> HTTPResponse) {
         state = .answering
         loop.setDeadline(headDeadline, of: self)
-        let answer = loop.eventLoop.makeFutureWithTask { [routes] in
-            await routes.response(toChallenge: token)
-        }
+        let answer = loop.eventLoop.makeFutureWithTask { [routes] in await find(routes) }
         answer.assumeIsolated().whenSuccess { response in
             guard case .answering = self.state else { return }
             var response = response

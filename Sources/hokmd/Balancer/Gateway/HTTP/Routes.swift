@@ -18,6 +18,8 @@ public struct Routes: Sendable {
     public var loads: @Sendable () -> [NodeReport.Load] = { [] }
     /// Returns the answer to the ACME challenge with this token; nil if there is none.
     public var challenges: @Sendable (_ token: String) async -> [UInt8]? = { _ in nil }
+    package var replays: @Sendable (ReplayRequest) async -> ReplayRequest.Answer = { _ in .notFound
+    }
     /// Set for the port `redirect`, which serves nothing else but challenges.
     var redirect: RedirectTarget?
 
@@ -53,6 +55,8 @@ public struct Routes: Sendable {
         case refuse(HTTPResponse, Counter)
         /// Send the result of `response(toChallenge:)`.
         case challenge(token: String)
+        /// Send the answer of `replays`.
+        case replay(ReplayRequest)
     }
 
     /// A request of a load balancer or an engine.
@@ -108,6 +112,8 @@ public struct Routes: Sendable {
         case "/v1/lobby": return .respond(Self.methodNotAllowed("GET, HEAD"))
         case "/healthz", "/readyz":
             return .respond(Self.methodNotAllowed("GET, HEAD, OPTIONS"))
+        case _ where path.hasPrefix(ReplayRequest.path):
+            return ReplayRequest(head, path: path).map(Answer.replay) ?? .respond(Self.notFound)
         default: break
         }
         guard let file = site.all[path] else { return .respond(Self.notFound) }

@@ -49,6 +49,7 @@ public final class Authenticator: Sendable {
     private let issuer: String?
     private let audience: String?
     private let names: ClaimNames
+    private let pictureOrigins: [String]
     private let revoked = Mutex(Revocations())
     /// The latest `iat` of all valid tokens, and whether one of them came before its `iat`.
     private let siteClock = Mutex<(latest: UInt64?, isAhead: Bool)>((nil, false))
@@ -58,8 +59,9 @@ public final class Authenticator: Sendable {
 
     public init(
         mode: AuthMode, keys: VerificationKeys, issuer: String? = nil, audience: String? = nil,
-        names: ClaimNames = ClaimNames()
+        names: ClaimNames = ClaimNames(), pictureOrigins: [String] = []
     ) {
+        self.pictureOrigins = pictureOrigins
         self.names = names
         self.mode = mode
         self.issuer = issuer
@@ -181,6 +183,7 @@ public final class Authenticator: Sendable {
             let secondsLeft = (claims["exp"]?.double ?? now) + Self.leewaySeconds - now
             try PoolClaim.read(field["hokm"], into: &user, secondsLeft: Int(secondsLeft))
         }
+        user.traits = try TraitClaims.read(field, pictureOrigins: pictureOrigins)
         return TokenHolder(user: user, name: try field[names.name].read("a text", \.string))
     }
 

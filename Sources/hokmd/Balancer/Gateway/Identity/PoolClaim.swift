@@ -47,7 +47,7 @@ enum PoolClaim {
         settings.allowsBots = try hokm["bots"].flag() ?? true
         settings.ratingDifferenceMax =
             try hokm["max_rating_difference"].number(in: 0...2 * ratingMax).map { UInt32($0) }
-        settings.terms = try hokm.terms()
+        settings.terms = try hokm.terms(with: settings.options)
         return settings
     }
 

@@ -20,7 +20,8 @@ package struct SiteField {
 
     /// The members that orders and the claim `hokm` have in common.
     package static let sharedNames = [
-        "options", "on_absence", "time_bank", "watchers", "stake", "hints", "chat",
+        "options", "on_absence", "time_bank", "watchers", "stake", "hints", "chat", "title",
+        "time_limit",
     ]
 
     package init(path: String, value: JSONValue, takesQuotedNumbers: Bool = false) {
@@ -107,7 +108,7 @@ package struct SiteField {
         }
     }
 
-    package func terms() throws(Fault) -> SiteTerms {
+    package func terms(with options: TableOptions) throws(Fault) -> SiteTerms {
         var terms = SiteTerms()
         terms.timeBank = try self["time_bank"].time(in: SiteTerms.timeBankRange, "5s to 30m")
         terms.stake = try self["stake"].read("a text of 1 to 24 characters, such as \"50 coins\"") {
@@ -115,6 +116,20 @@ package struct SiteField {
         }
         terms.allowsHints = try self["hints"].flag() ?? true
         terms.allowsChat = try self["chat"].flag() ?? true
+        terms.title = try self["title"].line(lengthMax: SiteTerms.titleLengthMax)
+        terms.timeLimit = try self["time_limit"].time(in: SiteTerms.timeLimitRange, "10s to 4h")
+        guard terms.timeLimit == nil || options.turnSeconds > 0 else {
+            throw Fault("\(self["time_limit"].path) needs a turn_seconds above 0")
+        }
         return terms
+    }
+
+    /// Reads a text that the page shows in one line.
+    func line(lengthMax: Int) throws(Fault) -> String? {
+        try read("a text of 1 to \(lengthMax) characters") {
+            $0.text.flatMap(PlayerText.checkedChat).flatMap {
+                $0.unicodeScalars.count <= lengthMax ? $0 : nil
+            }
+        }
     }
 }

@@ -30,7 +30,7 @@ public struct Router {
     private var pinnedRoomCount = 0
     private var placement = RoomPlacement()
     private(set) var reachable: Set<NodeID> = []
-    /// The reachable servers that have `Capabilities.signsOfLife`.
+    /// The reachable servers that have `Capabilities.siteExtensions`.
     private var askingForSigns: Set<NodeID> = []
 
     private static let lobbyKey = PlacementKey(name: "lobby")
@@ -57,7 +57,7 @@ public struct Router {
 
     public mutating func linkUp(_ node: NodeID, capabilities: Capabilities = []) {
         reachable.insert(node)
-        if capabilities.contains(.signsOfLife) { askingForSigns.insert(node) }
+        if capabilities.contains(.siteExtensions) { askingForSigns.insert(node) }
     }
 
     public mutating func linkDown(_ node: NodeID) {

@@ -461,7 +461,7 @@ public struct SessionMachine {
             state = .attaching(attaching)
         case .close(_, let code): close(code, effects: &effects)
         case .paused, .output, .acknowledged, .queued, .matched, .assigned, .echoed, .drawn,
-            .entryUsed:
+            .entryUsed, .missing:
             return
         }
     }
@@ -529,7 +529,7 @@ public struct SessionMachine {
         case .close(_, let code): return close(code, effects: &effects)
         case .moved, .refused: rejoining.attempt.moved(by: node, now: now)
         case .paused, .output, .acknowledged, .codeTaken, .queued, .matched, .assigned, .echoed,
-            .contested, .drawn, .entryUsed:
+            .contested, .drawn, .entryUsed, .missing:
             // The server sent these before it received the rejoin. It repeats them after its
             // answer.
             return
@@ -561,6 +561,9 @@ public struct SessionMachine {
             queued.reply = .given
             queued.replaces = nil
             queued.position = position
+        case .missing(_, let count):
+            guard let position = queued.position else { return }
+            return effects.append(.send(ServerMessage.queued(position: position, missing: count)))
         case .refused(_, .removed) where queued.reply == .given:
             effects.append(.send(Revocations.notice))
             return close(.left, effects: &effects)
@@ -741,6 +744,8 @@ public struct SessionMachine {
         if let node {
             var profile = identity.profile
             profile.table = nil
+            // The room has the rest.
+            profile.user = profile.user?.untagged
             rejoining.membership.sendRejoin(
                 as: profile, to: node, reading: &reading, effects: &effects)
         }

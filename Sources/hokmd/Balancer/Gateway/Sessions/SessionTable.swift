@@ -225,7 +225,7 @@ extension SessionTable {
             case .attached(let id, _, _), .refused(let id, _), .moved(let id), .lost(let id),
                 .codeTaken(let id), .acknowledged(let id, _, _), .close(let id, _),
                 .queued(let id, _, _), .matched(let id, _, _), .assigned(let id, _, _, _),
-                .contested(let id), .drawn(let id), .entryUsed(let id, _, _):
+                .contested(let id), .drawn(let id), .entryUsed(let id, _, _), .missing(let id, _):
                 receive(frame, of: id, from: node, now, &generator)
             }
         }

@@ -90,7 +90,7 @@ struct RestoreCommand: ParsableCommand {
         if isFounding, manifest.stateFolder != nil {
             print(
                 "Entries of pools may have been used since \(manifest.time). They now need a token whose iat "
-                    + "is a minute later than the restore; see docs/site.md#entries.")
+                    + "is a minute later than the restore; see docs/site.md#collect-the-stakes.")
         }
         if isOriginal, !manifest.members.isEmpty {
             print("If the machines have new addresses, correct dns.addresses in the policy.")

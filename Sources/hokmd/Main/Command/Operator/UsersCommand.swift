@@ -1,11 +1,11 @@
 import ArgumentParser
 import NodeAdmin
 
-/// `hokmd users`: removes and erases the users of a site.
+/// `hokmd users`: removes, mutes and erases the users of a site.
 struct UsersCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "users", abstract: "Removes or erases a user of your site.",
-        subcommands: [Remove.self, Erase.self])
+        commandName: "users", abstract: "Removes, mutes or erases a user of your site.",
+        subcommands: [Remove.self, Mute.self, Erase.self])
 
     struct Remove: ParsableCommand {
         static let configuration = CommandConfiguration(
@@ -16,6 +16,17 @@ struct UsersCommand: ParsableCommand {
         @OptionGroup var options: OperatorOptions
 
         func run() throws { try options.perform(RemoveUser { $0.user = user }) }
+    }
+
+    struct Mute: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "mute",
+            abstract: "Silences a user at all tables, and with the user's earlier tokens.")
+        @Argument(help: "The ID of the user.")
+        var user: String
+        @OptionGroup var options: OperatorOptions
+
+        func run() throws { try options.perform(MuteUser { $0.user = user }) }
     }
 
     struct Erase: ParsableCommand {

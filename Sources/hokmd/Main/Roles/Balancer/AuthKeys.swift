@@ -50,7 +50,8 @@ final class AuthKeys: Sendable {
         names.name = site.authNameClaim?.text ?? names.name
         authenticator = Authenticator(
             mode: site.auth, keys: VerificationKeys(), issuer: site.authIssuer?.text,
-            audience: site.authAudience?.text, names: names)
+            audience: site.authAudience?.text, names: names,
+            pictureOrigins: site.pictureOrigins.map(\.text))
         await revocations.attach(authenticator)
         try use(settings, event: "loaded")
         guard let stored = url?.storedKeys() else {

@@ -55,6 +55,7 @@ struct PlayersRuntime {
         let certificates: Certificates
         let revocations: RevocationFollower
         let challenges: ACMEChallenges
+        let replays: ReplayDesk
         /// The rooms of this process; nil if it runs none.
         let rooms: RoomsService?
         let inheritance: NodeInheritance.Players?
@@ -132,6 +133,7 @@ struct PlayersRuntime {
         routes.site = files.site
         routes.unhealthyReason = { needs.instruments.loops.hangReason }
         routes.challenges = { await needs.challenges.answer(to: $0) }
+        routes.replays = { await needs.replays.answer($0) }
         routes.loads = { needs.reports.loads(within: RoomServer.reportInterval * 3) }
         listener = try await PlayerListener.start(
             host: players.host, port: players.port, inherited: needs.listeners,

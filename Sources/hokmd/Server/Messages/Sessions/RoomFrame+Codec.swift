@@ -8,14 +8,14 @@ extension RoomFrame: BatchedFrame {
         case matched, echoed, assigned
         /// `drawn` if the first flag is set, and otherwise `contested`.
         case signWanted
-        case entryUsed
+        case entryUsed, missing
 
         var flags: UInt8 {
             switch self {
             case .attached: FrameHead.first | FrameHead.second
             case .paused, .output, .acknowledged, .queued, .matched, .echoed, .signWanted:
                 FrameHead.first
-            case .refused, .moved, .lost, .codeTaken, .close, .assigned, .entryUsed: 0
+            case .refused, .moved, .lost, .codeTaken, .close, .assigned, .entryUsed, .missing: 0
             }
         }
     }
@@ -88,6 +88,9 @@ extension RoomFrame: BatchedFrame {
             writer.bare(Kind.entryUsed.rawValue, session)
             writer.room(room)
             writer.text(match)
+        case .missing(let session, let count):
+            writer.bare(Kind.missing.rawValue, session)
+            writer.count(count)
         case .echoed(let session, let isBinary, let payload):
             writer.byte(FrameHead(Kind.echoed.rawValue, isBinary).byte)
             writer.session(session)
@@ -150,6 +153,7 @@ extension RoomFrame: BatchedFrame {
             let room = try reader.room()
             let match = try reader.text(maxBytes: SessionLimits.messageBytesMax)
             self = .entryUsed(session, room, match: match)
+        case .missing: self = .missing(session, count: try reader.count(max: Int(UInt8.max)))
         case .echoed: self = .echoed(session, isBinary: head.hasFirst, try reader.message())
         case .paused, .output: throw .badValue
         }

@@ -154,6 +154,8 @@ public enum RoomFrame: Equatable, Sendable {
     /// The player's position in the queue. Only the first frame has the `id` of the client's
     /// `quick` message.
     case queued(SessionID, id: Int64?, position: Int)
+    /// So many more users must come before the user's pool can fill a table.
+    case missing(SessionID, count: Int)
     /// The lobby found a room, or chose a code for a new one. The session must attach to it with
     /// `quick`.
     case matched(SessionID, RoomCode, isNew: Bool)

@@ -1,6 +1,6 @@
 public import Core
 public import Game
-package import PlayerProtocol
+public import PlayerProtocol
 
 /// A match that a site has ordered. The caller has checked that the seats fit the options, and that
 /// they have at least one user and none twice.
@@ -56,6 +56,8 @@ public struct MatchRequest: Equatable, Sendable {
         case get
         case cancel
         case order(MatchOrder)
+        /// From a user whose connection has ended with the match.
+        case report(Complaint, by: Seat)
     }
 
     public var id: String
@@ -154,7 +156,12 @@ extension MatchRequest {
         case .order(let order):
             writer.byte(2)
             order.write(to: &writer)
-            order.terms.encode(into: &writer)
+            order.terms.writeUntagged(to: &writer)
+            if order.terms != order.terms.untagged { order.terms.write(to: &writer) }
+        case .report(let complaint, let seat):
+            writer.byte(3)
+            complaint.encode(into: &writer)
+            writer.byte(seat.rawValue)
         }
         return writer.bytes
     }
@@ -163,10 +170,12 @@ extension MatchRequest {
         var reader = WireReader(bytes)
         id = try reader.text(maxBytes: MatchOrder.idBytesMax)
         room = try RoomCode(from: &reader)
-        let kind = try reader.count(max: 2)
+        let kind = try reader.count(max: 3)
         action = kind == 1 ? .cancel : .get
+        if kind == 3 { action = .report(try Complaint(from: &reader), by: try Seat(from: &reader)) }
         guard kind == 2 else { return }
         var order = try MatchOrder(from: &reader)
+        if reader.remaining > 0 { order.terms = try SiteTerms(untagged: &reader) }
         if reader.remaining > 0 { order.terms = try SiteTerms(from: &reader) }
         action = .order(order)
     }

@@ -31,8 +31,10 @@ struct Matchmaker {
         var entryCheckAt = Instant.never
         /// The match that has used the entry.
         var paidMatch: String?
-        /// False if the gateway lacks `Capabilities.signsOfLife`.
+        /// False if the gateway lacks `Capabilities.siteExtensions`.
         var givesSigns = false
+        /// The number of missing users that the session has received last.
+        var missing: Int?
 
         func isKeptFrom(_ other: Seeker) -> Bool {
             avoided.contains(other.digest) || other.avoided.contains(digest)
@@ -242,7 +244,25 @@ struct Matchmaker {
                 LobbyEffect($0.gateway, .drawn($0.session))
             }
         }
-        return effects + settle(now: now, using: &generator)
+        return effects + settle(now: now, using: &generator) + announceMissing()
+    }
+
+    /// Tells each user who is not at a drawn table how many more users the pool needs, if that has changed.
+    private mutating func announceMissing() -> [LobbyEffect] {
+        let asked = drawn.sessions
+        let free = waiting.values.filter { !asked.contains($0.session) }
+        var outdated: [Seeker] = []
+        for (pool, seekers) in Dictionary(grouping: free, by: { Pairing.Pool(of: $0.user) }) {
+            let missing = max(0, pool.settings.options.houseRules.players - seekers.count)
+            for var seeker in seekers where seeker.givesSigns && seeker.missing != missing {
+                seeker.missing = missing
+                waiting[seeker.session] = seeker
+                outdated.append(seeker)
+            }
+        }
+        return outdated.sorted { $0.ticket < $1.ticket }.map {
+            LobbyEffect($0.gateway, .missing($0.session, count: $0.missing ?? 0))
+        }
     }
 
     /// Refuses the users whose entries can't pay, and has the others checked now and then.

@@ -36,6 +36,12 @@ struct Reception {
         guard turn.revocations != nil || !hasUsers else {
             return turn.send(.moved(arrival.session), to: arrival.gateway)
         }
+        var arrival = arrival
+        if let user = arrival.profile.user,
+            turn.revocations?.mutes(user.id, issuedAt: user.issuedAt) == true
+        {
+            arrival.profile.user?.traits.isMuted = true
+        }
         var refusal: ErrorCode?
         do throws(ErrorCode) {
             guard try prepare(for: attach, of: arrival, to: code, &rooms, cluster, in: &turn) else {

@@ -241,7 +241,10 @@ struct Room {
         if state.position.isRunning, isDeserted(), !Playouts.isNeeded(in: state) {
             Results.close(.abandoned, in: &state)
         }
-        guard let reason = state.site?.closing else { return Clocks.update(in: &state) }
+        guard let reason = state.site?.closing else {
+            TimeLimits.announce(in: &state)
+            return Clocks.update(in: &state)
+        }
         Outcomes.dismissAll(for: reason, in: &state)
         hasEnded = !owesSite() && !Outcomes.areAwaited(in: state)
     }

@@ -36,6 +36,7 @@ public enum MatchJSON {
         let name: String?
         let reporter: MatchSheet.Person?
         let match: String?
+        let reason: String?
         let chat: [ChatJSON]
     }
 
@@ -66,9 +67,11 @@ public enum MatchJSON {
         let pool = pool(of: room.matchNumber, in: room)
         let seats = seats(places(of: room), in: room.matchNumber, room)
         let ref = room.site?.placed?.order.ref ?? []
+        let score = room.table.playedScore
         return object(id: id(of: room), room: room.code, state: state(of: room), ref: ref) {
             $0.member("pool", encoding: pool)
             $0.member("seats", encoding: seats)
+            $0.member("score", encoding: score)
             $0.key("result")
             $0.null()
             rest(&$0)
@@ -214,7 +217,8 @@ public enum MatchJSON {
         case .reported(let person, let revision, let time, let details):
             let data = ReportJSON(
                 room: code.description, user: person.user, name: person.name,
-                reporter: details.reporter, match: details.match.map(id), chat: chat(in: room))
+                reporter: details.reporter, match: details.match.map(id),
+                reason: details.reason?.rawValue, chat: chat(in: room))
             return SiteEntry(
                 .playerReported, origin: "\(origin(0))-\(revision)", time: time,
                 data: data.encodedJSON)

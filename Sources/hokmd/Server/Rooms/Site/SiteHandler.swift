@@ -2,6 +2,7 @@ internal import Core
 internal import DequeModule
 internal import Game
 internal import Gossip
+internal import PlayerProtocol
 internal import RoomMessages
 internal import StoreMessages
 
@@ -105,6 +106,9 @@ struct SiteHandler {
         guard manager.isResponsible(for: code) else {
             return answer(query, .unavailable("the room is moving to another server"))
         }
+        if case .report(let complaint, let seat) = query.request.action {
+            return answer(query, report(complaint, by: seat, for: query.request, &manager))
+        }
         if let reason = store.refusal(ofOrder: false) { return answer(query, .refused(reason)) }
         guard let running = manager.rooms[code], let site = running.room.state.site,
             MatchJSON.id(of: running.room.state) == query.request.id
@@ -117,7 +121,7 @@ struct SiteHandler {
         switch query.request.action {
         case .order(let order) where order.digest != site.placed?.order.digest:
             answer(query, .conflict(Self.otherOrder))
-        case .order, .get:
+        case .order, .get, .report:
             let json = MatchJSON.open(running.room.state)
             answer(query, query.hasOpenedRoom ? .created(json) : .found(json))
         case .cancel:
@@ -126,6 +130,25 @@ struct SiteHandler {
             site.sheet == nil
                 ? answer(query, .found(MatchJSON.open(running.room.state))) : wait(query)
         }
+    }
+
+    /// Takes a report for as long as the match's room stays.
+    private func report(
+        _ complaint: Complaint, by seat: Seat, for request: MatchRequest,
+        _ manager: inout RoomManager
+    ) -> MatchAnswer {
+        guard let running = manager.rooms[request.room], !running.room.hasEnded,
+            MatchJSON.id(of: running.room.state, match: 1) == request.id,
+            let reporter = Reporter(on: seat, in: running.room.state)
+        else { return .notFound }
+        var answer = MatchAnswer.found([])
+        manager.change(request.room) { room in
+            do throws(ErrorCode) {
+                try Reports.add(
+                    complaint.target, reason: complaint.reason, by: reporter, in: &room.state)
+            } catch { answer = .notFound }
+        }
+        return answer
     }
 
     private static let otherOrder = "a match with this ID was ordered with another body"

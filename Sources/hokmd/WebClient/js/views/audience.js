@@ -69,7 +69,7 @@ export class AudienceList {
       }, h("bdi", { text: shown }), icon(isMuted ? "muted" : "sound")),
       h("button", {
         class: "round", type: "button", title: t("report"), "aria-label": `${t("report")}: ${shown}`,
-        data: { action: "report" }, onclick: () => this.app.company.report({ ticket }),
+        data: { action: "report" }, onclick: () => this.app.open("report", { ticket }),
       }, icon("flag")));
   }
 }

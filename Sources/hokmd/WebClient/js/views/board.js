@@ -2,11 +2,11 @@
 
 import { h, keyed } from "../dom.js";
 import { medallion } from "../faces/medallion.js";
-import { t } from "../i18n.js";
+import { isolate, t } from "../i18n.js";
 import { isArranged } from "../stakes.js";
 import { hasPartners, isHost, isMine, isMuted, isOtherPerson, openSeats, placeOf, seatAt, sideOf } from "../state.js";
 import { button } from "./controls.js";
-import { face, nameTag } from "./person.js";
+import { badgeOf, face, nameTag } from "./person.js";
 
 function noteOf(state, seat) {
   const player = state.seats[seat];
@@ -21,11 +21,13 @@ function noteOf(state, seat) {
 
 function chair(app, state, seat, note) {
   const player = state.seats[seat];
+  const { label } = badgeOf(state, seat);
+  const words = [label && isolate(label), note && t(note)].filter(Boolean).join(t("separator"));
   const onclick = note === "seat.tap" ? () => app.company.sit(seat) : isOtherPerson(state, seat) && (() => app.open("person", seat));
   return h(onclick ? "button" : "div", {
     class: `chair chair-${placeOf(state, seat)} ${sideOf(state, seat)} ${player ? "" : "free"} ${note === "away" ? "offline" : ""}`,
     data: { seat }, onclick,
-  }, face(state, seat, seat === state.host && h("span", { class: "tag", text: t("host") })), nameTag(player, isArranged(state) ? "seat.expected" : "seat.free"), note && h("small", { text: t(note) }));
+  }, face(state, seat, seat === state.host && h("span", { class: "tag", text: t("host") })), nameTag(player, isArranged(state) ? "seat.expected" : "seat.free"), words && h("small", { text: words }));
 }
 
 export class Board {
@@ -44,7 +46,7 @@ export class Board {
     this.chairs.forEach((place, offset) => {
       const seat = seatAt(state, offset);
       const note = noteOf(state, seat);
-      keyed(place, [count, seat, state.seats[seat], note, seat === state.host], () => offset < count && chair(this.app, state, seat, note));
+      keyed(place, [count, seat, state.seats[seat], badgeOf(state, seat), note, seat === state.host], () => offset < count && chair(this.app, state, seat, note));
     });
   }
 }

@@ -5,7 +5,7 @@ import { icon } from "../faces/icons.js";
 import { isolate, leftToRight, t } from "../i18n.js";
 import { isArranged, mayForfeit } from "../stakes.js";
 import { asPlayed, isBetweenMatches, isHost, isInMatch } from "../state.js";
-import { leaveQuestion, stakeText } from "../terms.js";
+import { leaveQuestion, stakeText, titleText } from "../terms.js";
 import { button, item } from "./controls.js";
 import { guideView } from "./guide.js";
 import { deviceView } from "./device.js";
@@ -17,6 +17,7 @@ import { practiceView } from "./practice.js";
 import { nameView, pictureView } from "./profile.js";
 import { recordView } from "./record.js";
 import { replayKey, replayView } from "./replay.js";
+import { reportView } from "./report.js";
 import { movingView } from "./saved.js";
 import { settingsView } from "./settings.js";
 import { sheetView } from "./sheet.js";
@@ -110,6 +111,7 @@ export class Dialogs {
       case "name": return nameView(app, subject);
       case "person": return personView(app, state, subject);
       case "replay": return replayView(app, state, subject);
+      case "report": return reportView(app, state, subject);
       case "record": return recordView(app, subject);
       case "device": return deviceView(app);
       case "standings": return standingsView(app, subject);
@@ -129,7 +131,7 @@ export class Dialogs {
     const opening = (panel, symbol = panel) => item(TITLES[panel] ?? panel, symbol, () => app.open(panel));
     const mayMiss = Boolean(state.ordered) && mayForfeit(state) && state.phase === "waiting" && !state.spectator;
     return h("div", { class: "items" },
-      h("p", { class: "faint", text: `${t("own.code", { code: leftToRight(state.room) })}${t("separator")}${optionsSummary(state)}` }),
+      h("p", { class: "faint", text: `${titleText(state.terms) || t("own.code", { code: leftToRight(state.room) })}${t("separator")}${optionsSummary(state)}` }),
       !isArranged(state) && item("share", "share", () => app.company.share()),
       !state.spectator && opening("device"),
       state.phase !== "waiting" && [opening("sheet"), opening("last")],

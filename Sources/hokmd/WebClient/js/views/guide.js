@@ -4,7 +4,7 @@
 import { h } from "../dom.js";
 import { counted, has, t } from "../i18n.js";
 import { site } from "../site.js";
-import { turnRule } from "../terms.js";
+import { limitText, turnRule } from "../terms.js";
 import { button } from "./controls.js";
 import { Lesson } from "./lesson.js";
 import { startPractice } from "./practice.js";
@@ -23,7 +23,7 @@ function tableRules(state) {
     .filter(Boolean).map((name) => `rules.${name}`);
   return [
     h("p", { class: "house-rule" }, h("b", { text: `${t(room ? "rules.table" : "rules.usual")}: ` }),
-      `${counted("rules.target", target)} ${turnRule(state)}`.trim()),
+      `${counted("rules.target", target)} ${turnRule(state)} ${limitText(state, "rules.limit")}`.trim()),
     h("ol", { class: "rules" }, keys.map((key) => h("li", { text: t(has(key + ending) ? key + ending : key) }))),
   ];
 }

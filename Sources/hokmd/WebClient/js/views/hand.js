@@ -6,6 +6,7 @@ import { hintFor } from "../hints.js";
 import { cardName, t } from "../i18n.js";
 import { handSize, legalCards, sortHand } from "../rules.js";
 import { canPlay } from "../state.js";
+import { allowDrag } from "./drag.js";
 
 const RATIO = 336 / 240;
 /// The least visible width of a card in one row, in pixels: upright phones, and wider screens.
@@ -54,6 +55,7 @@ export class Hand {
     this.element = h("div", { class: "hand", role: "group", "aria-label": t("your.cards"), dir: "ltr" });
     this.element.addEventListener("keydown", (event) => this.#key(event));
     this.element.addEventListener("focusin", (event) => this.#rove(event.target.closest("button")));
+    allowDrag(this.element, (card) => this.#choose(card, true));
     // Rotating or resizing the screen can change the available width, the size of the cards, or
     // both.
     this.sizes = new ResizeObserver(() => this.#place());
@@ -137,16 +139,16 @@ export class Hand {
     return button;
   }
 
-  #choose(card) {
+  #choose(card, isDropped = false) {
     const button = this.cards.get(card);
     if (this.state.phase !== "playing") return;
-    if (this.early === card) return this.app.moves.playEarly(card);
+    if (this.early === card) return isDropped || this.app.moves.playEarly(card);
     if (button.classList.contains("illegal")) {
       this.app.toast(t("error.must_follow_suit"), "bad");
       button.animate([{ translate: "0" }, { translate: "-5px" }, { translate: "5px" }, { translate: "0" }], 220);
       return;
     }
-    if (this.taps === 2 && this.raised !== card && matchMedia("(pointer: coarse)").matches) {
+    if (this.taps === 2 && !isDropped && this.raised !== card && matchMedia("(pointer: coarse)").matches) {
       this.raised = card;
       for (const [held, other] of this.cards) other.classList.toggle("raised", held === card);
       return;

@@ -15,6 +15,7 @@ import { OwnTables, nameList, presentAt, tableName } from "./owntables.js";
 import { practiceWay, startPractice } from "./practice.js";
 import { nameField, nameLabel } from "./profile.js";
 import { fileControls } from "./saved.js";
+import { siteButton } from "./sitelines.js";
 import { OpenTables } from "./tables.js";
 
 // Whether a request for a seat is under way. While the server does not answer, the player may
@@ -46,6 +47,7 @@ export class Lobby {
     });
     this.body = h("div", { class: "lobby-body" });
     this.problem = h("p", { class: "problem", role: "alert" });
+    this.wayBack = h("div", { class: "way-back" });
     this.tables = new OpenTables(() => this.#leaveInvitation("tables"), (room) => this.#sit(room));
     this.own = new OwnTables(app, (link) => this.#sit(link));
     this.mayPlay = !site.requiresToken || Boolean(app.model.user);
@@ -65,11 +67,11 @@ export class Lobby {
     // In a frame, the token is about to arrive.
     if (!this.mayPlay) {
       return h("section", { class: `sheet-card invited ${isFramed ? "late" : ""}` },
-        h("h2", { text: t("sign.in") }), h("p", { text: t("error.auth_required") }));
+        h("h2", { text: t("sign.in") }), h("p", { text: t("error.auth_required") }), this.problem, this.wayBack);
     }
     return [h("h2", { class: "welcome", text: t("welcome") }),
       h("div", { class: "you" }, this.portrait, user ? h("p", { class: "signed" }, h("bdi", { text: fitted(user.name) })) : nameLabel(this.name)),
-      this.problem, this.own.element, this.body];
+      this.problem, this.wayBack, this.own.element, this.body];
   }
 
   #picture() { return this.app.person(this.name.value.trim()).picture; }
@@ -86,6 +88,8 @@ export class Lobby {
     this.element.classList.toggle("busy", isOnTheWay(model));
     if (model.refusal !== this.refusal) setText(this.problem, model.refusal ?? "");
     this.refusal = model.refusal;
+    const isDeadEnd = Boolean(model.refusal) || (!this.mayPlay && !isFramed);
+    keyed(this.wayBack, [isDeadEnd], () => (model.user || !this.mayPlay) && siteButton(this.app, isDeadEnd));
     // An imported file may have brought another name.
     if (model.name !== this.savedName) this.name.value = this.savedName = model.name;
     const tables = this.mode === "ways" && !model.invitation ? model.tables : [];

@@ -59,6 +59,6 @@ export class MatchEnd {
     const state = asPlayed(model.state);
     setText(this.title, winnerText(state, "match", state.match.winner));
     this.title.classList.toggle("long", this.title.textContent.length > SHORT_TITLE);
-    keyed(this.outcome, [state.match, state.hands.length, state.notes.conceded], () => outcome(this.app, state, this.title));
+    keyed(this.outcome, [state.match, state.badges, state.hands.length, state.notes.conceded], () => outcome(this.app, state, this.title));
   }
 }

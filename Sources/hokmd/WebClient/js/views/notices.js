@@ -1,31 +1,19 @@
-// Screens without a table: waiting in the queue, a seat that another connection took, a lost room,
-// a match that ended early.
+// Screens without a table: a seat that another connection took, a lost room, a match that ended early.
 
 import { teamName } from "../announce.js";
-import { h, setText } from "../dom.js";
-import { picture, suitSign } from "../faces/deck.js";
+import { h } from "../dom.js";
+import { picture } from "../faces/deck.js";
 import { digits, t } from "../i18n.js";
+import { openRecord } from "../replays.js";
 import { hasStake, isArranged } from "../stakes.js";
 import { remembered, sideOf, teamsOf } from "../state.js";
 import { seatOfBrowser } from "../storage.js";
-import { endingTexts, stakeText } from "../terms.js";
+import { endingTexts } from "../terms.js";
 import { button } from "./controls.js";
+import { reportableSeats } from "./report.js";
+import { SiteLines, exitLabel } from "./sitelines.js";
 
-const exitButton = (app) => button("home", () => app.exit());
-
-export function queueView(app) {
-  const position = h("p", { class: "quiet-text", role: "status" });
-  const element = h("main", { class: "quiet" },
-    h("div", { class: "turning", "aria-hidden": "true" }, ...["S", "H", "C", "D"].map((suit) => suitSign(suit))),
-    h("h1", { text: t("queue.title") }),
-    position,
-    h("p", { class: "faint", text: t(app.model.user?.pool?.bots === false ? "queue.people" : "queue.about") }),
-    h("button", { class: "button", type: "button", text: t("cancel"), onclick: () => app.home() }));
-  return {
-    element,
-    update: ({ state }) => setText(position, t("queue.position", { n: state.queued ?? 1 })),
-  };
-}
+const exitButton = (app) => button("home", () => app.exit(), { text: exitLabel(app.model.state, "home") });
 
 export function takenView(app) {
   const element = h("main", { class: "quiet" },
@@ -73,11 +61,16 @@ export function endedView(app) {
   const { state, user } = app.model;
   const [headline, lines] = endingTexts(state);
   const title = h("h1", { tabindex: -1, text: headline });
+  const { replay, final } = state.outcome ?? {};
+  const siteLines = new SiteLines();
   const isOfPool = user?.pool && !state.ordered && state.seat !== null;
   const element = h("main", { class: "quiet" },
     lastScore(state) ?? h("div", { class: "quiet-card", "aria-hidden": "true" }, picture(null)),
     title, h("p", { class: "quiet-text", text: lines.join(" ") }),
-    state.terms?.stake && h("p", { class: "faint", text: stakeText(state.terms) }),
-    h("div", { class: "row" }, isOfPool && button("match.next", () => app.home(), { look: "button primary" }), exitButton(app)));
-  return { element, title, update: () => {} };
+    siteLines.element,
+    h("div", { class: "row" }, isOfPool && button("match.next", () => app.home(), { look: "button primary" }), exitButton(app)),
+    h("div", { class: "row" },
+      replay && final && button("record", () => openRecord(app, replay), { look: "way plain", symbol: "eye" }),
+      reportableSeats(state).length > 0 && button("report", () => app.open("report"), { look: "way plain", symbol: "flag" })));
+  return { element, title, update: (model) => siteLines.update(model) };
 }

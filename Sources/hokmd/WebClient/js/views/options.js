@@ -2,7 +2,7 @@
 
 import { h, setText } from "../dom.js";
 import { digits, errorText, t } from "../i18n.js";
-import { bankText, stakeText, turnSeconds } from "../terms.js";
+import { bankText, limitText, stakeText, turnSeconds } from "../terms.js";
 import { choice } from "./choice.js";
 import { button } from "./controls.js";
 
@@ -27,27 +27,49 @@ export function optionsSummary(state) {
   const turn = n === undefined ? [] : [t(n ? "terms.turn" : "terms.no.limit", { n })];
   const bots = state.notes.bots === "normal" ? [] : [t(`terms.${state.notes.bots}`)];
   const rules = houseRules(state).map((key) => t(key));
-  return [stakeText(state.terms), t("terms.target", { n: state.target }), ...turn, bankText(state), ...bots, ...rules].filter(Boolean).join(t("separator"));
+  const times = [...turn, bankText(state), limitText(state, "terms.limit")];
+  return [stakeText(state.terms), t("terms.target", { n: state.target }), ...times, ...bots, ...rules].filter(Boolean).join(t("separator"));
+}
+
+/**
+ * @param {string} name
+ * @param {number[]} values
+ * @param {(value: number) => string} label
+ * @param {number} chosen
+ * @param {(change: object) => void} take
+ */
+export const numberChoice = (name, values, label, chosen, take) => h("div", { data: { option: name } },
+  choice(t(`option.${name}`), values.map((n) => [n, label(n)]), chosen, (value) => take({ [name]: value })));
+
+/**
+ * Returns the controls for the number of players and the house rules.
+ * @param {{players: number, no_trump?: boolean, redeal?: boolean}} options
+ * @param {(change: object) => void} take
+ */
+export function houseChoices(options, take) {
+  const about = h("p", { class: "faint small-print", "aria-live": "polite", text: t(`house.${options.players}.about`) });
+  const players = numberChoice("players", [4, 3, 2], digits, options.players, (change) => {
+    setText(about, t(`house.${change.players}.about`));
+    take(change);
+  });
+  players.append(about);
+  const toggle = (name) => h("button", {
+    class: "switch", type: "button", role: "switch", "aria-checked": String(Boolean(options[name])), data: { option: name },
+    onclick: ({ currentTarget }) => {
+      const isOn = currentTarget.getAttribute("aria-checked") !== "true";
+      currentTarget.setAttribute("aria-checked", isOn);
+      take({ [name]: isOn });
+    },
+  }, h("span", {}, h("b", { text: t(`house.${name}`) }), h("span", { class: "faint small-print", text: t(`house.${name}.about`) })));
+  return [h("h3", { text: t("house") }), players, ...SWITCHES.map(toggle)];
 }
 
 export function optionsView(app, state) {
   const draft = { ...state.options, players: state.seats.length };
   let { bots } = state.notes;
   let saved = JSON.stringify([draft, bots]);
-  const aboutPlayers = h("p", { class: "faint small-print", "aria-live": "polite", text: t(`house.${draft.players}.about`) });
   const problem = h("p", { class: "problem", role: "alert" });
-  const oneOf = (name, values, label) => h("div", { data: { option: name } },
-    choice(t(`option.${name}`), values.map((n) => [n, label(n)]), draft[name], (value) => {
-      draft[name] = value;
-      setText(aboutPlayers, t(`house.${draft.players}.about`));
-    }), name === "players" && aboutPlayers);
-  const toggle = (name) => h("button", {
-    class: "switch", type: "button", role: "switch", "aria-checked": String(Boolean(draft[name])), data: { option: name },
-    onclick: ({ currentTarget }) => {
-      draft[name] = !draft[name];
-      currentTarget.setAttribute("aria-checked", draft[name]);
-    },
-  }, h("span", {}, h("b", { text: t(`house.${name}`) }), h("span", { class: "faint small-print", text: t(`house.${name}.about`) })));
+  const take = (change) => Object.assign(draft, change);
   // Both requests leave at once, so that neither can come after the start of the match.
   const save = async () => {
     saved = JSON.stringify([draft, bots]);
@@ -66,8 +88,9 @@ export function optionsView(app, state) {
   };
   const onclose = () => saved === JSON.stringify([draft, bots]) || save();
   return h("form", { class: "settings", onsubmit, onclose },
-    oneOf("target", TARGETS, digits), oneOf("turn_seconds", TURN_SECONDS, (n) => t(n ? "seconds" : "none", { n })),
+    numberChoice("target", TARGETS, digits, draft.target, take),
+    numberChoice("turn_seconds", TURN_SECONDS, (n) => t(n ? "seconds" : "none", { n }), draft.turn_seconds, take),
     strengthChoice(bots, (value) => { bots = value; }),
-    h("h3", { text: t("house") }), oneOf("players", [4, 3, 2], digits), SWITCHES.map(toggle),
+    houseChoices(draft, take),
     h("div", { class: "row" }, problem, button("save", null, { look: "button primary", type: "submit" })));
 }

@@ -15,8 +15,18 @@ export function nameTag(player, empty = "seat.free") {
   return h("bdi", { class: `seat-name ${text.length > SHORT_NAME ? "long" : ""}`, text });
 }
 
-export const face = ({ seats, terms }, seat, ...badges) =>
-  h("span", { class: "face" }, seats[seat] ? portrait(portraitOf(seats[seat])) : icon(terms ? "people" : "plus"), badges);
+/** Returns the picture and the label that a site has given the user on this seat. */
+export const badgeOf = ({ seats, badges }, seat) => (seats[seat]?.bot === false && badges?.[seat]) || {};
+
+/** Returns the picture of a seat's player. The drawn one stands in for a site's picture that does not load. */
+export function pictureAt(state, seat) {
+  const drawn = portrait(portraitOf(state.seats[seat]));
+  const src = badgeOf(state, seat).picture;
+  return src ? h("img", { class: "portrait photo", src, alt: "", onerror: ({ target }) => target.replaceWith(drawn) }) : drawn;
+}
+
+export const face = (state, seat, ...marks) =>
+  h("span", { class: "face" }, state.seats[seat] ? pictureAt(state, seat) : icon(state.terms ? "people" : "plus"), marks);
 
 /// Returns an invisible button that covers a person's picture.
 export const personButton = (app, player, seat) => h("button", {
@@ -41,6 +51,6 @@ export function personView(app, state, seat) {
     arranges && state.seats.map((player, other) => other !== seat &&
       item("swap", "swap", closing(() => company.swap(seat, other)), { text: swapText(player, other), "data-seat": other })),
     item(isMuted ? "unmute" : "mute", isMuted ? "sound" : "muted", closing(() => company.toggleMute(person))),
-    item("report", "flag", closing(() => company.report({ seat }))),
+    item("report", "flag", () => app.open("report", typeof person === "number" ? { person } : { seat })),
     arranges && item("remove", "leave", () => app.open("remove", seat)));
 }

@@ -1,18 +1,17 @@
-// "Practise": a match against bots that starts with one tap, and the dialog for its length and strength.
+// "Practise": a match against bots that starts with one tap, and the dialog for its options.
 
 import { h } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { digits, t } from "../i18n.js";
-import { choice } from "./choice.js";
-import { TARGETS, strengthChoice } from "./options.js";
+import { TARGETS, houseChoices, numberChoice, strengthChoice } from "./options.js";
 
 /**
  * @param {import("../app.js").App} app
  * @param {string} name
  */
 export function startPractice(app, name) {
-  const { target, bots } = app.model.settings.practice ?? {};
-  app.create(name, { turn_seconds: 0, target });
+  const { bots, ...options } = app.model.settings.practice ?? {};
+  app.create(name, { ...options, turn_seconds: 0 });
   app.onJoined = () => {
     if (bots) app.ask({ type: "strength", bots });
     app.company.start();
@@ -32,7 +31,7 @@ export const practiceWay = (start, choose) => h("div", { class: "practice-way" }
  * @param {string} name
  */
 export function practiceView(app, name) {
-  const draft = { target: 7, bots: "normal", ...app.model.settings.practice };
+  const draft = { target: 7, bots: "normal", players: 4, ...app.model.settings.practice };
   const keep = (/** @type {object} */ change) => app.change("practice", { ...draft, ...change });
   const onsubmit = (/** @type {Event} */ event) => {
     event.preventDefault();
@@ -40,8 +39,9 @@ export function practiceView(app, name) {
     startPractice(app, name);
   };
   return h("form", { class: "settings", onsubmit },
-    h("div", { data: { option: "target" } },
-      choice(t("option.target"), TARGETS.map((n) => [n, digits(n)]), draft.target, (/** @type {number} */ target) => keep({ target }))),
+    numberChoice("target", TARGETS, digits, draft.target, keep),
     strengthChoice(draft.bots, (bots) => keep({ bots })),
-    h("button", { class: "button primary", type: "submit", text: t("start"), data: { action: "start" }, "data-first": true }));
+    houseChoices(draft, keep),
+    h("div", { class: "row" },
+      h("button", { class: "button primary", type: "submit", text: t("start"), data: { action: "start" }, "data-first": true })));
 }

@@ -9,6 +9,7 @@ import { tallyText } from "../tally.js";
 import { button } from "./controls.js";
 import { face, nameTag, personButton } from "./person.js";
 import { openReplay } from "./replay.js";
+import { SiteLines, exitLabel } from "./sitelines.js";
 import { WatcherBar } from "./watcher.js";
 
 function noteOf({ seats, ready, seat: own }, seat) {
@@ -40,17 +41,19 @@ export class Rematch {
     const next = this.isOfPool && button("match.next", () => app.leave(() => app.home()), { look: "button gold" });
     this.again = button("rematch", toggleReady, { look: next ? "button" : "button gold" });
     this.actions = h("div", { class: "end-actions" });
+    this.lines = new SiteLines();
     const parts = app.model.state.ordered ? h("h2", { text: t("ordered.over") })
       : [h("div", {}, h("h2", { text: t("rematch.title") }), this.about, this.tally), this.players, this.watcher.element, this.again, next];
-    this.element = h("div", { class: "desk" }, parts, this.actions);
+    this.element = h("div", { class: "desk" }, this.lines.element, parts, this.actions);
   }
 
   update(model) {
     const { app } = this;
     const { state } = model;
     this.watcher.update(model);
+    this.lines.update(model);
     this.#countDown(model.status.kind === "open" ? state : { ...state, startsAt: null });
-    keyed(this.players, [state.seats, state.ready, state.seat], () =>
+    keyed(this.players, [state.seats, state.badges, state.ready, state.seat], () =>
       teamsOf(state).flatMap((team) => seatsOf(state, team)).map((seat) => readiness(app, state, seat)));
     setText(this.tally, tallyText(model));
     const isReady = state.ready.includes(state.seat);
@@ -60,7 +63,7 @@ export class Rematch {
     keyed(this.actions, [isHost(state), state.hands.length], () => [
       isHost(state) && button("partners", () => app.company.reopen(), { symbol: "swap", text: t(hasPartners(state) ? "partners" : "seats") }),
       state.hands.length > 0 && button("replay", () => openReplay(app, app.model.state.hands[0]?.hand ?? 1), { symbol: "eye" }),
-      button("home", () => app.leave(), { symbol: "leave", text: t("leave.short") }),
+      button("home", () => app.leave(), { symbol: "leave", text: exitLabel(state, "leave.short") }),
     ]);
   }
 

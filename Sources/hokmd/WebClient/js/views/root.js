@@ -6,7 +6,8 @@ import { Chat } from "./chat.js";
 import { Dialogs } from "./dialogs.js";
 import { Lobby } from "./lobby.js";
 import { MatchEnd } from "./match.js";
-import { endedView, lostView, queueView, takenView } from "./notices.js";
+import { endedView, lostView, takenView } from "./notices.js";
+import { queueView } from "./queue.js";
 import { TableView } from "./table.js";
 import { WaitingRoom } from "./waiting.js";
 

@@ -5,6 +5,7 @@ import { icon } from "../faces/icons.js";
 import { t } from "../i18n.js";
 import { fetchRecords } from "../recorder.js";
 import { REPLAY_TYPE, readReplayFile, replayFileText } from "../replayfile.js";
+import { showSavedMatch } from "../replays.js";
 import { TABLES_TYPE, importTables, tablesFileText } from "../tablesfile.js";
 
 /** @typedef {import("../app.js").App} App */
@@ -81,8 +82,7 @@ export function fileControls(app) {
     else if (typeof file === "string") {
       setText(problem, t(`file.${file}`));
       problem.scrollIntoView({ block: "nearest" });
-    } else if (input.isConnected && file.moments) app.open("record", file);
-    else if (input.isConnected) app.open("replay", { file, replay: file.replays[0], step: 0 });
+    } else if (input.isConnected) showSavedMatch(app, file);
   });
   /** @type {(action: string, symbol: string, onclick: () => void) => HTMLElement} */
   const control = (action, symbol, onclick) => h("button", { class: "way plain", type: "button", data: { action }, onclick }, icon(symbol), t(action));

@@ -6,19 +6,23 @@ import { suitSign } from "../faces/deck.js";
 import { digits, isolate, playerName, t } from "../i18n.js";
 import { NO_TRUMP, TRICKS_TO_WIN } from "../rules.js";
 import { SIDES, hasPartners, teamsOf } from "../state.js";
+import { clockText } from "../terms.js";
 
 class Side {
   constructor(which) {
     this.name = h("span", { class: "side-name" });
     this.players = h("span", { class: "side-players" });
+    this.time = h("span", { class: "side-time", title: t("limit.left") });
     this.points = h("span", { class: "side-points" });
     this.marks = h("span", { class: "marks", role: "img" });
     this.element = h("div", { class: `score-side ${which}` },
-      this.points, h("div", { class: "side-words" }, this.name, this.players, this.marks));
+      this.points, h("div", { class: "side-words" }, this.name, this.players, this.marks, this.time));
   }
 
   update(state, team) {
+    const seconds = state.timeLeft[team];
     setText(this.name, teamName(state, team));
+    setText(this.time, seconds === undefined ? "" : clockText(seconds));
     setText(this.players, state.spectator || !hasPartners(state) ? "" : teamPlayers(state, [team]));
     setText(this.points, digits(state.score[team]));
     setAttribute(this.marks, "aria-label", `${t("tricks")}: ${digits(state.tricks[team])}`);

@@ -4,10 +4,10 @@ import { nameOf } from "../announce.js";
 import { h, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { portrait, portraitOf } from "../faces/portraits.js";
-import { playerName, t } from "../i18n.js";
+import { isolate, playerName, t } from "../i18n.js";
 import { hasStandIn, isMine, isMuted, isOtherPerson, placeOf, seatAt, sideOf } from "../state.js";
 import { Bubble } from "./bubble.js";
-import { SHORT_NAME, personButton } from "./person.js";
+import { SHORT_NAME, badgeOf, personButton, pictureAt } from "./person.js";
 import { Ring } from "./ring.js";
 
 // While the cards are drawn, the crown is hidden until the ace has been shown.
@@ -49,13 +49,15 @@ export class SeatView {
       player ? "" : "free", state.turn?.seat === seat ? "turn" : "",
       away || (isReplaced && !mine) ? "offline" : "", crowned(state, seat) ? "is-hakem" : "",
     ].filter(Boolean).join(" "));
-    const face = player && portraitOf(player);
-    keyed(this.face, [face], () => face && portrait(face));
+    const { picture, label } = badgeOf(state, seat);
+    keyed(this.face, [player && portraitOf(player), picture], () => player && pictureAt(state, seat));
     setText(this.name, player ? playerName(player) : t("seat.free"));
     this.name.classList.toggle("long", this.name.textContent.length > SHORT_NAME);
     const role = crowned(state, seat) ? "hakem" : !mine && isMine(state, seat) && "partner";
     const notes = isReplaced ? ["away.bot"] : away ? ["offline"] : [role, player?.bot && "bot", isMuted(state, seat) && "muted"];
-    setText(this.note, notes.filter(Boolean).map((key) => t(key).toLowerCase()).join(t("separator")));
+    const words = notes.filter(Boolean).map((key) => t(key).toLowerCase()).join(t("separator"));
+    // The line has no room for both, and the crown and the seat's place also show the role.
+    setText(this.note, label && !away && !isReplaced && !isMuted(state, seat) ? isolate(label) : words);
     setAttribute(this.element, "aria-label", player ? nameOf(state, seat) : t("seat.free"));
     const cards = place === "bottom" && !state.spectator ? 0 : state.counts[seat];
     setText(this.count, cards ? t("cards.left", { n: cards }) : "");

@@ -22,12 +22,12 @@ const standingsTable = (table) => h("table", { class: "sheet standings" },
  * @param {import("../tablelist.js").PastMatch} match
  * @param {(() => void) | undefined} onclick opens its replay, if there is one
  */
-function pastMatch({ id, at, seats, score, winner }, onclick) {
+function pastMatch({ id, at, seats, score, winner, isShared }, onclick) {
   const teams = [winner, ...[...score.keys()].filter((team) => team !== winner)];
   const winners = nameList(seats.filter((player, seat) => player && seat % score.length === winner).map(playerName));
   const points = teams.map((team) => digits(score[team] ?? 0)).join(` ${t("score.to")} `);
   const time = new Date(at).toLocaleString(current(), { dateStyle: "medium", timeStyle: "short" });
-  const words = h("span", {}, t("own.winners", { winners, points }), h("small", { text: time }));
+  const words = h("span", {}, t("own.winners", { winners, points }), h("small", { text: isShared ? time + t("separator") + t("own.shared") : time }));
   return h("li", {}, onclick
     ? h("button", { class: "item", type: "button", title: t("replay"), data: { action: `replay ${id}` }, onclick }, words, icon("eye"))
     : h("p", { class: "item" }, words));

@@ -7,6 +7,7 @@ import { linkTo } from "../links.js";
 import { isArranged } from "../stakes.js";
 import { awaitsPeople, hasPartners, isHost, isHosted, personCount } from "../state.js";
 import { tallyText } from "../tally.js";
+import { titleText } from "../terms.js";
 import { Board } from "./board.js";
 import { button, tool } from "./controls.js";
 import { inviteView } from "./invite.js";
@@ -52,7 +53,8 @@ export class WaitingRoom {
     const persons = personCount(state);
     const free = state.seats.length - persons;
     const missing = state.seats.filter((player) => !player?.online).length;
-    setText(this.title, t(this.isArranged ? "ordered.title" : isHost(state) ? "waiting.own" : name ? "waiting.of" : "waiting.title", { name }));
+    const title = this.isArranged ? "ordered.title" : isHost(state) ? "waiting.own" : name ? "waiting.of" : "waiting.title";
+    setText(this.title, titleText(state.terms) || t(title, { name }));
     setText(this.count, this.isArranged ? (missing ? counted("ordered.missing", missing) : "")
       : counted("players", persons) + (free ? t("comma") + counted("seats.free", free) : ""));
     setText(this.note, noteOf(model, free));

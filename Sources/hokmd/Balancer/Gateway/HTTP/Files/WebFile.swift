@@ -13,6 +13,7 @@ public struct WebFile: Sendable {
     private var directives: [String] = []
     /// The origins whose pages may show this file in a frame.
     private var embedOrigins: [String] = []
+    private var pictureOrigins: [String] = []
     /// Whether scripts of all origins may import this file.
     private var isShared = false
 
@@ -33,12 +34,13 @@ public struct WebFile: Sendable {
         isShared = true
     }
 
-    init(_ page: WebPage, embedOrigins: [String]) {
+    init(_ page: WebPage, embedOrigins: [String], pictureOrigins: [String] = []) {
         self.init(contentType: "text/html; charset=utf-8", body: ByteBuffer(string: page.tail))
         head = page.head
         compressedBody = GzipTail(Array(page.tail.utf8))
         directives = page.directives(alsoAllowing: ["'self'"])
         self.embedOrigins = embedOrigins
+        self.pictureOrigins = pictureOrigins
     }
 
     /// Returns the file, or a 304 response if the client already has this version.
@@ -90,13 +92,14 @@ extension WebFile {
         }
     }
 
-    /// The page may load files and run scripts only from this server, and only pages of
+    /// The page may load files and run scripts only from this server, apart from the pictures of users. Only pages of
     /// `embedOrigins` can show it in a frame.
     private func contentSecurityPolicy(_ hosts: [String]) -> String {
         let ancestors = embedOrigins.isEmpty ? "'none'" : embedOrigins.joined(separator: " ")
+        let images = (["'self'", "data:"] + pictureOrigins).joined(separator: " ")
         return
             "default-src 'self'; connect-src \(Self.connectSources(hosts).joined(separator: " ")); "
-            + "img-src 'self' data:; object-src 'none'; base-uri 'none'; "
+            + "img-src \(images); object-src 'none'; base-uri 'none'; "
             + "form-action 'none'; frame-ancestors \(ancestors)"
     }
 

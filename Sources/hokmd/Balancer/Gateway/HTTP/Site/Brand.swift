@@ -15,6 +15,8 @@ public struct Brand: Equatable, Sendable {
     private var texts: [String: [String: String]] = [:]
     /// The link of an invitation, with `{room}` in place of the room code, or `{table}` in place of a table's link.
     private var invitation: String?
+    /// Where the page sends a user who has nothing more to do in the game.
+    private var home: String?
 
     private static let languages = ["fa", "en"]
     /// The keys of texts that the page had in earlier releases. A file that replaces them stays valid.
@@ -28,7 +30,7 @@ public struct Brand: Equatable, Sendable {
     init(json bytes: [UInt8]) throws(BrandError) {
         let json: JSONValue
         do { json = try JSONValue(written: bytes) } catch { throw BrandError(error.sentence) }
-        let names = ["title", "colors", "texts", "invitation"]
+        let names = ["title", "colors", "texts", "invitation", "home"]
         _ = try Self.members(of: json, at: "the file", allowed: names)
         for list in try Self.members(of: json["texts"], at: "texts", allowed: Self.languages) {
             try readTexts(list.value, language: list.key)
@@ -41,15 +43,23 @@ public struct Brand: Equatable, Sendable {
             if let title { texts[language, default: [:]]["title"] = title }
         }
         try readColors(json["colors"])
+        home = try json["home"].map { value throws(BrandError) in try Self.text(value, at: "home") }
+        guard home.map(Self.isWebAddress) ?? true else {
+            throw BrandError("home must be an http or https URL")
+        }
         guard let value = json["invitation"] else { return }
         let link = try Self.text(value, at: "invitation")
-        guard link.hasPrefix("https://") || link.hasPrefix("http://"),
+        guard Self.isWebAddress(link),
             link.contains("{room}") || link.contains("{table}")
         else {
             throw BrandError(
                 "invitation must be an http or https URL that contains {room} or {table}")
         }
         invitation = link
+    }
+
+    private static func isWebAddress(_ text: String) -> Bool {
+        text.hasPrefix("https://") || text.hasPrefix("http://")
     }
 
     /// The title for places that have only one language, such as the preview of a link.
@@ -60,6 +70,7 @@ public struct Brand: Equatable, Sendable {
     var settings: JSONValue {
         var settings: JSONValue = [:]
         settings["invitation"] = invitation.map { .string($0) }
+        settings["home"] = home.map { .string($0) }
         for language in Self.languages {
             settings[language] = texts[language].map { list in
                 .object(list.sorted { $0.key < $1.key }.map { .init($0.key, .string($0.value)) })

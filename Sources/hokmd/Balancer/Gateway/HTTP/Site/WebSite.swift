@@ -8,6 +8,7 @@ public final class WebSite: Sendable {
     /// The path below which everything is served, without a slash at the end. It may be empty.
     let basePath: String
     private let embedOrigins: [String]
+    private let pictureOrigins: [String]
     private let requiresToken: Bool
     private let files: Mutex<[String: WebFile]>
 
@@ -17,8 +18,13 @@ public final class WebSite: Sendable {
     /// - Parameters:
     ///   - embedOrigins: the origins whose pages may show the page in a frame and send it a token;
     ///     `*` allows all.
+    ///   - pictureOrigins: those from which the page may load the pictures of users.
     ///   - requiresToken: whether the page tells guests to sign in instead of offering a seat.
-    public init(basePath: String = "", embedOrigins: [String] = [], requiresToken: Bool = false) {
+    public init(
+        basePath: String = "", embedOrigins: [String] = [], pictureOrigins: [String] = [],
+        requiresToken: Bool = false
+    ) {
+        self.pictureOrigins = pictureOrigins
         self.requiresToken = requiresToken
         self.basePath = basePath
         self.embedOrigins = embedOrigins
@@ -29,6 +35,7 @@ public final class WebSite: Sendable {
     init(files: [String: WebFile]) {
         basePath = ""
         embedOrigins = []
+        pictureOrigins = []
         requiresToken = false
         self.files = Mutex(files)
     }
@@ -62,7 +69,8 @@ public final class WebSite: Sendable {
         sources["/css/brand.css"] = Array(brand.style.utf8)
         let template = branded(page: addingURLs(to: page, of: files), brand, files: files)
         files["/"] = WebFile(
-            try WebPage(template: template, sources: sources), embedOrigins: embedOrigins)
+            try WebPage(template: template, sources: sources), embedOrigins: embedOrigins,
+            pictureOrigins: pictureOrigins)
         return files
     }
 

@@ -33,6 +33,7 @@ struct AttachRequest {
     {
         var profile = profile
         profile.confirmation = confirmation
+        profile.user = profile.user.map(confirmation.readable)
         return .attach(session, id: reply.id, room, attach, profile)
     }
 

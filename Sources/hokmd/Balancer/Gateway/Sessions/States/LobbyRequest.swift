@@ -70,7 +70,8 @@ struct LobbyRequest {
 
     func frame(of session: SessionID, _ confirmation: Confirmation) -> GatewayFrame {
         .seek(
-            session, id: reply.id, name: name, wasFull: wasFull, user: user,
+            session, id: reply.id, name: name, wasFull: wasFull,
+            user: user.map(confirmation.readable),
             preferences: preferences, replaces: replaces, confirmation: confirmation)
     }
 }

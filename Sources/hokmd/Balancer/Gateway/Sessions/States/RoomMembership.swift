@@ -99,7 +99,7 @@ struct RoomMembership {
             }
         case .close, .moved, .lost: return false
         case .attached, .refused, .codeTaken, .queued, .matched, .assigned, .echoed, .contested,
-            .drawn, .entryUsed:
+            .drawn, .entryUsed, .missing:
             // These answer a request that is no longer pending.
             return true
         }

@@ -19,6 +19,7 @@ struct RecordParts {
     var all: [any RecordPart.Type] = [
         SiteRecord.self, SpectatorRecord.self, TableNotes.self, Subscribers.self, StoreDuty.self,
         StakeRecord.self, TimeUsages.self, FormerPlayers.self, LinkRecord.self, TermsRecord.self,
+        TaggedSiteRecord.self, HostWatch.self,
     ]
 
     static let current = RecordParts()

@@ -11,7 +11,8 @@ enum TermsRecord: RecordPart {
         guard let site = room.site else { return false }
         return sheets(of: site).contains { $0.journal?.timeline.isEmpty == false }
             || site.outcome != nil
-            || site.terms != SiteTerms() || !site.entries.isEmpty || site.attendance.isWitnessed
+            || site.terms.untagged != SiteTerms() || !site.entries.isEmpty
+            || site.attendance.isWitnessed
             || site.attendance.hasForfeit
     }
 
@@ -22,7 +23,7 @@ enum TermsRecord: RecordPart {
 
     static func encode(_ room: borrowing RoomState, into writer: inout WireWriter, now: Instant) {
         guard let site = room.site else { return }
-        site.terms.encode(into: &writer)
+        site.terms.writeUntagged(to: &writer)
         writer.flags([site.attendance.isWitnessed, site.outcome != nil])
         for seat in Seat.all { writer.choice(site.attendance[seat].forfeit) }
         writer.count(site.entries.count)
@@ -42,7 +43,7 @@ enum TermsRecord: RecordPart {
     static func decode(from reader: inout WireReader, into room: inout RoomState) throws(WireError)
     {
         guard var site = room.site.take() else { throw .badValue }
-        site.terms = try SiteTerms(from: &reader)
+        site.terms = try SiteTerms(untagged: &reader)
         let flags = try reader.flags(count: 2)
         site.attendance.isWitnessed = flags[0]
         for seat in Seat.all { site.attendance[seat].forfeit = try reader.choice() }

@@ -12,11 +12,17 @@ enum Absences {
         case lapse(Seat)
         /// The seat's player replaces the host.
         case host(Seat)
+        /// The host has done nothing while others wait.
+        case idleHost
         case rematch
     }
 
     static func nextTimeout(in room: borrowing RoomState) -> (at: Instant, what: Timeout)? {
         var next = room.rematchAt.map { (at: $0, what: Timeout.rematch) }
+        // A rematch is not due at a waiting table.
+        if let since = room.hostWatch.quiet?.since {
+            next = (since + RoomSettings.hostChangesAfter, .idleHost)
+        }
         guard room.players.hasAbsent else { return next }
         func consider(_ what: Timeout, at time: Instant) {
             if time < (next?.at ?? .never) { next = (time, what) }
@@ -44,6 +50,7 @@ enum Absences {
         case .open(let seat): room.setAbsence(.open, seat)
         case .lapse(let seat): room.lapse(seat)
         case .host(let seat): room.apply(.change(.host), by: seat)
+        case .idleHost: Hosts.giveUp(in: &room)
         case .rematch: Matches.startRematch(in: &room)
         }
     }

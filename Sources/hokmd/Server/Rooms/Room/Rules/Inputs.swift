@@ -79,6 +79,7 @@ enum Inputs {
             if room.players.seat(of: sender.session) == seat { room.vacate(seat) }
         case (.bots, let seat?):
             guard room.isOpen else { throw .notAllowed }
+            Hosts.noteAction(of: seat, in: &room)
             guard !room.options.isHosted || seat == room.position.hostSeat else {
                 throw .notTheHost
             }
@@ -114,6 +115,7 @@ enum Inputs {
     private static func chat(_ action: Action, by seat: Seat, in room: inout RoomState)
         throws(ErrorCode)
     {
+        guard room.site?.traits(of: room.players[seat]?.key)?.isMuted != true else { throw .muted }
         if room.site?.terms.allowsChat == false {
             guard case .emote(let name) = action, SiteTerms.emotes.contains(name) else {
                 throw .notAllowed

@@ -16,13 +16,15 @@ enum Outcomes {
     static func dismissAll(for reason: MatchEnding.Reason, in room: inout RoomState) {
         guard !room.audience.connections.isEmpty else { return }
         let hasResult = room.matchNumber == 1 && reason == room.site?.outcome?.reason
-        let notice = notice(reason, hasResult ? result(in: room) : nil)
-        room.audience.dismiss(notice) { _ in true }
+        for seat in room.options.seats + [nil] {
+            let notice = notice(reason, hasResult ? result(for: seat, in: room) : nil)
+            room.audience.dismiss(notice) { $0.seat == seat }
+        }
     }
 
     /// The notice for a user who has forfeited or has no seat any more.
     static func notice(for seat: Seat, in room: borrowing RoomState) -> [UInt8] {
-        var result = result(in: room)
+        var result = result(for: seat, in: room)
         result.seat = seat.index
         return notice(room.site?.outcome?.reason ?? .forfeit, result)
     }
@@ -77,12 +79,16 @@ enum Outcomes {
         }
     }
 
-    private static func result(in room: borrowing RoomState) -> ShownResult {
+    private static func result(for seat: Seat?, in room: borrowing RoomState) -> ShownResult {
         let outcome = room.site?.outcome
-        return ShownResult(
-            match: MatchJSON.id(of: room, match: 1), winner: outcome?.winner,
-            score: outcome?.score ?? room.table.playedScore,
+        let match = MatchJSON.id(of: room, match: 1)
+        var result = ShownResult(
+            match: match, winner: outcome?.winner, score: outcome?.score ?? room.table.playedScore,
             forfeits: Forfeits.all(in: room), isFinal: outcome != nil)
+        if let tokens = room.tokens, room.position.handNumber > 0 {
+            result.replay = ReplayKey(match: match, seat: seat).sealed(by: tokens.sealer)
+        }
+        return result
     }
 
     private static func notice(_ reason: MatchEnding.Reason, _ result: ShownResult?) -> [UInt8] {
@@ -91,6 +97,7 @@ enum Outcomes {
         case .forfeit: text = "a player has forfeited the match by leaving or staying away"
         case .noShow: text = "the match does not take place, because players did not come"
         case .cancelled: text = "the match was cancelled"
+        case .timeLimit: text = "the match has reached its time limit"
         case .abandoned:
             text = "the match has ended, because players are gone or could not be reached"
         case .completed where result != nil, .conceded where result != nil:

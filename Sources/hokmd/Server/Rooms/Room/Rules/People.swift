@@ -1,5 +1,6 @@
 internal import Core
 internal import Game
+internal import PlayerProtocol
 
 /// Lets clients recognise a person, whatever the person's name, seat, connection or table.
 enum People {
@@ -17,15 +18,19 @@ enum People {
         return ShortHash.number(of: writer.bytes) & numberMask
     }
 
-    /// Sends the players' numbers to the sessions that lack them. A player who has been alone needs none.
+    /// Sends the players' numbers and badges to the sessions that lack them. A player who has been alone needs no number.
     static func announce(in room: inout RoomState) {
         guard exchange(&room.arePeopleOutdated, with: false) else { return }
         let ofSpectators = room.spectators.all.map { number(of: $0.key, user: $0.user, in: room) }
         room.spectators.setNumbers(ofSpectators)
-        guard room.players.latestNumber > 1 || room.spectators.wasWatched else { return }
+        let badges = room.options.seats.map { room.site?.traits(of: room.players[$0]?.key)?.badge }
+        let hasBadge = badges.contains { $0 != nil }
+        guard room.players.latestNumber > 1 || room.spectators.wasWatched || hasBadge else {
+            return
+        }
         let numbers = room.options.seats.map { seat in
             room.players[seat].map { number(of: $0.key, user: room.site?.user($0.key), in: room) }
         }
-        room.audience.announce(.people(numbers), now: room.now)
+        room.audience.announce(.people(numbers, badges), now: room.now)
     }
 }

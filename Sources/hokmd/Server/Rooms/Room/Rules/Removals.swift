@@ -1,16 +1,22 @@
 package import PlayerProtocol
 
-/// Takes the users whom their site has removed out of a room. Their seat tokens end with their seats.
+/// Takes the users whom their site has removed out of a room, and silences those whom it has muted. The seat tokens of
+/// removed users end with their seats.
 enum Removals {
     /// Whether the room has such a user.
     static func isDue(_ revocations: Revocations, in room: borrowing RoomState) -> Bool {
         guard !revocations.isEmpty else { return false }
-        return room.site?.users.contains { $0.isRefused(by: revocations) } == true
+        return room.site?.users.contains {
+            $0.isRefused(by: revocations) || $0.isNewlyMuted(by: revocations)
+        } == true
     }
 
     /// A removed player counts as one who has left.
     static func apply(_ revocations: Revocations, in room: inout RoomState) {
         guard isDue(revocations, in: room), let site = room.site else { return }
+        for (index, user) in site.users.enumerated() where user.isNewlyMuted(by: revocations) {
+            room.site?.users[index].traits.isMuted = true
+        }
         let keys = site.users.filter { $0.isRefused(by: revocations) }.map(\.key)
         let seats = room.players.seats { keys.contains($0.key) }
         let sessions =

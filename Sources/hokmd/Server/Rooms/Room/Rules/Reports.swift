@@ -8,7 +8,31 @@ struct Report {
     let name: String
     /// Whether this person has not been reported before. The operator's log gets only the first report.
     let isFirst: Bool
-    let reporter: (key: UInt64, name: String?, isPlayer: Bool)
+    let reason: Complaint.Reason?
+    let reporter: Reporter
+}
+
+struct Reporter {
+    let key: UInt64
+    let person: MatchSheet.Person
+    let isPlayer: Bool
+
+    init(_ sender: Connection, in room: borrowing RoomState) {
+        let spectator = room.spectators[sender.session]
+        let own = sender.seat.flatMap { room.position.seats[$0.index]?.name }
+        key = sender.seat.flatMap { room.players[$0]?.key } ?? spectator?.key ?? 0
+        person = MatchSheet.Person(
+            user: room.site?.user(key), name: own ?? spectator?.appearance?.0)
+        isPlayer = sender.seat != nil
+    }
+
+    /// The player on this seat, or else the one who has left it last.
+    init?(on seat: Seat, in room: borrowing RoomState) {
+        guard let player = room.knownPlayers.last(where: { $0.seat == seat }) else { return nil }
+        key = player.key
+        person = player.person
+        isPlayer = true
+    }
 }
 
 /// Turns reports into events for the site: one for each reporter and reported person.
@@ -17,42 +41,13 @@ enum Reports {
     private static let ofSpectatorsMax = 16
     static let countMax = 64
 
-    /// Reports the player on this seat, or else the one who has left it last.
-    static func add(_ seat: Seat, by sender: Connection, in room: inout RoomState) throws(ErrorCode)
-    {
-        guard let player = room.knownPlayers.last(where: { $0.seat == seat }) else {
-            throw .badMessage
-        }
-        try add(player.key, player.person, by: sender, in: &room)
-    }
-
-    static func add(spectator ticket: Int, by sender: Connection, in room: inout RoomState)
-        throws(ErrorCode)
-    {
-        guard let spectator = room.spectators.known.last(where: { $0.ticket == ticket })
-        else { throw .badMessage }
-        let person = MatchSheet.Person(user: spectator.user, name: spectator.shown?.name)
-        try add(spectator.key, person, by: sender, in: &room)
-    }
-
-    static func add(person number: UInt64, by sender: Connection, in room: inout RoomState)
-        throws(ErrorCode)
-    {
-        if let player = room.knownPlayers.last(where: {
-            People.number(of: $0.key, user: $0.person.user, in: room) == number
-        }) {
-            return try add(player.key, player.person, by: sender, in: &room)
-        }
-        guard let spectator = room.spectators.known.last(where: { $0.person == number })
-        else { throw .badMessage }
-        try add(spectator: spectator.ticket, by: sender, in: &room)
-    }
-
-    private static func add(
-        _ reported: UInt64, _ person: MatchSheet.Person, by sender: Connection,
+    static func add(
+        _ target: Complaint.Target, reason: Complaint.Reason? = nil, by reporter: Reporter,
         in room: inout RoomState
     ) throws(ErrorCode) {
-        guard let name = person.name else { throw .badMessage }
+        guard let (reported, person) = find(target, in: room), let name = person.name else {
+            throw .badMessage
+        }
         var isFirst = room.spectators.report(reported)
         // Unlike that list, the flag `isReported` of a seated player survives a failover.
         if let seat = room.players.seats(where: { $0.key == reported }).first {
@@ -60,13 +55,28 @@ enum Reports {
             room.players[seat]?.isReported = true
             if isFirst { room.audience.markChanged() }
         }
-        let spectator = room.spectators[sender.session]
-        let key = sender.seat.flatMap { room.players[$0]?.key } ?? spectator?.key ?? 0
-        let own = sender.seat.flatMap { room.position.seats[$0.index]?.name }
-        let reporter = (key, own ?? spectator?.appearance?.0, sender.seat != nil)
         room.players.reports.append(
             Report(
-                key: reported, user: person.user, name: name, isFirst: isFirst, reporter: reporter))
+                key: reported, user: person.user, name: name, isFirst: isFirst, reason: reason,
+                reporter: reporter))
+    }
+
+    /// A seat names its player, or else the one who has left it last.
+    private static func find(_ target: Complaint.Target, in room: borrowing RoomState)
+        -> (key: UInt64, MatchSheet.Person)?
+    {
+        let player = room.knownPlayers.last { player in
+            target == .seat(player.seat)
+                || target
+                    == .person(
+                        number: People.number(of: player.key, user: player.person.user, in: room))
+        }
+        if let player { return (player.key, player.person) }
+        let spectator = room.spectators.known.last {
+            target == .spectator(ticket: $0.ticket)
+                || target == ($0.person as UInt64?).map(Complaint.Target.person)
+        }
+        return spectator.map { ($0.key, MatchSheet.Person(user: $0.user, name: $0.shown?.name)) }
     }
 
     static func post(_ report: Report, in room: inout RoomState) {
@@ -77,8 +87,8 @@ enum Reports {
         let limit = report.reporter.isPlayer ? countMax : ofSpectatorsMax
         guard !earlier.contains(pair), earlier.count < limit else { return }
         let details = ReportDetails(
-            reporter: .init(user: room.site?.user(report.reporter.key), name: report.reporter.name),
-            match: room.position.isWaiting ? nil : room.matchNumber)
+            reporter: report.reporter.person,
+            match: room.position.isWaiting ? nil : room.matchNumber, reason: report.reason)
         let number = room.audience.newestRevision << 8 | UInt64(earlier.count)
         if Results.add(
             .reported(person, revision: number, time: room.wallClock, details), in: &room)

@@ -22,6 +22,7 @@ enum Spectating {
             let entry = spectator.entry
         else { throw .notJoined }
         guard !room.bans.removed.contains(spectator.key) else { throw .removed }
+        guard room.site?.traits(of: spectator.key)?.isMuted != true else { throw .muted }
         // A new owner must not send the line a second time.
         room.audience.markChanged()
         room.audience.send(

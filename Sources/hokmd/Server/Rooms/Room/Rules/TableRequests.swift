@@ -7,15 +7,21 @@ enum TableRequests {
     static func perform(
         _ request: RoomRequest, from sender: Connection, in room: inout RoomState
     ) throws(ErrorCode) {
+        func report(_ target: Complaint.Target, _ reason: Complaint.Reason? = nil)
+            throws(ErrorCode)
+        {
+            try Reports.add(target, reason: reason, by: Reporter(sender, in: room), in: &room)
+        }
+        if let own = sender.seat, request.showsAttention { Hosts.noteAction(of: own, in: &room) }
         switch (request, sender.seat) {
         case (.unknown, _): throw .notSupported
         case (.replay, _): break  // It only has a reply.
         case (.silent, let own): if let own { Absences.fellSilent(own, in: &room) }
         case (.heard, _): break  // Each input is a sign of life.
-        case (.report(let seat), _): try Reports.add(seat, by: sender, in: &room)
-        case (.reportSpectator(let ticket), _):
-            try Reports.add(spectator: ticket, by: sender, in: &room)
-        case (.reportPerson(let number), _): try Reports.add(person: number, by: sender, in: &room)
+        case (.report(let seat), _): try report(.seat(seat))
+        case (.reportSpectator(let ticket), _): try report(.spectator(ticket: ticket))
+        case (.reportPerson(let number), _): try report(.person(number: number))
+        case (.complain(let complaint), _): try report(complaint.target, complaint.reason)
         case (.sit, _) where !room.isOpen: throw .notAllowed
         case (.again, _) where room.site?.placed != nil: throw .notAllowed
         case (.sit(let wanted, let name, let picture), nil):
@@ -140,7 +146,27 @@ enum TableRequests {
     }
 }
 
+extension Complaint.Target {
+    fileprivate var wrongField: WrongField {
+        switch self {
+        case .seat: WrongField("seat", "must name the seat of a player")
+        case .spectator: WrongField("ticket", "must name a spectator with a name")
+        case .person: WrongField("person", "must name a player or a spectator with a name")
+        }
+    }
+}
+
 extension RoomRequest {
+    /// Whether its sender attends to the table, and so could start a match as its host.
+    fileprivate var showsAttention: Bool {
+        switch self {
+        case .back, .sit, .arrange, .remove, .options, .start, .drawPartners, .strength: true
+        case .again, .replay, .report, .silent, .heard, .admit, .concede, .claim, .reportSpectator,
+            .reportPerson, .share, .complain, .unknown:
+            false
+        }
+    }
+
     /// The field for which a room refuses this request with `bad_message`.
     func wrongField(ofSpectator isSpectator: Bool) -> WrongField? {
         switch self {
@@ -148,9 +174,10 @@ extension RoomRequest {
         case .sit: WrongField("seat", "names no seat of this table")
         case .arrange: WrongField("seats", "must have each seat of this table once")
         case .remove: WrongField("seat", "must name the seat of a bot or of another player")
-        case .report: WrongField("seat", "must name the seat of a player")
-        case .reportSpectator: WrongField("ticket", "must name a spectator with a name")
-        case .reportPerson: WrongField("person", "must name a player or a spectator with a name")
+        case .report: Complaint.Target.seat(Seat.all[0]).wrongField
+        case .reportSpectator: Complaint.Target.spectator(ticket: 0).wrongField
+        case .reportPerson: Complaint.Target.person(number: 0).wrongField
+        case .complain(let complaint): complaint.target.wrongField
         case .options, .start, .again, .back, .replay, .silent, .heard, .admit, .concede, .claim,
             .drawPartners, .strength, .share, .unknown:
             nil

@@ -113,7 +113,8 @@ enum TurnTimes {
         let lapses = seat.flatMap { room.timeUsage(on: $0)?.lapses } ?? 0
         let full = room.table.identity.turnMilliseconds ?? turnMax
         let backlog = Int(room.rhythm.backlog(at: room.now).wholeMilliseconds)
-        return backlog + max(min(full, shortTurn), full >> lapses)
+        let isShort = room.site != nil && TimeLimits.isTurnShort(in: room)
+        return backlog + max(min(full, shortTurn), isShort ? 0 : full >> lapses)
     }
 
     private static func fullAllowance(in room: borrowing RoomState) -> Duration {

@@ -8,7 +8,7 @@ internal import RoomMessages
 /// They are no events and have no history. A session gets the present content when it attaches and
 /// after each change, so a new owner simply sends them again.
 struct Bulletins {
-    enum Kind { case latecomers, spectators, countdown, forfeits, people }
+    enum Kind { case latecomers, spectators, countdown, forfeits, people, timeLimit }
 
     enum Content: Equatable {
         case latecomers(Latecomers)
@@ -16,8 +16,9 @@ struct Bulletins {
         case countdown(until: Instant?, bringsBots: Bool)
         /// The clock of each seat, and the users who have forfeited.
         case forfeits([ChessClock], timeBank: Duration, [Forfeiter])
-        /// The number of each seat's player.
-        case people([UInt64?])
+        /// The number and the badge of each seat's player.
+        case people([UInt64?], [Badge?])
+        case timeLimit(secondsLeft: [Int64])
 
         var kind: Kind {
             switch self {
@@ -26,6 +27,7 @@ struct Bulletins {
             case .countdown: .countdown
             case .forfeits: .forfeits
             case .people: .people
+            case .timeLimit: .timeLimit
             }
         }
 
@@ -33,7 +35,8 @@ struct Bulletins {
             switch self {
             case .latecomers(let latecomers): latecomers.json()
             case .spectators(let list): list.json()
-            case .people(let numbers): ServerMessage.people(numbers)
+            case .people(let numbers, let badges): ServerMessage.people(numbers, badges: badges)
+            case .timeLimit(let seconds): ServerMessage.timeLimit(secondsLeft: seconds)
             case .countdown(let time, let bringsBots):
                 ServerMessage.countdown(
                     time.map { ($0 - now).wholeMilliseconds }, bringsBots: bringsBots)

@@ -64,6 +64,7 @@ struct MatchEnding: Equatable {
         case completed, forfeit
         case noShow = "no_show"
         case abandoned, cancelled, lost, conceded
+        case timeLimit = "time_limit"
     }
 
     let reason: Reason

@@ -20,6 +20,7 @@ struct RoomState {
     var audience = Audience()
     var timeUsages = TimeUsages()
     var chatLimit = ChatLimit()
+    var hostWatch = HostWatch()
     var rhythm: Rhythm
     /// Set from an arrival or a change of the seats until `People` has used it, at the end of the same change.
     var arePeopleOutdated = false
@@ -96,11 +97,13 @@ struct RoomState {
         players.postpone(by: pause, at: now)
         rematchAt = rematchAt.map { min($0 + pause, now + RoomSettings.rematchAfter) }
         audience.postponeAwaiting(by: pause, now: now)
+        site?.shares.excused += pause
     }
 
     /// The turn gets no more than its full time.
     mutating func extendTurn(by time: Duration) {
         table.postponeDeadline(by: time.wholeMilliseconds, at: max(now, rhythm.shownAt).tableTime)
+        site?.shares.excused += time
         guard let end = site?.attendance.turnEnd else { return }
         let latest = now + .milliseconds(TurnTimes.turnMax)
         site?.attendance.turnEnd = min(end + time, latest)
@@ -170,6 +173,7 @@ struct RoomState {
         let wasPaused = !action.isMove && position.isPaused
         let deadline = table.turnEnd
         var events = try table.apply(action, by: seat, at: now.tableTime)
+        if site != nil, action.isMove { TimeLimits.charge(seat, in: &self) }
         if action.isMove || position.handNumber != hand { turnStart = now }
         if site != nil {
             let time = wallClock
@@ -205,6 +209,7 @@ struct RoomState {
         }
         if case .change(let change) = action { announceSeats(isRematch: change == .rematch) }
         audience.broadcast(events, version: table.version, startsIn: startsIn)
+        if site != nil, action.isMove, position.handNumber > hand { TimeLimits.endIfDue(in: &self) }
     }
 
     /// Applies an action of the room itself. The caller has checked that the rules allow it.

@@ -18,6 +18,7 @@ struct SiteState {
         let id: String
         /// The issue time (`iat`) of the token with which the user last entered.
         var issuedAt: UInt64?
+        var traits = UserTraits()
         let digest: UInt64
 
         init(_ id: String, issuedAt: UInt64? = nil, in room: borrowing RoomState) {
@@ -29,6 +30,10 @@ struct SiteState {
 
         func isRefused(by revocations: Revocations) -> Bool {
             revocations.refuses(digest, issuedAt: issuedAt)
+        }
+
+        func isNewlyMuted(by revocations: Revocations) -> Bool {
+            !traits.isMuted && revocations.mutes(id, issuedAt: issuedAt)
         }
     }
 
@@ -61,6 +66,7 @@ struct SiteState {
     /// See `Orders.rejoined`. No record has it, since all sessions rejoin the next owner.
     var dealHeldUntil: Instant?
     var outcome: Outcome?
+    var shares = TimeShares()
     /// A number for each pair of a reporter and a reported player.
     var reports: [UInt64] = []
     /// The match that has no result yet, if the site gets one.
@@ -96,6 +102,8 @@ struct SiteState {
     var heldRevision: UInt64? { unstored.first { $0.event.holdsPlayers }?.revision }
 
     func user(_ key: UInt64) -> String? { users.first { $0.key == key }?.id }
+
+    func traits(of key: UInt64?) -> UserTraits? { users.first { $0.key == key }?.traits }
 }
 
 /// What an absence means in a match with a stake.
@@ -144,6 +152,7 @@ struct ReportDetails: Equatable {
     var reporter: MatchSheet.Person?
     /// The number of the match at the table; nil before it.
     var match: Int?
+    var reason: Complaint.Reason?
 }
 
 extension RoomState {
@@ -173,6 +182,8 @@ extension RoomState {
         shown.match = MatchJSON.id(of: self)
         shown.pool = site.pool
         shown.stake = site.terms.stake
+        shown.title = site.terms.title
+        shown.timeLimitMs = site.terms.timeLimit?.wholeMilliseconds
         shown.bots = site.placed == nil ? site.poolSettings.allowsBots : !terms.forfeits
         guard terms.forfeits else { return shown }
         shown.onAbsence = MatchOrder.Absence.forfeit.rawValue
@@ -212,7 +223,8 @@ extension RoomState {
 
     /// Remembers a signed user who arrives, and forgets those who have gone.
     mutating func register(_ signed: SignedUser) -> UInt64 {
-        let user = SiteState.User(signed.id, issuedAt: signed.issuedAt, in: self)
+        var user = SiteState.User(signed.id, issuedAt: signed.issuedAt, in: self)
+        user.traits = signed.traits
         let key = user.key
         let present =
             Seat.all.compactMap { players[$0]?.key } + players.lapsed.map(\.player.key)

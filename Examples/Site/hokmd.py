@@ -26,12 +26,13 @@ class Hokmd:
     signing_key: bytes
     webhook_secret: str
 
-    def token(self, user: str, name: str, hokm: object = None, paid_at: int | None = None) -> str:
-        """Signs who a player is. hokmd has the same key in its `auth-keys-file`."""
+    def token(self, user: str, name: str, traits: Mapping[str, object], hokm: object = None,
+              paid_at: int | None = None) -> str:
+        """Signs who a player is, with `picture`, `label` and `muted`. hokmd has the key in its `auth-keys-file`."""
         now = int(time.time())
         # By `iat`, hokmd tells the tokens before a ban from those after it, and the entries before a restore.
         claims = {"sub": user, "name": name, "aud": AUDIENCE, "iat": paid_at or now, "exp": now + TOKEN_SECONDS,
-                  "hokm": hokm}
+                  "hokm": hokm, **traits}
         return jwt.encode(claims, self.signing_key, algorithm="HS256", headers={"kid": KEY_ID})
 
     def order(self, match: str, users: list[str], target: int, stake: int) -> str:
@@ -47,11 +48,24 @@ class Hokmd:
         }
         return str(self._call("PUT", f"/v1/matches/{match}", order)["room"])
 
+    def order_tie(self, match: str, users: list[str], target: int, title: str) -> str:
+        """The same for a match of the cup, which others watch, and for which the next round waits."""
+        order = {"seats": [{"user": user} for user in users], "options": {"target": target}, "title": title,
+                 "join_within": "5m", "on_absence": "forfeit", "time_limit": "20m", "watchers": True, "hints": False}
+        return str(self._call("PUT", f"/v1/matches/{match}", order)["room"])
+
+    def match(self, match: str) -> Any:
+        return self._call("GET", f"/v1/matches/{match}")
+
+    def replay_key(self, match: str) -> str:
+        """The key for a link with which any visitor can see the cards of a match that has ended."""
+        return str(self._call("GET", f"/v1/matches/{match}/replay")["replay"])
+
     @staticmethod
     def duel(entry: str, target: int, stake: int) -> object:
         """The claim `hokm` for one match against a stranger. hokmd lets the entry pay for only one."""
         return {"pool": "duel", "entry": entry, "options": {"players": 2, "target": target}, "bots": False,
-                "on_absence": "forfeit", "stake": f"{stake} coins", "hints": False}
+                "on_absence": "forfeit", "stake": f"{stake} coins", "hints": False, "title": "Duel"}
 
     def withdraw(self, entry: str) -> bool:
         """Ends an entry for which the site has no result. Returns False if a result will still have it."""
@@ -66,6 +80,10 @@ class Hokmd:
     def remove(self, user: str) -> None:
         """Takes a user from all tables, and has the user's present tokens refused."""
         self._call("POST", "/v1/users/remove", {"user": user})
+
+    def mute(self, user: str) -> None:
+        """Silences a user at all tables, and with the user's present tokens."""
+        self._call("POST", "/v1/users/mute", {"user": user})
 
     def record(self, match: str) -> Any:
         """Each move of a match that has ended, and when its players left and returned."""

@@ -10,6 +10,9 @@ from typing import Any
 
 from werkzeug.security import check_password_hash, generate_password_hash
 
+import cup
+import ratings
+
 STAKE = 50
 SCHEMA = """
 CREATE TABLE IF NOT EXISTS users (
@@ -24,6 +27,9 @@ CREATE TABLE IF NOT EXISTS payments (id TEXT PRIMARY KEY, paid_at INTEGER);
 CREATE TABLE IF NOT EXISTS webhooks (id TEXT PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS disputes (match TEXT PRIMARY KEY);
 CREATE TABLE IF NOT EXISTS bans (user TEXT PRIMARY KEY);
+CREATE TABLE IF NOT EXISTS mutes (user TEXT PRIMARY KEY);
+CREATE TABLE IF NOT EXISTS reports (id TEXT PRIMARY KEY, user TEXT, reason TEXT);
+CREATE TABLE IF NOT EXISTS settled (match TEXT PRIMARY KEY);
 """
 
 
@@ -31,7 +37,7 @@ class League:
     def __init__(self, path: Path, target: int) -> None:
         self.path, self.target = path, target
         with self.transaction() as db:
-            db.executescript(SCHEMA)
+            db.executescript(SCHEMA + cup.SCHEMA + ratings.SCHEMA)
 
     @contextlib.contextmanager
     def transaction(self) -> Iterator[sqlite3.Connection]:
@@ -52,7 +58,19 @@ class League:
         return user["id"] if check_password_hash(user["password_hash"], password) else None
 
     def leaderboard(self) -> list[sqlite3.Row]:
-        return self.rows("SELECT name, coins, played, won FROM users ORDER BY coins DESC, won DESC, name LIMIT 50")
+        return self.rows("SELECT name, coins, played, won, coalesce(rating, ?) AS rating FROM users LEFT JOIN ratings "
+                         "ON user = id ORDER BY rating DESC, coins DESC, name LIMIT 50", ratings.FIRST_RATING)
+
+    def rating(self, user: str) -> int:
+        with self.transaction() as db:
+            return ratings.rating_of(db, user)
+
+    def note(self, user: str, match: str) -> str | None:
+        """What the user has after a match; None until its result is paid out."""
+        if not self.rows("SELECT 1 FROM settled WHERE match = ?", match):
+            return None
+        [own] = self.rows("SELECT coins FROM users WHERE id = ?", user)
+        return f"You now have {own['coins']} coins, and a rating of {self.rating(user)}."
 
     def last_match(self, user: str) -> sqlite3.Row | None:
         return next(iter(self.rows(
@@ -128,6 +146,12 @@ class League:
     def is_banned(self, user: str) -> bool:
         return bool(self.rows("SELECT 1 FROM bans WHERE user = ?", user))
 
+    def is_muted(self, user: str) -> bool:
+        return bool(self.rows("SELECT 1 FROM mutes WHERE user = ?", user))
+
+    def report(self, webhook_id: str, report: dict[str, Any]) -> None:
+        self.rows("INSERT OR IGNORE INTO reports VALUES (?, ?, ?)", webhook_id, report["user"], report["reason"])
+
     def settle(self, webhook_id: str, result: dict[str, Any]) -> None:
         """Pays a result out once. hokmd may repeat a webhook, so its ID is stored in the same transaction."""
         with self.transaction() as db:
@@ -135,6 +159,9 @@ class League:
                 return
             # Friendly matches have results too, but no order and no entries.
             is_ordered = db.execute("UPDATE matches SET state = 'ended' WHERE id = ?", [result["id"]]).rowcount
+            if cup.advance(db, result) or is_ordered or any(seat.get("entry") for seat in result["seats"]):
+                ratings.rate(db, result)
+                db.execute("INSERT OR IGNORE INTO settled VALUES (?)", [result["id"]])
             for seat in result["seats"]:
                 has_paid = db.execute("UPDATE entries SET state = 'closed' WHERE id = ? AND state != 'closed'",
                                       [seat.get("entry")]).rowcount

@@ -1,4 +1,4 @@
-"""The referee's pages: disputed matches, and bans."""
+"""The referee's pages: the start of a cup, reports, disputed matches, mutes and bans."""
 
 import hmac
 import json
@@ -8,6 +8,8 @@ from typing import Any
 from flask import Blueprint, Response, abort, flash, redirect, render_template, request, session
 from flask.typing import ResponseReturnValue as Answer
 
+import cup
+from evening import order_ties
 from hokmd import Hokmd
 from league import League
 
@@ -31,8 +33,35 @@ def referee_pages(league: League, hokmd: Hokmd, password: str) -> Blueprint:
 
     @pages.route("/", methods=["GET", "POST"])
     def overview() -> Answer:
-        users = league.rows("SELECT id, name, id IN (SELECT user FROM bans) AS banned FROM users ORDER BY name")
-        return render_template("referee.html", users=users, disputes=league.disputes())
+        users = league.rows("SELECT id, name, id IN (SELECT user FROM bans) AS banned, "
+                            "id IN (SELECT user FROM mutes) AS muted FROM users ORDER BY name")
+        reports = league.rows("SELECT name, reason FROM reports JOIN users ON users.id = user "
+                              "ORDER BY reports.rowid DESC LIMIT 50")
+        return render_template("referee.html", users=users, reports=reports, disputes=league.disputes())
+
+    @pages.post("/cup")
+    def start_cup() -> Answer:
+        with league.transaction() as db:
+            has_started = cup.start(db)
+        if not has_started:
+            flash("A cup needs two entrants, and the last cup must be over.")
+        order_ties(league, hokmd)
+        return redirect("/cup" if has_started else "/referee/", 303)
+
+    @pages.post("/mute")
+    def mute() -> Answer:
+        # The site's further tokens have the claim `muted`, and hokmd mutes the earlier ones.
+        league.rows("INSERT OR IGNORE INTO mutes VALUES (?)", request.form["user"])
+        try:
+            hokmd.mute(request.form["user"])
+        except OSError:
+            flash("The user may still chat at a table. Unmute the user, and mute again.")
+        return redirect("/referee/", 303)
+
+    @pages.post("/unmute")
+    def unmute() -> Answer:
+        league.rows("DELETE FROM mutes WHERE user = ?", request.form["user"])
+        return redirect("/referee/", 303)
 
     @pages.post("/ban")
     def ban() -> Answer:

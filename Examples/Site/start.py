@@ -38,12 +38,14 @@ def ports(node: subprocess.Popen[bytes], log: Path) -> tuple[str, str]:
     sys.exit(f"hokmd has ended:\n{log.read_text()}")
 
 
-def brand(state: Path) -> Path:
-    """A link to hokmd's page would bring an invited friend there without a token, so invitations open the mini app."""
+def brand(state: Path, origin: str) -> Path:
     folder = Path(shutil.copytree(Path(__file__).parent / "static/brand", state / "brand", dirs_exist_ok=True))
+    file = folder / "brand.json"
+    settings = json.loads(file.read_text()) | {"home": f"{origin}/cup"}
+    # A link to hokmd's page would bring an invited friend there without a token, so invitations open the mini app.
     if link := os.environ.get("TELEGRAM_APP_LINK"):
-        file = folder / "brand.json"
-        file.write_text(json.dumps(json.loads(file.read_text()) | {"invitation": link + "?startapp={table}"}))
+        settings["invitation"] = link + "?startapp={table}"
+    file.write_text(json.dumps(settings))
     return folder
 
 
@@ -52,6 +54,7 @@ def main() -> None:
     parser.add_argument("--hokmd", default="hokmd", help="the program")
     parser.add_argument("--state", type=Path, default=Path("state"), help="the folder for secrets, games and coins")
     parser.add_argument("--port", type=int, default=8000, help="the site's port; 0 takes a free one")
+    parser.add_argument("--game-port", type=int, default=0, help="hokmd's port for players; 0 takes a free one")
     parser.add_argument("--target", type=int, default=1, help="the points that win a match")
     parser.add_argument("flags", nargs="*", help="further flags of hokmd, after --")
     arguments = parser.parse_args()
@@ -77,11 +80,12 @@ def main() -> None:
         "auth": "required", "auth-keys-file": state / "keys.json", "auth-audience": AUDIENCE,
         "admin-token-file": state / "admin.tokens", "state-dir": state / "hokmd",
         "webhook-url": f"{origin}/webhook", "webhook-secret-file": state / "webhook.secret",
+        "webhook-events": "match.ended,player.reported", "picture-origin": origin,
         "embed-origin": f"{origin},{TELEGRAM_ORIGIN}" if bot_token else origin,
-        "base-path": "/hokm", "brand-dir": brand(state),
+        "base-path": "/hokm", "brand-dir": brand(state, origin),
         # One process is enough here, so the scaler launches no servers.
         "name": "league", "dry-run": "true",
-        **dict.fromkeys(["players", "admin", "gossip", "link"], "127.0.0.1:0"),
+        "players": f"127.0.0.1:{arguments.game_port}", **dict.fromkeys(["admin", "gossip", "link"], "127.0.0.1:0"),
     }
     flags = [f"--{name}={value}" for name, value in options.items()] + arguments.flags
     with open(state / "hokmd.log", "w") as log:

@@ -1,13 +1,15 @@
 """The site's pages, and the endpoint of the webhook."""
 
+import hashlib
 import hmac
 import secrets
 
-from flask import Flask, Response, abort, flash, redirect, render_template, request, session
+from flask import Flask, Response, abort, flash, redirect, render_template, request, session, url_for
 from flask.typing import ResponseReturnValue as Answer
 from standardwebhooks import WebhookVerificationError
 
 import telegram
+from evening import cup_pages, order_ties
 from hokmd import Hokmd
 from league import STAKE, League
 from referee import referee_pages
@@ -29,7 +31,7 @@ def create_site(league: League, hokmd: Hokmd, cookie_key: str, referee_password:
     @site.before_request
     def refuse_forms_of_other_sites() -> None:
         # These requests have signatures of their own, and use no cookie.
-        if request.endpoint in ("webhook", "telegram_token"):
+        if request.endpoint in ("webhook", "telegram_token", "picture"):
             return
         expected = session.setdefault("csrf", secrets.token_urlsafe())
         if request.method == "POST" and not hmac.compare_digest(request.form["csrf"].encode(), expected.encode()):
@@ -107,7 +109,21 @@ def create_site(league: League, hokmd: Hokmd, cookie_key: str, referee_password:
         return redirect("/", 303)
 
     def signed(user: str, name: str, hokm: object = None, paid_at: int | None = None) -> str:
-        return abort(403) if league.is_banned(user) else hokmd.token(user, name, hokm, paid_at)
+        # Other players see the picture's address, so it does not contain the user's ID.
+        picture = url_for("picture", hue=hashlib.sha256(user.encode()).digest()[0], _external=True)
+        traits = {"picture": picture, "label": league.rating(user), "muted": league.is_muted(user)}
+        return abort(403) if league.is_banned(user) else hokmd.token(user, name, traits, hokm, paid_at)
+
+    site.register_blueprint(cup_pages(league, hokmd, user, signed))
+
+    @site.get("/pictures/<int:hue>.svg")
+    def picture(hue: int) -> Answer:
+        """Stands in for the photos that a real site has of its users."""
+        return Response(render_template("picture.svg", degrees=hue * 360 // 256), mimetype="image/svg+xml")
+
+    @site.get("/notes/<match_id>")
+    def note(match_id: str) -> Answer:
+        return {"text": league.note(user(), match_id)}
 
     @site.get("/duel")
     def duel() -> Answer:
@@ -135,6 +151,9 @@ def create_site(league: League, hokmd: Hokmd, cookie_key: str, referee_password:
             abort(401)
         if event["type"] == "match.ended":
             league.settle(request.headers["webhook-id"], event["data"])
+            order_ties(league, hokmd)
+        elif event["type"] == "player.reported":
+            league.report(request.headers["webhook-id"], event["data"])
         return "", 204
 
     @site.get("/telegram")

@@ -1,9 +1,11 @@
 // Shows hokmd's page in the frame, and passes it the user's token.
 
 const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("game"));
-const { src = "", room, tokenUrl = "", csrf = "" } = frame.dataset;
+const { src = "", room, tokenUrl = "", csrf = "", home = "/" } = frame.dataset;
 const gameOrigin = new URL(src).origin;
 const isLeague = !tokenUrl.startsWith("/telegram");
+const NOTE_ATTEMPTS = 10;
+let isAtStake = false;
 
 /** @param {string} id */
 function show(id) {
@@ -36,11 +38,30 @@ async function sendToken(isFirst, needsEntry) {
   frame.contentWindow?.postMessage({ type: "auth", token, room: room || (isFirst && invited) || undefined }, gameOrigin);
 }
 
+/**
+ * Adds what the match has changed at the site to the game's last screen. The site knows that only after the webhook.
+ * @param {string} match
+ */
+async function sendNote(match) {
+  for (let attempt = 0; attempt < NOTE_ATTEMPTS; attempt++) {
+    const { text } = await (await fetch(`/notes/${encodeURIComponent(match)}`)).json();
+    if (text) return frame.contentWindow?.postMessage({ type: "note", match, text }, gameOrigin);
+    await new Promise((done) => setTimeout(done, 1000));
+  }
+}
+
+// A mini app would call Telegram's `enableClosingConfirmation` instead.
+addEventListener("beforeunload", (event) => isAtStake && event.preventDefault());
+
 addEventListener("message", ({ source, origin, data }) => {
   if (source !== frame.contentWindow || origin !== gameOrigin) return;
   if (data.type === "ready" || data.type === "expired") sendToken(data.type === "ready", data.entry).catch(() => show("failed"));
-  if (data.type === "ended" && isLeague) show("ended");
-  if (data.type === "leave" && isLeague) location.assign("/");
+  if (!isLeague) return;
+  if (data.type === "queued" || data.type === "started") isAtStake = true;
+  if (["dequeued", "ended", "leave"].includes(data.type)) isAtStake = false;
+  if (data.type === "ended") show("ended");
+  if (data.type === "ended" && data.match) sendNote(data.match).catch(() => {});
+  if (data.type === "leave") location.assign(home);
 });
 
 // The frame loads only now, so that its `ready` can't come before the listener.

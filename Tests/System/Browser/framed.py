@@ -63,12 +63,18 @@ def signing_node(server: Server, *flags: object) -> Iterator[tuple[BareNode, Sig
 @contextlib.contextmanager
 def running_example(server: Server) -> Iterator[tuple[str, Path]]:
     """Runs Examples/Site with a node of its own, and yields its URL and its state folder."""
-    with tempfile.TemporaryDirectory(prefix="hokmd-browser-") as folder, Process(Path(folder, "site.log"), [
-            ROOT / "Examples/Site/run", "--hokmd", server.binary, "--state", f"{folder}/state", "--port", 0, "--",
-            *BOT_THINK]) as site:
+    with tempfile.TemporaryDirectory(prefix="hokmd-browser-") as folder, example_in(folder, server) as (site, _):
+        yield f"http://127.0.0.1:{site}", Path(folder, "state")
+
+
+@contextlib.contextmanager
+def example_in(folder: str, server: Server, ports: tuple[str, ...] = ("0", "0")) -> Iterator[tuple[str, ...]]:
+    """Takes and yields the ports of the site and of the game."""
+    with Process(Path(folder, f"site-{ports[0]}.log"), [
+            ROOT / "Examples/Site/run", "--hokmd", server.binary, "--state", f"{folder}/state", "--port", ports[0],
+            "--game-port", ports[1], "--", *BOT_THINK]) as site:
         try:
-            yield site.wait_until("it is ready", lambda: re.search(r"site ready: url=(\S+)", site.text()))[1], \
-                Path(folder, "state")
+            yield site.wait_until("it is ready", lambda: re.search(r"url=\S+:(\d+) game=\S+:(\d+)", site.text())).groups()
         finally:
             # Only a site that is asked to end waits for its node.
             site.terminate()

@@ -44,9 +44,9 @@ def posted(tab: Tab, kind: str) -> dict[str, object]:
     return message
 
 
-def log_in(tab: Tab, url: str) -> None:
+def log_in(tab: Tab, url: str, name: str = "سارا") -> None:
     tab.go(url)
-    tab.find("[name=name]").send_keys("سارا")
+    tab.find("[name=name]").send_keys(name)
     tab.find("[name=password]").send_keys("a long password")
     tab.click("#login")
 

@@ -4,7 +4,7 @@ import contextlib
 import json
 import tempfile
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from random import Random
 from typing import Any
@@ -12,7 +12,7 @@ from typing import Any
 from framed import Tab, signing_node
 from friend import MATCH_PATIENCE
 from page import HERE, expect, start_browser
-from relay import relay_to
+from relay import relay_to, response
 from scenarios.embedding import HOST, hurry, posted, sign_in
 from selenium.webdriver import Chrome
 from server import Server
@@ -23,6 +23,9 @@ from support.webhook import Site, make_webhook_secret
 
 SMALL_PHONE = (360, 640, True)
 STAKE = "50 coins"
+FACE = response("200 OK", """<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8">
+    <path d="M0 0h8v8H0" fill="teal"/><circle cx="4" cy="4" r="2" fill="wheat"/></svg>""").replace(
+    b"text/html", b"image/svg+xml")
 WON = {"en": "You won", "fa": "بردید"}
 FORFEITED = {"en": "You forfeited", "fa": "بازنده اعلام شدید"}
 CAUSES = {"left": {"en": "left the table", "fa": "ترک کرد"}, "time": {"en": "ran out of time", "fa": "تمام شد"},
@@ -51,6 +54,8 @@ class Tables:
     users: list[User]
     draw: Random
     count: int = 0
+    # Further claims of both tokens.
+    claims: dict[str, Any] = field(default_factory=dict)
 
     def load(self, user: User, room: str | None = None) -> None:
         user.tab.go("about:blank")
@@ -65,7 +70,7 @@ class Tables:
         self.count += 1
         for user in self.users:
             claims = {"hokm": {**hokm, "entry": f"{user.language}-{self.count}"}} if hokm else {}
-            user.token = self.signer.token(f"{user.language}-{self.count}", name=user.name, **claims)
+            user.token = self.signer.token(f"{user.language}-{self.count}", name=user.name, **claims, **self.claims)
 
     def look(self, user: User, name: str) -> None:
         user.tab.audit(name)
@@ -151,15 +156,16 @@ class Tables:
 
 
 @contextlib.contextmanager
-def running_tables(server: Server, driver: Chrome, draw: Random) -> Iterator[Tables]:
+def running_tables(server: Server, driver: Chrome, draw: Random, *flags: str) -> Iterator[Tables]:
     with tempfile.TemporaryDirectory(prefix="hokmd-browser-") as folder, contextlib.ExitStack() as stack:
         make_webhook_secret(folder)
         site, host = stack.enter_context(Site()), stack.enter_context(relay_to(server.url))
         stack.callback(site.shutdown)
-        host.answer = lambda path: HOST
+        host.answer = lambda path: FACE if path.endswith(".svg") else HOST
         node, signer = stack.enter_context(signing_node(
             server, "--auth", "required", "--state-dir", "state", "--embed-origin", host.url, "--webhook-url",
-            f"http://127.0.0.1:{site.server_port}/", "--webhook-secret-file", f"{folder}/webhook.secret"))
+            f"http://127.0.0.1:{site.server_port}/", "--webhook-secret-file", f"{folder}/webhook.secret",
+            "--picture-origin", host.url, *flags))
         wait("the node is ready", node.is_ready)
         users = [User("Ann", "en", Tab(driver, SMALL_PHONE)),
                  User("بابک", "fa", Tab(stack.enter_context(start_browser()), SMALL_PHONE))]

@@ -320,7 +320,7 @@ def changed_seats(server: Server, driver: Chrome, draw: Random) -> None:
 
 
 def missed_evening(server: Server, driver: Chrome, draw: Random) -> None:
-    """A friend misses a match and new house rules, and then opens the table by the old link."""
+    """A friend misses a match and new house rules, and then opens the table by the old link, as its host."""
     with browsers(server.url, 3) as origins:
         host, guest, absent = friends_at(origins, driver, draw)
         open_table(host.to_front(), target=1)
@@ -338,7 +338,7 @@ def missed_evening(server: Server, driver: Chrome, draw: Random) -> None:
         visit(absent, link).sit().until("s.matchNumber === 1 && s.phase === 'waiting' && !s.options.no_trump")
         visit(guest, link).sit()
         for page in (absent, guest):
-            page.to_front().until(f"s.options.no_trump && s.target === 1 && JSON.stringify({RESULTS}) === "
+            page.to_front().until(f"!s.options.no_trump && s.target === 1 && JSON.stringify({RESULTS}) === "
                                   + json.dumps(json.dumps(results, separators=(",", ":"))))
         for page in (host, guest, absent):
             page.close()

@@ -67,6 +67,7 @@ def insulting_name(server: Server, driver: Chrome, draw: Random) -> None:
         host.shot(f"watcher-name-{language}")
         host.press(".audience-list [data-action=mute]")
         host.press(".audience-list [data-action=report]")
+        host.press("[data-action='report.name']")
         host.until("m.toast?.kind === 'good'")
         expect(INSULT not in host.text("#app"), "the name is still shown")
         host.shot(f"watcher-muted-{language}")

@@ -55,7 +55,8 @@ def cup_pages(league: League, hokmd: Hokmd, user: Callable[[], str], signed: Cal
     def in_frame(match: str) -> Answer:
         """Players and spectators get the same page. hokmd seats those whom the order names."""
         user()
-        return render_template("game.html", page_url=hokmd.page_url, room=room_of(match), token_url="/token", home="/cup")
+        room = room_of(match)
+        return render_template("game.html", page_url=hokmd.page_url, room=room, token_url="/token", home="/cup")
 
     @pages.get("/<match>/link")
     def by_link(match: str) -> Answer:

@@ -74,7 +74,8 @@ def example_in(folder: str, server: Server, ports: tuple[str, ...] = ("0", "0"))
             ROOT / "Examples/Site/run", "--hokmd", server.binary, "--state", f"{folder}/state", "--port", ports[0],
             "--game-port", ports[1], "--", *BOT_THINK]) as site:
         try:
-            yield site.wait_until("it is ready", lambda: re.search(r"url=\S+:(\d+) game=\S+:(\d+)", site.text())).groups()
+            ready = site.wait_until("it is ready", lambda: re.search(r"url=\S+:(\d+) game=\S+:(\d+)", site.text()))
+            yield ready.groups()
         finally:
             # Only a site that is asked to end waits for its node.
             site.terminate()

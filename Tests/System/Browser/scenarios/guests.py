@@ -55,8 +55,9 @@ def back_with_fragment(server: Server, driver: Chrome, _: Random) -> None:
 def practice_with_house_rules(server: Server, driver: Chrome, _: Random) -> None:
     for players, language in ((2, "en"), (3, "fa")):
         page = Page(driver, server.url, PHONE, language)
-        for css in ("[data-action=practice]", f"[data-option=players] [value='{players}'] + label", "[data-option=no_trump]"):
-            page.press(css)
+        page.press("[data-action=practice]")
+        page.press(f"[data-option=players] [value='{players}'] + label")
+        page.press("[data-option=no_trump]")
         page.audit("the options of practice")
         page.shot(f"practice-house-{language}")
         page.press("[data-action=start]")

@@ -24,7 +24,7 @@ export function queueView(app) {
     setTimeout(() => element.isConnected && tick(), 1000 - time % 1000);
   };
   tick();
-  /** @param {{state: import("../sdk/hokm.js").State}} model */
+  /** @param {{state: import("../../sdk/hokm.js").State}} model */
   const update = ({ state: { queued, missing } }) => setText(progress,
     missing === null ? t("queue.position", { n: queued ?? 1 }) : missing > 0 ? counted("queue.missing", missing) : t("queue.drawing"));
   return { element, update };

@@ -7,7 +7,7 @@ import { isOtherPerson } from "../state.js";
 import { choice } from "./choice.js";
 import { item } from "./controls.js";
 
-/** @typedef {import("../sdk/hokm.js").State} State */
+/** @typedef {import("../../sdk/hokm.js").State} State */
 
 const REASONS = ["name", "chat", "cheating", "stalling", "other"];
 // A watcher makes no moves.

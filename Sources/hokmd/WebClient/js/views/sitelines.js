@@ -8,7 +8,7 @@ import { stakeText } from "../terms.js";
 import { button } from "./controls.js";
 
 /** @typedef {import("../app.js").App} App */
-/** @typedef {import("../sdk/hokm.js").State} State */
+/** @typedef {import("../../sdk/hokm.js").State} State */
 
 /**
  * Returns the label of the button that leaves a table for good.
@@ -23,7 +23,7 @@ export const exitLabel = (state, usual) => t(isArranged(state) && (siteAddress |
  * @param {boolean} isDeadEnd
  */
 export const siteButton = (app, isDeadEnd) => (isFramed ? isDeadEnd : Boolean(siteAddress))
-  && button("site.back", () => app.exit(true), { look: isDeadEnd ? "button primary" : "way plain" });
+  && button("site.back", () => app.exit(true), { look: isDeadEnd ? "button primary" : "way plain", symbol: null });
 
 /** The lines below the result of a site's match. The site's own line may come later than the result. */
 export class SiteLines {

@@ -70,7 +70,7 @@ def leave(page: Page) -> None:
     page.press("[data-action=leave]")
     if page.until("m.panel === 'leave' ? 'asked' : m.screen === 'lobby'") == "asked":
         page.press("[data-action=leave-now]")
-    page.until("m.screen === 'lobby' && !history.state")
+    page.until("m.screen === 'lobby' && !history.state.depth")
 
 
 def open_public_table(page: Friend, **options: int) -> str:

@@ -119,7 +119,7 @@ def kept_changes(server: Server, driver: Chrome, draw: Random) -> None:
             page.press(f"[data-action={opening}]")
             page.press(f"[data-option=target] [value='{value}'] + label")
             close()
-            page.until(f"m.panel === null && !history.state && {kept} === {value}", 10)
+            page.until(f"m.panel === null && !history.state.depth && {kept} === {value}", 10)
         if opening == "practice":
             room = open_table(page)
 

@@ -27,7 +27,7 @@ STEPS = "m.subject.replay.steps.map(({ held, trick, tricks }) => [held, trick.ma
 def open_file(page: Page, file: Path) -> str:
     """Returns the verdict on the first deal, or the refusal."""
     page.run("document.querySelector('dialog[open] .dialog-close')?.click()")
-    page.until("m.panel === null && !history.state")
+    page.until("m.panel === null && !history.state.depth")
     page.find(".open-replay input").send_keys(str(file))
     return page.until("""!document.querySelector('.open-replay input').value
         && (document.querySelector('.verdict') ?? document.querySelector('.open-replay .problem')).innerText.trim()""")

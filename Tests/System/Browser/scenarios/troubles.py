@@ -150,7 +150,7 @@ def step_back(server, driver, draw):
     driver.back()
     page.until("m.panel === 'leave'")
     page.press("[data-action=leave-now]")
-    page.until("m.screen === 'lobby' && history.state === null && location.search === ''")
+    page.until("m.screen === 'lobby' && history.state.depth === 0 && location.search === ''")
     expect(page.run("return history.length") <= steps + 1, "no entry is left behind but those ahead")
     driver.back()
     expect(driver.current_url.endswith(BLANK), f"the next step leads out: {driver.current_url}")

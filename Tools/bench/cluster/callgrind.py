@@ -1,4 +1,4 @@
-"""Counts the instructions and allocations of running processes with callgrind."""
+"""Counts the instructions, allocations and wake-ups of running processes with callgrind."""
 
 import contextlib
 import re
@@ -12,6 +12,10 @@ from cluster.processes import PATIENCE_SECONDS, Failure, Process, Workspace, fin
 
 ALLOCATOR_CALLS = re.compile(
     r"^cfn=(?:malloc|calloc|realloc|memalign|posix_memalign|aligned_alloc)(?:'\d+)?\ncalls=(\d+)", re.MULTILINE)
+# A thread that has waited in one of these wakes up.
+WAITING_CALLS = re.compile(
+    r"^cfn=(?:epoll_p?wait2?|p?poll|pthread_cond_(?:timed)?wait|sem_(?:timed)?wait|(?:clock_)?nanosleep)"
+    r"(?:@\S+?)?(?:'\d+)?\ncalls=(\d+)", re.MULTILINE)
 ENVIRONMENT = {
     "SWIFT_DETERMINISTIC_HASHING": "1",
     # callgrind counts `rep stosb` and `rep movsb` once for each byte, which is far above their cost.
@@ -26,12 +30,14 @@ class Profile:
     path: Path
     instructions: int
     allocations: int
+    wake_ups: int
 
     @classmethod
     def read(cls, path: Path) -> "Profile":
         text = path.read_text(errors="replace")
         total = re.findall(r"^totals: (\d+)", text, re.MULTILINE)[0]
-        return cls(path, int(total), sum(map(int, ALLOCATOR_CALLS.findall(text))))
+        allocations, wake_ups = (sum(map(int, calls.findall(text))) for calls in (ALLOCATOR_CALLS, WAITING_CALLS))
+        return cls(path, int(total), allocations, wake_ups)
 
 
 class Callgrind:

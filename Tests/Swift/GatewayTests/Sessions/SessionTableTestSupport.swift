@@ -22,6 +22,26 @@ func view(
         }, voters: Voters([]))
 }
 
+extension SessionTable {
+    enum Effect: Equatable {
+        case session(SessionID, SessionEffect)
+        case wake(SessionID, Instant)
+    }
+
+    /// What the caller has to carry out.
+    var effects: [Effect] {
+        queue.runs.flatMap { run in
+            let own = queue.all[run.places].compactMap { effect -> Effect? in
+                switch effect {
+                case .toServer, .withdraw: nil
+                default: .session(run.session, effect)
+                }
+            }
+            return own + (run.wake.map { [.wake(run.session, $0)] } ?? [])
+        }
+    }
+}
+
 extension SessionEffect {
     /// Transcripts leave these effects out. `SessionMonitorTests` and `AnswerWatchTests` check
     /// them.

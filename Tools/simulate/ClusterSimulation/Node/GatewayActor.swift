@@ -159,14 +159,12 @@ final class GatewayActor {
     }
 
     private func performEffects(_ now: Instant) {
-        guard !gateway.sessions.effects.isEmpty else { return }
-        for effect in gateway.sessions.effects {
-            switch effect {
-            case .wake(let id, let time):
-                let time = max(time, now.advanced(by: Self.tick))
-                wakes[id] = min(time, wakes[id] ?? .never)
-            case .session(let id, let effect): perform(effect, of: id)
+        for run in gateway.sessions.queue.runs {
+            for place in run.places { perform(gateway.sessions.queue.all[place], of: run.session) }
+            guard let time = run.wake.map({ max($0, now.advanced(by: Self.tick)) }) else {
+                continue
             }
+            wakes[run.session] = min(time, wakes[run.session] ?? .never)
         }
         gateway.sessions.clearEffects()
     }

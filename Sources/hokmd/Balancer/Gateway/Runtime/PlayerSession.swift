@@ -169,8 +169,8 @@ extension PlayerSession: SessionSocket {
             guard counter == .refusedOverload else { return }
             connection.loop.refusals.log(
                 .overload, from: connection.peer.address, now: connection.loop.now)
-        case .echo, .toServer, .withdraw:
-            preconditionFailure("this effect does not apply to a player's socket")
+        case .toServer, .withdraw: break
+        case .echo: preconditionFailure("this effect does not apply to a player's socket")
         }
     }
 }

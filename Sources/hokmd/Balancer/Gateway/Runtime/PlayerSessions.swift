@@ -70,16 +70,19 @@ public final class PlayerSessions: SessionSource, Flushable {
     }
 
     fileprivate func performEffects() {
-        for effect in gateway.sessions.effects {
-            switch effect {
-            case .session(let id, let effect): sockets[id]?.perform(effect)
-            case .wake(let id, let time): sockets[id]?.wake(at: time)
-            }
-        }
+        perform(gateway.sessions.queue)
         gateway.sessions.clearEffects()
         guard gateway.sessions.hasOutgoing, !isFlushScheduled else { return }
         isFlushScheduled = true
         loop.eventLoop.flushLater(self)
+    }
+
+    private func perform(_ queue: EffectQueue) {
+        for run in queue.runs {
+            guard let socket = sockets[run.session] else { continue }
+            for place in run.places { socket.perform(queue.all[place]) }
+            if let time = run.wake { socket.wake(at: time) }
+        }
     }
 
     package func flush() {

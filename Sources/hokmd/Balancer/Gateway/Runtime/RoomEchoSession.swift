@@ -64,7 +64,8 @@ extension RoomEchoSession: SessionSocket {
         case .close(let code):
             connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
         case .count(let counter): connection?.loop.counters.count(counter)
-        case .send, .toServer, .withdraw, .countAnswer, .measure, .watchPresence, .ping:
+        case .toServer, .withdraw: break
+        case .send, .countAnswer, .measure, .watchPresence, .ping:
             preconditionFailure("this effect does not apply to an echo socket")
         }
     }

@@ -363,6 +363,16 @@ public struct SessionMachine {
 
     // MARK: The servers' frames
 
+    /// Handles the message of an `output` frame. Before a server's answer, that server sends it again.
+    mutating func show(
+        _ message: [UInt8], version: UInt64?, from node: NodeID, effects: inout [SessionEffect]
+    ) {
+        guard case .joined(var joined) = state, joined.node == node else { return }
+        state = .closed  // Drops this reference, so that the change copies no array.
+        joined.membership.show(message, version: version, effects: &effects)
+        state = .joined(joined)
+    }
+
     /// Handles a frame from a room or the lobby.
     ///
     /// Only frames from the server that was asked last count. That server may have a later state

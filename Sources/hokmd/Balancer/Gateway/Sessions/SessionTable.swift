@@ -8,22 +8,15 @@ public import RoomMessages
 /// All player sessions of one event loop and their routes to the servers.
 ///
 /// The type does no I/O, and the same seed and inputs give the same run. After each input the
-/// caller carries out `effects`, clears them, and sends the frames that `takeOutgoing` returns.
+/// caller carries out the effects in `queue`, clears them, and sends the frames that `takeOutgoing` returns.
 public struct SessionTable {
-    public enum Effect: Equatable, Sendable {
-        case session(SessionID, SessionEffect)
-        /// Requires a call of `tick` for this session at this time, or up to one tick of a coarse
-        /// timer later. If there are several requests, the earliest counts.
-        case wake(SessionID, Instant)
-    }
-
     /// Messages reach an entry by its index: the subscript by key moves it out and back again.
     private struct Entry<Machine: TimedMachine> {
         var machine: Machine
-        /// The time of the latest `wake` effect.
+        /// The latest time for which it has asked to be woken.
         var wakeAt = Instant.never
 
-        /// Returns the time for a new `wake` effect, if the machine needs one.
+        /// Returns a new time to be woken, if the machine needs one.
         mutating func newWakeTime() -> Instant? {
             let deadline = machine.deadline
             guard deadline < wakeAt else { return nil }
@@ -39,9 +32,7 @@ public struct SessionTable {
     private var sessions: [SessionID: Entry<SessionMachine>] = [:]
     private var echoes: [SessionID: Entry<EchoMachine>] = [:]
     public private(set) var router = Router()
-    public private(set) var effects: [Effect] = []
-    /// The effects of the session that is being handled; empty between calls.
-    private var sessionEffects: [SessionEffect] = []
+    public private(set) var queue = EffectQueue()
     private var outgoing = OutgoingFrames<NodeID, GatewayFrame>()
     private var withdrawals = Withdrawals()
 
@@ -78,9 +69,7 @@ public struct SessionTable {
     /// The number of player sessions and echo sessions.
     public var count: Int { sessions.count + echoes.count }
 
-    public mutating func clearEffects() {
-        if !effects.isEmpty { effects.removeAll(keepingCapacity: true) }
-    }
+    public mutating func clearEffects() { queue.removeAll() }
 
     public var hasOutgoing: Bool { !outgoing.isEmpty }
 
@@ -114,7 +103,7 @@ extension SessionTable {
 
     public mutating func openEcho(_ id: SessionID, room: RoomCode, now: Instant) {
         var machine = EchoMachine(id: id, room: room, hold: hold, now: now)
-        machine.rerouted(router, now: now, effects: &sessionEffects)
+        machine.rerouted(router, now: now, effects: &queue.all)
         echoes[id] = Entry(machine: machine)
         finish(id)
     }
@@ -129,37 +118,37 @@ extension SessionTable {
         guard let index = sessions.index(forKey: id) else { return }
         sessions.values[index].machine.received(
             text, now: now, wallClock: wallClock, router: &router, using: &generator,
-            effects: &sessionEffects, authenticator: authenticator, screen: screen,
+            effects: &queue.all, authenticator: authenticator, screen: screen,
             allowsBadToken: allowsBadToken)
         finish(id)
     }
 
     public mutating func received(echo payload: RawSpan, isBinary: Bool, from id: SessionID) {
         guard let index = echoes.index(forKey: id) else { return }
-        echoes.values[index].machine.received(payload, isBinary: isBinary, effects: &sessionEffects)
+        echoes.values[index].machine.received(payload, isBinary: isBinary, effects: &queue.all)
         finish(id)
     }
 
-    /// Handles the time that a `wake` effect asked for.
+    /// Handles the time that a run's `wake` asked for.
     public mutating func tick(_ id: SessionID, now: Instant) {
         if let index = sessions.index(forKey: id) {
             sessions.values[index].wakeAt = .never
-            sessions.values[index].machine.tick(now: now, router: router, effects: &sessionEffects)
+            sessions.values[index].machine.tick(now: now, router: router, effects: &queue.all)
         } else {
             echoes[id]?.wakeAt = .never
-            echoes[id]?.machine.tick(now: now, effects: &sessionEffects)
+            echoes[id]?.machine.tick(now: now, effects: &queue.all)
         }
         finish(id)
     }
 
     /// Handles a Pong that follows a `ping` effect.
     public mutating func heard(_ id: SessionID, now: Instant) {
-        sessions[id]?.machine.heard(now: now, effects: &sessionEffects)
+        sessions[id]?.machine.heard(now: now, effects: &queue.all)
         finish(id)
     }
 
     mutating func report(isSilent: Bool, of id: SessionID) {
-        sessions[id]?.machine.report(isSilent: isSilent, effects: &sessionEffects)
+        sessions[id]?.machine.report(isSilent: isSilent, effects: &queue.all)
         finish(id)
     }
 
@@ -168,22 +157,22 @@ extension SessionTable {
     }
 
     public mutating func askToMove(_ id: SessionID, wallClock: Int64) {
-        sessions[id]?.machine.askToMove(wallClock: wallClock, effects: &sessionEffects)
+        sessions[id]?.machine.askToMove(wallClock: wallClock, effects: &queue.all)
         finish(id)
     }
 
     /// Handles a socket that has closed or is closing.
     public mutating func closed(_ id: SessionID) {
-        sessions[id]?.machine.ended(effects: &sessionEffects)
+        sessions[id]?.machine.ended(effects: &queue.all)
         sessions[id] = nil
         echoes[id] = nil
         finish(id)
     }
 
-    /// Turns the effects of one session into frames for servers and effects for the caller.
+    /// Ends the effects of one session, and turns those for servers into frames.
     private mutating func finish(_ id: SessionID) {
-        for effect in sessionEffects {
-            switch effect {
+        for place in queue.open {
+            switch queue.all[place] {
             case .toServer(let node, let frame):
                 if case .attach(_, _, let room, _, _) = frame { withdrawals.attaches(id, to: room) }
                 outgoing.append(frame, for: node)
@@ -191,11 +180,10 @@ extension SessionTable {
                 if let (node, frame) = withdrawals.add(id, room, router) {
                     outgoing.append(frame, for: node)
                 }
-            default: effects.append(.session(id, effect))
+            default: break
             }
         }
-        sessionEffects.removeAll(keepingCapacity: true)
-        if let time = newWakeTime(of: id) { effects.append(.wake(id, time)) }
+        queue.endRun(of: id, wake: newWakeTime(of: id))
     }
 
     private mutating func newWakeTime(of id: SessionID) -> Instant? {
@@ -215,12 +203,20 @@ extension SessionTable {
     ) {
         for frame in frames {
             switch frame {
-            case .output(let audience, _, _), .paused(let audience, _):
+            case .output(let audience, let version, let message):
+                // Most frames are events, which change no deadline and cause no frame.
+                for id in audience {
+                    guard let index = sessions.index(forKey: id) else { continue }
+                    sessions.values[index].machine.show(
+                        message, version: version, from: node, effects: &queue.all)
+                    queue.endRun(of: id)
+                }
+            case .paused(let audience, _):
                 for id in audience { receive(frame, of: id, from: node, now, &generator) }
             case .echoed(let id, let isBinary, let payload):
                 guard let index = echoes.index(forKey: id) else { continue }
                 echoes.values[index].machine.received(
-                    payload, isBinary: isBinary, from: node, effects: &sessionEffects)
+                    payload, isBinary: isBinary, from: node, effects: &queue.all)
                 finish(id)
             case .attached(let id, _, _), .refused(let id, _), .moved(let id), .lost(let id),
                 .codeTaken(let id), .acknowledged(let id, _, _), .close(let id, _),
@@ -238,7 +234,7 @@ extension SessionTable {
         guard let index = sessions.index(forKey: id) else { return }
         sessions.values[index].machine.received(
             frame, from: node, now: now, router: &router, using: &generator,
-            effects: &sessionEffects)
+            effects: &queue.all)
         finish(id)
     }
 
@@ -291,11 +287,11 @@ extension SessionTable {
         for id in affected.sorted(by: { $0.rawValue < $1.rawValue }) {
             guard let index = sessions.index(forKey: id) else { continue }
             sessions.values[index].machine.rerouted(
-                router, isNewView: isNewView, now: now, effects: &sessionEffects)
+                router, isNewView: isNewView, now: now, effects: &queue.all)
             finish(id)
         }
         for id in echoes.keys.sorted(by: { $0.rawValue < $1.rawValue }) {
-            echoes[id]?.machine.rerouted(router, now: now, effects: &sessionEffects)
+            echoes[id]?.machine.rerouted(router, now: now, effects: &queue.all)
             finish(id)
         }
     }

@@ -70,6 +70,17 @@ struct RoomMembership {
             .toServer(node, .input(session, id: input.id, room, index: input.index, input.input)))
     }
 
+    mutating func show(_ message: [UInt8], version: UInt64?, effects: inout [SessionEffect]) {
+        if let version {
+            guard version > self.version else { return }
+            self.version = version
+        } else if ServerMessage.isSeat(message) {
+            hasOnlyWatched = false
+            effects.append(.measure(.placed(room, ServerMessage.seat(in: message))))
+        }
+        effects.append(.send(message))
+    }
+
     /// Forwards a room's frame to a player in that room.
     ///
     /// - Returns: whether the session is still in the room.
@@ -79,14 +90,7 @@ struct RoomMembership {
     ) -> Bool {
         switch frame {
         case .output(_, let version, let message):
-            if let version {
-                guard version > self.version else { return true }
-                self.version = version
-            } else if ServerMessage.isSeat(message) {
-                hasOnlyWatched = false
-                effects.append(.measure(.placed(room, ServerMessage.seat(in: message))))
-            }
-            effects.append(.send(message))
+            show(message, version: version, effects: &effects)
         case .acknowledged(_, let index, let message):
             guard let input = pending.acknowledge(index) else { return true }
             if input == .leave { hasLeft = true }

@@ -60,6 +60,26 @@ import Testing
         #expect(result["reason"] == "time_limit" && result["winner"]?.int == 1 - leader)
     }
 
+    @Test func `a turn in which all users were gone costs no team its time`() throws {
+        let waiting = try #require(team)
+        for player in stage.players.indices { stage.disconnect(player) }
+        stage.wait(45_000)
+        stage.resumeAll()
+        stage.move()
+        #expect(spent(waiting) == .zero)
+    }
+
+    @Test func `a winner whom the site removes after the end has not forfeited`() throws {
+        playHand(slow: [0, 1])
+        var revocations = Revocations()
+        for user in try #require(stage.room?.site?.users) {
+            revocations.add(Revocations.digest(of: user.id), until: .max)
+        }
+        stage.owner.server?.handle(.change { [revocations] in $0.use(revocations) }, now: stage.now)
+        stage.wait(100)
+        #expect(Forfeits.all(in: try #require(stage.room)).isEmpty)
+    }
+
     @Test func `a team without time has short turns, also after a restart`() throws {
         let slow = try #require(team)
         while spent(slow) < .seconds(60) {

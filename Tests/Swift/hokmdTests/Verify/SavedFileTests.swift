@@ -43,6 +43,24 @@ import Testing
         }
     }
 
+    @Test func `a player's copy is checked as far as it goes, and stands for no result`() throws {
+        let copy = record.replacing(result, with: #"{"seats":[{"name":"A"}]}"#)
+        let verdicts = try verify(copy)
+        #expect(verdicts.count > 1 && verdicts.last?.hasPrefix("a player's copy") == true)
+        #expect(throws: SavedFile.Fault.self) { try verify(copy + "%") }
+    }
+
+    @Test func `a match that has reached its time limit is won by its leader`() throws {
+        var members = try #require(try JSONValue.parse(Array(result.utf8)).members)
+        members.removeAll { ["record", "seats", "reason", "winner"].contains($0.key) }
+        let rest = JSONValue.object(members).description.dropFirst()
+        let verified = (0...1).filter {
+            let start = #"{"reason":"time_limit","winner":\#($0),"seats":[{},{},{},{}],"#
+            return (try? verify(start + rest)) != nil
+        }
+        #expect(verified.count == 1)
+    }
+
     @Test func `a record may be split into lines, but may not lose a part`() throws {
         let parts =
             try JSONValue.parse(Array(record.utf8), depthMax: 32).array?.map(\.description) ?? []

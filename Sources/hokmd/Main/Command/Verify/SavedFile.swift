@@ -15,6 +15,8 @@ struct SavedFile {
     private var firstUnknown: JSONValue?
     /// Whether a hand of a record has come without the record's header.
     private var hasStrayHand = false
+    /// Whether the file has a record as a replay's link shows it, which lacks the result.
+    private var hasPlayersCopy = false
 
     private static let changedRecord = Fault(
         description: "the record was changed: it does not follow from its result")
@@ -39,7 +41,9 @@ struct SavedFile {
                 description: "a value is no message of hokmd, so it can't be checked: \(excerpt)")
         }
         guard !file.hasStrayHand || results.isEmpty else { throw changedRecord }
-        return verdicts
+        let limit =
+            "a player's copy of a record has no result, so only its finished hands are checked"
+        return verdicts + (file.hasPlayersCopy ? [limit] : [])
     }
 
     private mutating func endList() throws(Fault) {
@@ -85,6 +89,10 @@ struct SavedFile {
             || value["type"] == "hokm_replay" && value["result"] != nil
         if isHeader {
             try endList()
+            if value["result"]?.members?.map(\.key) == ["seats"] {
+                hasPlayersCopy = true
+                return true
+            }
             guard let result = value["result"], let record = try MatchRecord(of: result),
                 let file = try? JSONValue.parse(
                     record.file(result: result.bytes), depthMax: MatchRecord.depthMax)

@@ -107,6 +107,9 @@ struct SavedResult: CustomStringConvertible {
             switch reason {
             // The last hand takes a team to the target, which no other has reached.
             case "completed": leaders.filter { leaders == [$0] && $0 == last?.winner }.map(\.index)
+            // Of three teams, one that has forfeited may have the most points.
+            case "time_limit":
+                variant.teams.filter { players == 3 || leaders == [$0] }.map(\.index)
             case "conceded": variant.teams.map(\.index)
             case "forfeit": variant.teams.map(\.index) + [nil]
             case "no_show": hands.isEmpty ? variant.teams.map(\.index) + [nil] : []

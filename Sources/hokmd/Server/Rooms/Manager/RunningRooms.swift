@@ -102,8 +102,9 @@ struct RunningRooms {
         turn.counters[.roomsEnded] += 1
         running.matches.commit(through: .max, into: &turn.counters)
         let isInMatch = running.room.metrics().isInMatch
-        if isInMatch { turn.counters[.matchesAbandoned] += 1 }
-        turn.note(code, .ended(isInMatch ? .abandoned : .over))
+        let isAbandoned = isInMatch && running.room.state.site?.closing != .timeLimit
+        if isInMatch { turn.counters[isAbandoned ? .matchesAbandoned : .matchesCompleted] += 1 }
+        turn.note(code, .ended(isAbandoned ? .abandoned : .over))
         dropCopies(of: running, in: &turn)
     }
 

@@ -139,6 +139,7 @@ struct SiteHandler {
     ) -> MatchAnswer {
         guard let running = manager.rooms[request.room], !running.room.hasEnded,
             MatchJSON.id(of: running.room.state, match: 1) == request.id,
+            complaint.target != .seat(seat),
             let reporter = Reporter(on: seat, in: running.room.state)
         else { return .notFound }
         var answer = MatchAnswer.found([])

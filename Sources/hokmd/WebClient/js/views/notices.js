@@ -11,7 +11,7 @@ import { seatOfBrowser } from "../storage.js";
 import { endingTexts } from "../terms.js";
 import { button } from "./controls.js";
 import { reportableSeats } from "./report.js";
-import { SiteLines, exitLabel } from "./sitelines.js";
+import { SiteLines, exitLabel, siteButton } from "./sitelines.js";
 
 const exitButton = (app) => button("home", () => app.exit(), { text: exitLabel(app.model.state, "home") });
 
@@ -53,7 +53,8 @@ export function lostView(app, screen) {
     h("p", { class: "quiet-text", text: t(`${words}.about`) }),
     h("div", { class: "row" },
       !isArranged(state) && h("button", { class: "button primary", type: "button", text: t(lasts ? "sit" : "lost.again"), onclick: another }),
-      exitButton(app)));
+      exitButton(app)),
+    !isArranged(state) && app.model.user && siteButton(app, false));
   return { element, title, update: () => {} };
 }
 

@@ -43,6 +43,7 @@ enum Clocks {
         let isDeserted = !goesOn && hasLimit && !Playouts.isRunning(in: room)
         let standsStill = isRunning && (isDeserted || late != nil && awaited.contains(late))
         let now = room.now
+        if standsStill { TimeLimits.excuseTurn(in: &room) }
         if standsStill != (room.site?.clock.end != nil) { room.audience.markChanged() }
         room.site?.clock.set(isRunning: standsStill, allowance: outageLimit, now: now)
         if room.table.turnEnd == nil, isRunning, !room.position.isPaused, before.turnEnd == nil {

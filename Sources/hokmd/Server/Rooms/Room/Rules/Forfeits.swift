@@ -20,7 +20,7 @@ enum Forfeits {
     /// - Parameter late: the seats whose users have no time left.
     static func forfeit(_ late: [Seat], in room: inout RoomState) {
         let losers = seats(in: room) + late
-        guard !losers.isEmpty else { return }
+        guard !losers.isEmpty, room.site?.closing == nil else { return }
         for seat in losers { mark(seat, late.contains(seat) ? .time : .left, in: &room) }
         if refundPartner(of: losers, in: &room) { return }
         guard teams(without: losers, in: room).count > 1, room.players.count > late.count else {

@@ -19,6 +19,13 @@ enum TimeLimits {
         room.site?.shares.excused = .zero
     }
 
+    /// Call this during an outage. Its start is noticed late, so none of the present turn counts.
+    static func excuseTurn(in room: inout RoomState) {
+        if limit(in: room) != nil {
+            room.site?.shares.excused = SiteTerms.timeLimitRange.upperBound
+        }
+    }
+
     /// Whether the team on turn has used its share.
     static func isTurnShort(in room: borrowing RoomState) -> Bool {
         guard limit(in: room) != nil, let seat = room.table.turn?.seat else { return false }

@@ -131,13 +131,21 @@ import Testing
         #expect(fixture.takeActions() == ["terminate:auto-b1"])
     }
 
-    @Test func `a shorter time to live counts only when the longer one is over`() throws {
+    @Test(arguments: [false, true])
+    func `a shorter time to live counts only when the longer one is over`(restarts: Bool) throws {
         let section = "balancers: {min: 3, max: 3}"
         var fixture = try settled(section, "dns: {command: publish, ttl: 90s}")
         fixture.run(10)
         fixture.machine.reload(try testPolicy(more: "\(section)\ndns: {command: publish, ttl: 5s}"))
         fixture.change("auto-b1") { ($0.state, $0.isInView) = (.left, false) }
-        fixture.run(88)
+        fixture.run(4)
+        if restarts {
+            let former = fixture.machine
+            fixture.machine = ScalerMachine(
+                former.policy, settings: former.context.settings, at: fixture.now)
+            fixture.machine.restore(try #require(ScalerState(decoding: former.state.encode())))
+        }
+        fixture.run(84)
         #expect(!fixture.takeActions().contains("terminate:auto-b1"))
         fixture.run(10)
         #expect(fixture.takeActions() == ["terminate:auto-b1"])

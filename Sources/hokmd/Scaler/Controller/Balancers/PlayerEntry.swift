@@ -9,16 +9,13 @@ internal import Provisioners
 struct PlayerEntry: Sendable {
     private(set) var plan: DNSPlan?
     var health = AddressHealth()
+    var caches = ResolverCaches()
     /// What the DNS has, and since when; nil if that is unknown.
     private var published: (hosts: [String], at: Moment)?
-    private var running: [String]?
+    private var running: (hosts: [String], timeToLive: Duration)?
     private var failure: (reason: String, count: Int, at: Moment)?
     /// Since when the DNS has lacked each withheld balancer.
     private var absentSince: [String: Moment] = [:]
-    /// A longer time to live than the plan's, which the DNS has until the next publication.
-    private var formerTimeToLive: Duration?
-    /// Until when resolvers may have an answer with that time.
-    private var cachedUntil: Moment?
     /// The addresses that the provisioner has last listed for each balancer. A list may lack a machine that runs.
     private var listed: [String: [Address]] = [:]
     /// The ready balancers that have no public address.
@@ -61,9 +58,6 @@ struct PlayerEntry: Sendable {
 
     mutating func use(_ policy: ScalingPolicy) {
         let new = policy.provisioner.dns.flatMap { try? DNSPlan($0) }
-        if let old = plan?.timeToLive, old > new?.timeToLive ?? old {
-            formerTimeToLive = max(old, formerTimeToLive ?? old)
-        }
         if exchange(&plan, with: new) != new { forget() }
     }
 
@@ -81,7 +75,7 @@ struct PlayerEntry: Sendable {
     /// Whether no resolver gives new players the address of this withheld balancer any longer.
     func isUnused(_ node: String, at now: Moment) -> Bool {
         guard let plan else { return true }
-        guard formerTimeToLive == nil, now >= cachedUntil ?? now else { return false }
+        guard caches.expire(within: plan.timeToLive, at: now) else { return false }
         return absentSince[node].map { now - $0 >= plan.timeToLive } ?? false
     }
 
@@ -135,17 +129,18 @@ struct PlayerEntry: Sendable {
         {
             return
         }
-        running = hosts
+        running = (hosts, plan.timeToLive)
+        let before = caches
+        caches.willPublish(with: plan.timeToLive)
+        if caches != before { context.mustShare = true }
         if !isCurrent { published = nil }
         context.effects.append(.publish(hosts, plan, isNews: !isCurrent))
     }
 
     mutating func finish(failure reason: String?, at now: Moment) {
-        guard let hosts = running.take() else { return }
+        guard let (hosts, timeToLive) = running.take() else { return }
         published = reason == nil ? (hosts, now) : nil
-        if reason == nil, let former = formerTimeToLive.take() {
-            cachedUntil = max(now + former, cachedUntil ?? now)
-        }
+        if reason == nil { caches.hasPublished(with: timeToLive, at: now) }
         failure = reason.map { (Instance.bounded($0), (failure?.count ?? 0) + 1, now) }
     }
 

@@ -22,6 +22,7 @@ extension ScalerState {
         if !capacity.isEmpty { extras.append(("capacity", .array(capacity.map(\.json)))) }
         if let json = backoff.json { extras.append(("backoff", json)) }
         if let json = abandoned.json { extras.append(("abandoned", json)) }
+        if let json = caches.json { extras.append(("caches", json)) }
         if let shortSince { extras.append(("shortSince", shortSince.json)) }
         if !deadHosts.isEmpty {
             extras.append(("deadHosts", .array(deadHosts.sorted().map(JSONValue.string))))
@@ -76,6 +77,7 @@ extension ScalerState {
         clusterID = json["cluster"]?.string.flatMap { UInt64($0) }
         backoff = LaunchBackoff(json: json)
         abandoned = AbandonedLaunches(json: json["abandoned"])
+        caches = ResolverCaches(json: json["caches"])
         shortSince = Moment(json: json["shortSince"])
         deadHosts = Set(json["deadHosts"]?.array?.compactMap(\.string) ?? [])
         override = json["override"].flatMap(PolicyOverride.init(json:))

@@ -23,6 +23,7 @@ package struct ScalerState: Equatable, Sendable {
     var shortSince: Moment?
     /// See `AddressHealth.dead`.
     var deadHosts: Set<String> = []
+    var caches = ResolverCaches()
     var capacity: [CapacityMeasurement] = []
     var versions = VersionHistory()
     var override: PolicyOverride?
@@ -56,6 +57,7 @@ package struct ScalerState: Equatable, Sendable {
         if let since = rollouts.latest?.since { rollouts.latest?.since = map(since) }
         backoff.failedAt = backoff.failedAt.map(map)
         shortSince = shortSince.map(map)
+        caches.mapTimes(map)
         for index in balancers.indices { balancers[index].mapTimes(map) }
     }
 

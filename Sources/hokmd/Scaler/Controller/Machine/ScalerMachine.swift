@@ -390,6 +390,7 @@ package struct ScalerMachine: Sendable {
             state.rollouts = rollouts.record
             state.override = selection.override
             state.deadHosts = balancers.entry.health.dead
+            state.caches = balancers.entry.caches
             return state
         }
         set {
@@ -400,6 +401,7 @@ package struct ScalerMachine: Sendable {
             for state in newValue.balancers { balancers.restore(state) }
             selection.override = newValue.override
             balancers.entry.health.dead = newValue.deadHosts
+            balancers.entry.caches = newValue.caches
             alarms.shortage = Shortage(since: newValue.shortSince)
         }
     }

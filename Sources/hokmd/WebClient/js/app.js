@@ -16,13 +16,14 @@ import { Recorder } from "./recorder.js";
 import { Refusals } from "./refusals.js";
 import { SeatLink } from "./seatlink.js";
 import { Sharing } from "./sharing.js";
-import { base, isLocal, siteAddress } from "./site.js";
+import { base, isLocal } from "./site.js";
 import { sound } from "./sound.js";
 import { isArranged, isEnding, mayForfeit } from "./stakes.js";
 import { canPlay, changesBy, earlyCard, isInMatch, isTurnNear, panelIn, remembered } from "./state.js";
 import * as storage from "./storage.js";
 import { ownTables } from "./tablelist.js";
 import { reportVisit } from "./visit.js";
+import { siteAddress } from "./wayback.js";
 
 const TOAST_LASTS = 3500;
 // How long to wait for the reply to `leave`. A paused room replies only when it continues.

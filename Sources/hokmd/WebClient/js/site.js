@@ -22,8 +22,3 @@ export const isFramed = parent !== window;
 
 /** A device without a network still reaches a server that runs on it. */
 export const isLocal = ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
-
-const referrer = /^https?:/.test(document.referrer) ? new URL("/", document.referrer).href : null;
-
-/** Where a user without a frame gets back to the site; null if that is unknown. */
-export const siteAddress = isFramed ? null : site.home ?? (referrer === location.origin + base ? null : referrer);

@@ -14,7 +14,7 @@ const SETTINGS = "hokm.settings";
 const NAME = "hokm.name";
 const KEY = "hokm.key";
 const VISIT = "hokm.visit";
-const TOKEN = "hokm.token";
+const TOKEN = "hokm.token", SITE = "hokm.site";
 const TABLES = "hokm.tables", REPLAYS = "hokm.replays", MUTED = "hokm.muted";
 const MUTED_MOST = 500;
 const SEAT_LASTS = 12 * 3600 * 1000;
@@ -102,6 +102,9 @@ export function savedToken() {
 }
 
 export const keepToken = (token) => write(tab, TOKEN, token);
+
+export const savedSiteAddress = () => read(tab, SITE);
+export const keepSiteAddress = (address) => write(tab, SITE, address);
 
 export const savedName = () => read(browser, NAME) ?? "";
 

@@ -10,6 +10,7 @@ import { fitted, isolate, leftToRight, t } from "../i18n.js";
 import { codeOf, isSeatAt, isTableLink, roomInInput } from "../links.js";
 import { isFramed, site } from "../site.js";
 import { poolText } from "../terms.js";
+import { isReplayLink } from "../wayback.js";
 import { tool } from "./controls.js";
 import { OwnTables, nameList, presentAt, tableName } from "./owntables.js";
 import { practiceWay, startPractice } from "./practice.js";
@@ -89,7 +90,7 @@ export class Lobby {
     if (model.refusal !== this.refusal) setText(this.problem, model.refusal ?? "");
     this.refusal = model.refusal;
     const isDeadEnd = Boolean(model.refusal) || (!this.mayPlay && !isFramed);
-    keyed(this.wayBack, [isDeadEnd], () => (model.user || !this.mayPlay) && siteButton(this.app, isDeadEnd));
+    keyed(this.wayBack, [isDeadEnd], () => (model.user || !this.mayPlay || isReplayLink) && siteButton(this.app, isDeadEnd));
     // An imported file may have brought another name.
     if (model.name !== this.savedName) this.name.value = this.savedName = model.name;
     const tables = this.mode === "ways" && !model.invitation ? model.tables : [];

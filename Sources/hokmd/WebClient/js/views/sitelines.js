@@ -2,9 +2,10 @@
 
 import { h, keyed } from "../dom.js";
 import { t } from "../i18n.js";
-import { isFramed, siteAddress } from "../site.js";
+import { isFramed } from "../site.js";
 import { isArranged } from "../stakes.js";
 import { stakeText } from "../terms.js";
+import { siteAddress } from "../wayback.js";
 import { button } from "./controls.js";
 
 /** @typedef {import("../app.js").App} App */

@@ -139,9 +139,11 @@ export class Account {
     // The site must learn that a match with a stake is over, even if the page has missed how.
     if (!(ending || isOver || (screen === "gone" && hasStake(state))) || key === this.#ended) return;
     this.#ended = key;
+    // After a reload, the frame that names a concession comes later than the score.
+    const played = Math.max(...score) < state.target ? "conceded" : "completed";
     this.post("ended", {
       room, match: outcome?.match ?? terms?.match ?? null, seat: match && !ending ? match.seat : seat, score,
-      reason: ending ?? (isOver ? (state.notes.conceded ? "conceded" : "completed") : null),
+      reason: ending ?? (isOver ? played : null),
       winner: (ending ? outcome?.winner : match?.winner) ?? null,
     });
   }

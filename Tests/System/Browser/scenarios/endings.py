@@ -207,6 +207,9 @@ def concede(tables: Tables, room: str, _: bool) -> None:
         choose(user, "concede")
         user.tab.press("[data-action='concede.yes']")
     tables.compare(room, "conceded")
+    if ann.tab.see("s.terms?.match"):
+        tables.load(ann, room)
+        tables.compare(room, "conceded", users=[ann])
 
 
 def leave(tables: Tables, room: str, forfeits: bool) -> None:

@@ -28,12 +28,12 @@ async def withdraw(node: SiteNode, user: str) -> Message:
 
 
 async def rest_of(player: Player) -> list[str]:
-    """Returns the types of the messages until the socket closes."""
+    """Returns the types of the messages until the socket closes, without the queue's progress."""
     kinds = []
     with contextlib.suppress(websockets.ConnectionClosed):
         while True:
             kinds.append((await player.receive())["type"])
-    return kinds
+    return [kind for kind in kinds if kind != "queued"]
 
 
 async def a_sleeping_user_keeps_the_entry(world: World, node: SiteNode) -> None:

@@ -17,6 +17,7 @@ RULES = re.compile("|".join([
     # Values that depend on each other.
     r"has another seat already",
     r"options\.players must be the number of seats",
+    r"time_limit needs a turn_seconds above 0",
     r"name either a match or a time",
     r"^needs either",
     r'"until" needs a policy',
@@ -28,7 +29,7 @@ RULES = re.compile("|".join([
     r"cursor must come from an earlier answer",
     # The range of a time with its unit, of a year, and of an offset from UTC.
     r"must be a time .*, not '((?!19|2)\d{4}-.*|.*[+-](1[4-9]|2\d):\d\d)'",
-    r"(join_within|time_bank) must be a time from",
+    r"(join_within|time_bank|time_limit) must be a time from",
     r"^'[\d.usmhd]+…?' where a time of up to 24h",
 ]))
 

@@ -93,13 +93,16 @@ async def ordered_matches(node: SiteNode) -> None:
 
 async def an_order_for_two(node: SiteNode) -> None:
     options = {"target": 1, "turn_seconds": 1, "no_trump": True}
-    order = {"seats": [{"user": "slow"}, {"bot": "easy"}], "options": options, "on_absence": "forfeit"}
+    order = {"seats": [{"user": "slow"}, {"bot": "easy"}], "options": options, "on_absence": "forfeit",
+             "title": "Final", "time_limit": "1h"}
     room = expect(node, 201, "PUT", "/v1/matches/two", order)["room"]
     async with frames.SlowPlayer(node.play_url) as player:
-        await player.enter("join", room=room, auth=node.signers["EdDSA"].token("slow"))
+        await player.enter("join", room=room, auth=node.signers["EdDSA"].token("slow", label="1480"))
         await player.play()
     assert player.clocks and player.clocks[0]["seat"] == 0, player.clocks
     assert expect(node, 200, "GET", "/v1/matches/two")["result"]["reason"] == "completed"
+    assert expect(node, 200, "GET", "/v1/matches/two/replay")["replay"]
+    expect(node, 200, "POST", "/v1/users/mute", {"user": "slow"})
 
 
 async def a_user_who_stalls_and_is_removed(node: SiteNode) -> None:

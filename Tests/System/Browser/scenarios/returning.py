@@ -228,7 +228,10 @@ def moved_tables(server: Server, driver: Chrome, draw: Random) -> None:
         file.write_text(saved.read_text(), encoding="utf-16")
         for each in (file, saved):
             expect(open_file(new.to_front(), each) == wording(new, "file.imported"), f"{each.name} does not open")
-        expected = [golden["name"], [golden["tables"][0] | {"name": "Thursdays", "chosenAt": None}], golden["muted"]]
+        table = golden["tables"][0]
+        matches = [match | {"isShared": None} for match in table["matches"]]
+        table = table | {"name": "Thursdays", "chosenAt": None, "matches": matches}
+        expected = [golden["name"], [table], golden["muted"]]
         found = new.see("[document.querySelector('#name').value, m.tables, JSON.parse(localStorage['hokm.muted'])]")
         expect(found == expected, f"the new device has {found}")
         new.press("[data-action=moving]")

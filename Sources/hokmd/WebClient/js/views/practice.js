@@ -42,6 +42,5 @@ export function practiceView(app, name) {
     numberChoice("target", TARGETS, digits, draft.target, keep),
     strengthChoice(draft.bots, (bots) => keep({ bots })),
     houseChoices(draft, keep),
-    h("div", { class: "row" },
-      h("button", { class: "button primary", type: "submit", text: t("start"), data: { action: "start" }, "data-first": true })));
+    h("button", { class: "button primary", type: "submit", text: t("start"), data: { action: "start" }, "data-first": true }));
 }

@@ -18,6 +18,8 @@ RULES = re.compile("|".join([
     r"has another seat already",
     r"options\.players must be the number of seats",
     r"time_limit needs a turn_seconds above 0",
+    # A text needs a visible character, and may have no control character.
+    r"^(stake|title) must be a text of",
     r"name either a match or a time",
     r"^needs either",
     r'"until" needs a policy',

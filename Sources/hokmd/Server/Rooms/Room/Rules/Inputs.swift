@@ -115,7 +115,7 @@ enum Inputs {
     private static func chat(_ action: Action, by seat: Seat, in room: inout RoomState)
         throws(ErrorCode)
     {
-        guard room.site?.traits(of: room.players[seat]?.key)?.isMuted != true else { throw .muted }
+        try room.site?.refuseIfMuted(room.players[seat]?.key)
         if room.site?.terms.allowsChat == false {
             guard case .emote(let name) = action, SiteTerms.emotes.contains(name) else {
                 throw .notAllowed

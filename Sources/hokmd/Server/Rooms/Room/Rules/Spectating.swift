@@ -22,7 +22,7 @@ enum Spectating {
             let entry = spectator.entry
         else { throw .notJoined }
         guard !room.bans.removed.contains(spectator.key) else { throw .removed }
-        guard room.site?.traits(of: spectator.key)?.isMuted != true else { throw .muted }
+        try room.site?.refuseIfMuted(spectator.key)
         // A new owner must not send the line a second time.
         room.audience.markChanged()
         room.audience.send(

@@ -64,9 +64,7 @@ enum TableRequests {
             Matches.start(drawsPartners: true, in: &room)
         case (.share(let text), let own?):
             guard room.link != nil else { throw .notAllowed }
-            guard room.site?.traits(of: room.players[own]?.key)?.isMuted != true else {
-                throw .muted
-            }
+            try room.site?.refuseIfMuted(room.players[own]?.key)
             let others = room.audience.connections.filter { $0.seat != nil && $0.seat != own }
             room.audience.send(ServerMessage.shared(text), to: others)
         case (.strength(let strength), let own?):

@@ -104,6 +104,11 @@ struct SiteState {
     func user(_ key: UInt64) -> String? { users.first { $0.key == key }?.id }
 
     func traits(of key: UInt64?) -> UserTraits? { users.first { $0.key == key }?.traits }
+
+    /// Call this before a text of the user reaches others.
+    func refuseIfMuted(_ key: UInt64?) throws(ErrorCode) {
+        if traits(of: key)?.isMuted == true { throw .muted }
+    }
 }
 
 /// What an absence means in a match with a stake.
